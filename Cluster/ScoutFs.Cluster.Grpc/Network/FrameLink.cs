@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 
-/// <summary>A connection as the end of a session on this node sees it, whatever language the other end speaks.</summary>
+/// <summary>A connection as the end of a session on this node sees it, in either language.</summary>
 /// <remarks>One loop sends, one receives. <see cref="NotifyFrames"/> only wakes the first; what has been notified while
 /// it sends goes out together.</remarks>
 [SuppressMessage(

@@ -9,8 +9,8 @@ using ScoutFs.Cluster.Sessions;
 namespace ScoutFs.Cluster.Grpc.Network;
 
 /// <summary>A stream of the network.</summary>
-/// <remarks>Whoever cancels <see cref="Stopping"/> must end the stream with it: that is what wakes a loop which waits for
-/// the other end.</remarks>
+/// <remarks>Whoever cancels <see cref="Stopping"/> must end the stream with it: that is what wakes a loop which waits
+/// for the other end.</remarks>
 internal sealed class GrpcFrameLink : FrameLink
 {
     private IFrameEndpoint? _endpoint;
