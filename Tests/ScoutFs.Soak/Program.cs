@@ -19,7 +19,7 @@ namespace ScoutFs.Soak;
 internal static class Program
 {
     private const string Help = """
-        soak [MACHINE] [--seeds FIRST[-LAST]] [--ops N] [--crashes N] [--threads N]
+        soak [MACHINE] [--seeds FIRST[-LAST]] [--ops N] [--rounds N] [--crashes N] [--threads N]
 
           MACHINE      crash    cut the power at every write (the default)
                        slow     the same on slow disks whose operations fail now and then
@@ -50,6 +50,7 @@ internal static class Program
 
           --seeds      seeds to run; one repeats a single run; default 1-
           --ops        operations of a run; of each caller for `model`, and a round for `cluster`
+          --rounds     of a run of `cluster` and `mixed`; after each the volume is checked and compared
           --crashes    stop after this many crashes
           --threads    runs at a time; default: processors
 
@@ -157,7 +158,8 @@ internal static class Program
             Console.Error.WriteLine($"Seed {failure.Seed} failed: {failure.Failure}");
             Console.Error.WriteLine(
                 $"Again: dotnet run build.cs soak {arguments.Machine} --seeds {failure.Seed} "
-                + $"--ops {arguments.CountOps}{(arguments.CutsWindows ? " --crashes 1" : "")}");
+                + $"--ops {arguments.CountOps}{(arguments.CutsWindows ? " --crashes 1" : "")}"
+                + (arguments.Rounds is { } rounds ? $" --rounds {rounds}" : ""));
         }
 
         return failures.Count == 0 ? 0 : 1;
@@ -227,6 +229,8 @@ internal static class Program
         public ulong Last { get; private init; } = ulong.MaxValue - 1;
 
         public int? Ops { get; private init; }
+
+        public int? Rounds { get; private init; }
 
         public int CountOps => Ops ?? Machine switch
         {
@@ -321,6 +325,7 @@ internal static class Program
                     return new ModelMachine(subject, model).Run;
                 case "cluster" or "mixed":
                     var cluster = new ClusterOptions { CountOperations = CountOps, HasLinux = Machine == "mixed" };
+                    cluster = cluster with { CountRounds = Rounds ?? cluster.CountRounds };
                     var sound = new ClusterMachine(cluster);
                     var faulty = new ClusterMachine(cluster with { HasFaults = true });
                     return seed => (seed % 2 == 0 ? sound : faulty).Run(seed);
@@ -358,6 +363,8 @@ internal static class Program
             {
                 case "--ops":
                     return this with { Ops = (int)number };
+                case "--rounds":
+                    return this with { Rounds = (int)number };
                 case "--crashes":
                     return this with { Crashes = (long)number };
                 case "--threads":

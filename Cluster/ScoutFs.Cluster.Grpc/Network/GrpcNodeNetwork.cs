@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading;
@@ -207,6 +208,13 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             _journal.Log.LinuxLeaderConnected(address);
         _ = CarryAsync(link, mount, stream);
         return isUsed ? FsError.None : FsError.Io;
+    }
+
+    /// <inheritdoc/>
+    public Task DrainAsync()
+    {
+        lock (_latch)
+            return Task.WhenAll(_lines.Values.Select(static line => line.DrainAsync()));
     }
 
     /// <inheritdoc/>

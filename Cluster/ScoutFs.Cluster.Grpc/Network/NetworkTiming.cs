@@ -15,7 +15,9 @@ internal static class NetworkTiming
     public static readonly TimeSpan Connect = TimeSpan.FromSeconds(5);
 
     /// <summary>Age at which a message between voters is worth nothing any more (cluster §13).</summary>
-    public static readonly TimeSpan MessageLife = TimeSpan.FromMilliseconds(100);
+    /// <remarks>Not as short as heartbeats are apart: a busy machine would lose all of them, and the first request for
+    /// a vote would not outlive the making of its connection.</remarks>
+    public static readonly TimeSpan MessageLife = TimeSpan.FromSeconds(1);
 
     /// <summary>Silence after which a node with the Linux module counts as gone, as it does itself (cluster §3.4).
     /// </summary>

@@ -24,8 +24,11 @@ internal sealed class VoterLine : IDisposable
     // Guarded by _latch.
     private QuorumMessage? _next;
     private long _since;
-    private bool _isSending;
+    private TaskCompletionSource? _sending;
     private bool _isClosed;
+
+    // Of whoever sends.
+    private bool _hasAnswered;
 
     /// <summary>Creates the line; it connects with the first message.</summary>
     public VoterLine(GrpcChannel channel, ulong fsid, NetworkJournal journal)
@@ -46,12 +49,19 @@ internal sealed class VoterLine : IDisposable
             CountDrop(_next);
             _next = message;
             _since = Stopwatch.GetTimestamp();
-            if (_isSending)
+            if (_sending is not null)
                 return;
-            _isSending = true;
+            _sending = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
         _ = SendAllAsync();
+    }
+
+    /// <summary>Completes when all messages so far have arrived, or are too old.</summary>
+    public Task DrainAsync()
+    {
+        lock (_latch)
+            return _sending?.Task ?? Task.CompletedTask;
     }
 
     /// <summary>Sends nothing from now on.</summary>
@@ -77,6 +87,7 @@ internal sealed class VoterLine : IDisposable
                 using var call = _calls.DeliverAsync(
                     ToWire(message), new CallOptions(cancellationToken: patience.Token));
                 _ = await call;
+                _hasAnswered = true;
             }
             catch (Exception)
             {
@@ -97,7 +108,10 @@ internal sealed class VoterLine : IDisposable
     {
         lock (_latch)
         {
-            life = NetworkTiming.MessageLife - Stopwatch.GetElapsedTime(_since);
+            // Where nobody has been so far, the next heartbeat is as good.
+            bool isProbe = !_hasAnswered && _next?.Kind == QuorumMessageKind.Heartbeat;
+            life = (isProbe ? QuorumMember.HeartbeatInterval : NetworkTiming.MessageLife)
+                - Stopwatch.GetElapsedTime(_since);
             if (_next is { } next && life > TimeSpan.Zero)
             {
                 message = next;
@@ -107,7 +121,8 @@ internal sealed class VoterLine : IDisposable
 
             CountDrop(_next);
             _next = null;
-            _isSending = false;
+            _sending!.SetResult();
+            _sending = null;
             message = default;
             return false;
         }

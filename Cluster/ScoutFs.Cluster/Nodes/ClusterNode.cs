@@ -190,6 +190,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         await StayForOthersAsync();
         _voter?.Leave();
         await _voting;
+        await _parts.Network.DrainAsync();
         _step = "";
         _isDown = true;
         _parts.Network.Close();
@@ -215,7 +216,6 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
         _seeker.Dispose();
-        _parts.Admission.Dispose();
         _stop.Dispose();
     }
 
@@ -293,10 +293,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         };
         QuorumSlot? own = options.Slot is { } nr ? slots.First(slot => slot.Nr == nr) : null;
         if (await FindForeignLeaderAsync(parts, cancellationToken) is { Length: > 0 } foreign)
-        {
-            parts.Admission.Dispose();
             return (FsError.VolumeInUse, null, foreign);
-        }
 
         var node = new ClusterNode(parts, cut, cutMeta, own, options.Mount);
         error = await node.StartPartsAsync(cancellationToken);

@@ -45,6 +45,10 @@ public interface INodeNetwork : IAsyncDisposable
     ValueTask<FsError> ConnectToLinuxAsync(
         LeaderChannel mount, QuorumSlot leader, CancellationToken cancellationToken);
 
+    /// <summary>Waits a moment for messages to voters that are under way: without a leader's last one the others would
+    /// wait for its heartbeats.</summary>
+    Task DrainAsync() => Task.CompletedTask;
+
     /// <summary>From now on nothing leaves and nothing comes in; all connections end.</summary>
     void Close();
 }

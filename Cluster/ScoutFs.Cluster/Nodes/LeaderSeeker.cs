@@ -16,6 +16,10 @@ internal sealed class LeaderSeeker : IDisposable
 
     private static readonly TimeSpan SuccessorLook = TimeSpan.FromSeconds(1);
 
+    // A leader that hands over has a successor within moments.
+    private static readonly TimeSpan EagerPause = TimeSpan.FromMilliseconds(20);
+    private const int EagerLooks = 15;
+
     private readonly NodeParts _parts;
     private readonly QuorumRecords _records;
     private readonly LeaderChannel _channel;
@@ -41,14 +45,16 @@ internal sealed class LeaderSeeker : IDisposable
     /// <summary>Connects again and again, until it is cancelled or the mount is cut off.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        int eager = 0;
         while (!cancellationToken.IsCancellationRequested && !_channel.IsIsolated)
         {
             if (await TryConnectAsync(cancellationToken) is { } end)
             {
                 long start = _parts.Time.GetTimestamp();
                 await StayAsync(end, cancellationToken);
-                bool isLost = _isLinux && _channel.HasLostSession && _parts.Time.GetElapsedTime(start) < SuccessorLook;
-                _lostAt = isLost ? _parts.Time.GetTimestamp() : null;
+                bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorLook;
+                _lostAt = _isLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
+                eager = _isLinux || wasShort ? 0 : EagerLooks;
             }
 
             if ((_channel.IsLeaving || _lostAt is not null) && await IsRecordedAsync(cancellationToken) == false)
@@ -59,7 +65,8 @@ internal sealed class LeaderSeeker : IDisposable
                     Fenced("The volume does not know this mount any more: it was fenced.");
             }
 
-            _ = await _parts.Time.DelayAsync(_parts.Timing.Connect, cancellationToken);
+            _ = await _parts.Time.DelayAsync(eager > 0 ? EagerPause : _parts.Timing.Connect, cancellationToken);
+            eager = Math.Max(0, eager - 1);
         }
 
         if (_channel.IsIsolated)

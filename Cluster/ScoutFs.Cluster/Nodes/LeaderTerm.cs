@@ -120,7 +120,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     {
         var (error, former) = await FindFormerLeadersAsync();
         if (error == FsError.Exists)
-            return ("another node was elected in the same term", []);
+            return ("another node was elected in the same term, or after it", []);
         if (error == FsError.VolumeInUse)
             return (ForeignLeader.Describe(former[0], _parts), []);
         if (error != FsError.None)
@@ -137,6 +137,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // One that lives hears of the new term, and ends by itself: nodes that start together elect more than one. With
     // one or two slots that may happen in one term. Mounts tell leaders apart by their terms, so only one may ever
     // serve in it: each recorded that it was elected before it looks here, and whoever sees another gives the term up.
+    // So does one whose record was late: a successor that has looked before it was there has not fenced it.
     private async ValueTask<(FsError Error, IReadOnlyList<QuorumLeader> Former)> FindFormerLeadersAsync()
     {
         using var records = _parts.OpenRecords();
@@ -146,7 +147,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _stop.Token);
             if (error != FsError.None)
                 return (error, []);
-            if (snapshot.HasElectedAnother(_parts.Rid, _term))
+            if (snapshot.HasElectedAnother(_parts.Rid, _term) || snapshot.HasElectedAfter(_term))
                 return (FsError.Exists, []);
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
             bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot))

@@ -28,7 +28,7 @@ public sealed record RefusedLinuxNode(uint Address, DateTimeOffset At, string Re
 /// greeted, the ones that this is about among them.</para>
 /// <para>Any thread may call.</para>
 /// </remarks>
-internal sealed class LinuxAdmission : IDisposable
+internal sealed class LinuxAdmission
 {
     private const long CacheBytes = 4L << 20;
     private const int MostRemembered = 64;
@@ -44,7 +44,7 @@ internal sealed class LinuxAdmission : IDisposable
     private readonly IFencing _fencing;
     private readonly TimeProvider _time;
     private readonly string _mountPoint;
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Turns _turn = new();
     private readonly Lock _latch = new();
 
     // Guarded by _turn.
@@ -106,9 +106,6 @@ internal sealed class LinuxAdmission : IDisposable
         return obstacle;
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
-
     private async ValueTask<(LinuxNodes Nodes, string Fault)> ReadAsync(CancellationToken cancellationToken)
     {
         if (await _turn.EnterAsync(cancellationToken) != FsError.None)
@@ -129,7 +126,7 @@ internal sealed class LinuxAdmission : IDisposable
         }
         finally
         {
-            _ = _turn.Release();
+            _turn.Leave();
         }
     }
 

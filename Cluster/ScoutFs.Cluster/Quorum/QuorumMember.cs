@@ -45,6 +45,12 @@ public sealed class QuorumMember
     // A leader that has handed over stands again when its successor has not been elected by then.
     private static readonly TimeSpan SuccessionTimeout = TimeSpan.FromSeconds(2);
 
+    // All followers miss their leader at the same instant. They stand in the order of their slots, this far apart.
+    private static readonly TimeSpan Precedence = TimeSpan.FromMilliseconds(50);
+
+    // Who resigns after fewer heartbeats could not lead, and the next may fare no better: then nobody hurries.
+    private const int SettledHeartbeats = 10;
+
     private readonly Prng _prng;
     private readonly Counters _counters;
     private readonly ushort _slots;
@@ -52,6 +58,7 @@ public sealed class QuorumMember
     private readonly int _votesNeeded;
     private ushort _votes;
     private int _lostElections;
+    private long _heartbeats;
     private int _votedFor = -1;
     private ulong _serverTerm;
     private bool _isServerStopping;
@@ -224,6 +231,7 @@ public sealed class QuorumMember
             Follow();
             Term = message.Term;
             _votedFor = -1;
+            _heartbeats = 0;
             Deadline = now + (isHeartbeat ? HeartbeatTimeout : NextElectionTimeout());
             effects.Persist(QuorumEventKind.Term, Term);
         }
@@ -235,11 +243,12 @@ public sealed class QuorumMember
             // A candidate hears that another one won its term (DEV-19).
             if (Role == QuorumRole.Candidate)
                 Follow();
-            Deadline = now + HeartbeatTimeout;
+            _heartbeats++;
+            Deadline = now + HeartbeatTimeout + PrecedenceAfter(message.From);
         }
         else if (message.Kind == QuorumMessageKind.Resignation && Role == QuorumRole.Follower)
         {
-            Deadline = now + NextElectionTimeout();
+            Deadline = now + (_heartbeats < SettledHeartbeats ? NextElectionTimeout() : PrecedenceAfter(message.From));
         }
         else if (message.Kind == QuorumMessageKind.Vote && Role == QuorumRole.Candidate)
         {
@@ -264,6 +273,7 @@ public sealed class QuorumMember
 
         Role = QuorumRole.Candidate;
         _lostElections++;
+        _heartbeats = 0;
         Term = Math.Max(Term, RecordedTerm) + 1;
         _votes = (ushort)(1 << _slot);
         _votedFor = _slot;
@@ -379,6 +389,9 @@ public sealed class QuorumMember
         else if (kind == QuorumMessageKind.Vote)
             _counters.Add(Counter.QuorumRecvVote);
     }
+
+    private TimeSpan PrecedenceAfter(int leader) =>
+        Precedence * BitOperations.PopCount((uint)(_slots & ~(1 << leader) & ((1 << _slot) - 1)));
 
     private TimeSpan NextElectionTimeout()
     {

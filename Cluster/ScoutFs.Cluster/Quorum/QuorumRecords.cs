@@ -21,7 +21,7 @@ public sealed class QuorumRecords : IDisposable
     private readonly IBlockDevice _meta;
     private readonly ulong _fsid;
     private readonly BlockPool _pool = new(1);
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Turns _turn = new();
 
     /// <summary>Creates access to the quorum blocks of a volume.</summary>
     /// <param name="meta">Metadata device; stays the caller's.</param>
@@ -55,7 +55,7 @@ public sealed class QuorumRecords : IDisposable
         finally
         {
             _pool.Return(block);
-            _ = _turn.Release();
+            _turn.Leave();
         }
     }
 
@@ -93,7 +93,7 @@ public sealed class QuorumRecords : IDisposable
     public async ValueTask<FsError> WriteAsync(
         int slot, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, ulong? writeNr = null)
     {
-        await _turn.WaitAsync(CancellationToken.None);
+        _ = await _turn.EnterAsync(CancellationToken.None);
         var block = _pool.TryRent()!;
         try
         {
@@ -110,16 +110,12 @@ public sealed class QuorumRecords : IDisposable
         finally
         {
             _pool.Return(block);
-            _ = _turn.Release();
+            _turn.Leave();
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _pool.Dispose();
-        _turn.Dispose();
-    }
+    public void Dispose() => _pool.Dispose();
 
     private static ulong BlknoOf(int slot) => FormatConstants.QuorumBlkno + (ulong)slot;
 

@@ -200,6 +200,57 @@ internal sealed class ClusterNodeTests
         });
     }
 
+    // Its successor found no record of it, and so did not fence it.
+    [Test]
+    public void Leader_WhoseElectionIsRecordedAfterItsSuccessors_NeverServes()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var members = await Task.WhenAll(Enumerable.Range(0, 3).Select(slot => cluster.MountAsync(slot)));
+            var leader = members.Single(static member => member.Node.IsLeading);
+            var late = members.First(member => member != leader);
+            late.Meta.Writing = (_, _) =>
+            {
+                if (late.Node.Role != QuorumRole.Leader)
+                    return;
+                late.Meta.Writing = null;
+                cluster.Stall(late, TimeSpan.FromSeconds(15));
+                cluster.Network.CutOff(late.Network);
+            };
+            _ = await leader.Node.HandOverAsync(Array.IndexOf(members, late), None);
+            Assert.That(late.Meta.Writing, Is.Null, "it was elected");
+            for (int look = 0; look < 200; look++)
+            {
+                Assert.That(late.Node.IsLeading, Is.False);
+                await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.Time);
+            }
+
+            cluster.Network.Heal();
+            _ = await late.CreateAsync("f");
+            await cluster.UnmountAsync();
+        });
+    }
+
+    [Test]
+    public void Leader_ThatHandsOver_IsMissedForLessThanAnElectionTimeout([Range(1, 4)] int seed)
+    {
+        var cluster = new SimCluster((ulong)seed);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var members = await Task.WhenAll(Enumerable.Range(0, 3).Select(slot => cluster.MountAsync(slot)));
+            await Task.Delay(TimeSpan.FromSeconds(2), cluster.Time);
+            var leader = members.Single(static member => member.Node.IsLeading);
+            Assert.That(await leader.Node.UnmountAsync(), Is.EqualTo(FsError.None));
+            long start = cluster.Time.GetTimestamp();
+            _ = await members.First(member => member != leader).CreateAsync("f");
+            Assert.That(cluster.Time.GetElapsedTime(start), Is.LessThan(TimeSpan.FromMilliseconds(250)));
+            await cluster.UnmountAsync();
+        });
+    }
+
     [Test]
     public void Nodes_ThatStartTogetherAndHardlyHearEachOther_CutNobodyOff([Range(1, 8)] int seed)
     {

@@ -118,7 +118,10 @@ public sealed class ClusterMachine(ClusterOptions options)
 
             // Files that were open on a node that dies may go at once, or later.
             var profile = options.HasFaults ? options.Profile with { Open = 0, Tmpfile = 0 } : options.Profile;
-            World = new ClusterWorld(seed, slots, options.Latency, node);
+            World = new ClusterWorld(seed, slots, options.Latency, node)
+            {
+                SkewPerMille = options.HasFaults ? 100 : 0,
+            };
             Callers =
             [
                 .. Enumerable.Range(0, options.CountCallers)

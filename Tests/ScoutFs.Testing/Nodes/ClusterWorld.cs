@@ -97,6 +97,9 @@ public sealed class ClusterWorld
     /// <summary>Fences that fail, in thousandths: a leader that needs one stops, and another tries.</summary>
     public int FailFencePerMille { get; set; }
 
+    /// <summary>How much faster or slower the clock of a node may go, in thousandths.</summary>
+    public int SkewPerMille { get; init; }
+
     /// <summary>What happened that must never happen; null: nothing.</summary>
     public string? Violation => _violation ?? Network.Violation;
 
@@ -148,7 +151,7 @@ public sealed class ClusterWorld
             options,
             member.Network,
             new Fencing(this, member),
-            Time,
+            new SimTime(Scheduler, 1000 - SkewPerMille + prng.Fork("clock").NextInt32((2 * SkewPerMille) + 1)),
             prng,
             None);
         if (node is null)

@@ -7,7 +7,8 @@ namespace ScoutFs.Testing.Simulation;
 /// <summary>The clock and the timers of a simulated world: <see cref="SimScheduler"/> moves them.</summary>
 /// <remarks>Time stands still between timers: what happens in between has the same time stamp.</remarks>
 /// <param name="scheduler">Whose time it is.</param>
-public sealed class SimTime(SimScheduler scheduler) : TimeProvider
+/// <param name="perMille">How fast it goes beside the world's own, for all but the date: 1000 is as fast.</param>
+public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeProvider
 {
     /// <summary>When every simulation begins; far enough from 0 that a mistake in units shows.</summary>
     public static readonly DateTimeOffset Start = new(2031, 5, 6, 7, 8, 9, TimeSpan.Zero);
@@ -22,17 +23,17 @@ public sealed class SimTime(SimScheduler scheduler) : TimeProvider
     public override DateTimeOffset GetUtcNow() => Start.AddTicks(scheduler.NowTicks);
 
     /// <inheritdoc/>
-    public override long GetTimestamp() => scheduler.NowTicks;
+    public override long GetTimestamp() => scheduler.NowTicks * perMille / 1000;
 
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new Timer(scheduler, callback, state);
+        var timer = new Timer(scheduler, perMille, callback, state);
         _ = timer.Change(dueTime, period);
         return timer;
     }
 
-    private sealed class Timer(SimScheduler scheduler, TimerCallback callback, object? state) : ITimer
+    private sealed class Timer(SimScheduler scheduler, int perMille, TimerCallback callback, object? state) : ITimer
     {
         private SimAlarm? _alarm;
         private TimeSpan _period;
@@ -44,7 +45,7 @@ public sealed class SimTime(SimScheduler scheduler) : TimeProvider
                 return false;
             _alarm?.SwitchOff();
             _period = period;
-            _alarm = dueTime == Timeout.InfiniteTimeSpan ? null : scheduler.Schedule(dueTime.Ticks, Fire);
+            _alarm = dueTime == Timeout.InfiniteTimeSpan ? null : Schedule(dueTime);
             return true;
         }
 
@@ -61,10 +62,13 @@ public sealed class SimTime(SimScheduler scheduler) : TimeProvider
             return ValueTask.CompletedTask;
         }
 
+        private SimAlarm Schedule(TimeSpan delay) =>
+            scheduler.Schedule(((delay.Ticks * 1000) + perMille - 1) / perMille, Fire);
+
         private void Fire()
         {
             bool isPeriodic = _period != Timeout.InfiniteTimeSpan && _period > TimeSpan.Zero;
-            _alarm = isPeriodic ? scheduler.Schedule(_period.Ticks, Fire) : null;
+            _alarm = isPeriodic ? Schedule(_period) : null;
             callback(state);
         }
     }

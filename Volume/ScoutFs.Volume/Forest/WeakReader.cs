@@ -23,7 +23,7 @@ public sealed class WeakReader : IDisposable
     private readonly BlockCache _cache;
     private readonly TimeProvider _time;
     private readonly BlockPool _pool = new(1);
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly Turns _turn = new();
     private ForestRoots? _roots;
     private (BlockRef Fs, BlockRef Logs) _refs;
     private long _rootsTime;
@@ -75,7 +75,7 @@ public sealed class WeakReader : IDisposable
         }
         finally
         {
-            _ = _turn.Release();
+            _turn.Leave();
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class WeakReader : IDisposable
         }
         finally
         {
-            _ = _turn.Release();
+            _turn.Leave();
         }
     }
 
@@ -101,16 +101,12 @@ public sealed class WeakReader : IDisposable
         if (await _turn.EnterAsync(cancellationToken) != FsError.None)
             return FsError.Cancelled;
         _roots = null;
-        _ = _turn.Release();
+        _turn.Leave();
         return FsError.None;
     }
 
     /// <inheritdoc/>
-    public void Dispose()
-    {
-        _pool.Dispose();
-        _turn.Dispose();
-    }
+    public void Dispose() => _pool.Dispose();
 
     private async ValueTask<FsError> ScanAloneAsync(
         ItemKey first, ItemKey last, Func<ForestCursor, bool> take, CancellationToken cancellationToken)
