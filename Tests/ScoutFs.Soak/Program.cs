@@ -8,6 +8,7 @@ using ScoutFs.Driver.Tests.WinFsp.Crashes;
 using ScoutFs.Soak.Archive;
 using ScoutFs.Soak.Archiver;
 using ScoutFs.Soak.Faults;
+using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
@@ -94,6 +95,19 @@ internal static class Program
           --seeds      what the files have, and who is killed
           --dir        where volume and archive lie; default: the temporary directory
 
+        soak live [--minutes N] [--faults NAME,...] [--load 0|1] [--before PROGRAM] [--seeds SEED] [--dir DIR]
+
+          Three nodes, each with a network of its own, unpack, rename, read and remove trees in one directory while
+          they fail. Tells how long the others waited for a new leader. Linux with FUSE, as root.
+
+          --minutes    begin no fault later than this, once each has happened; default 10
+          --faults     in turn: kill, cut (its network), pause, force (unmount), move and restart of the node that
+                       leads; killother, cutother, pauseother, restartother; default: all
+          --load       0: no programs work, so that the times are those of the nodes alone
+          --before     scoutfsd of an earlier release: nodes begin with it, and are upgraded one by one
+          --seeds      what the programs do, and how long faults last
+          --dir        where volume and logs lie; default: the temporary directory
+
         soak faults [H-1 ...]
 
           Plants faults that such systems had in a copy of the sources, builds it, and looks whether the tests find
@@ -113,6 +127,8 @@ internal static class Program
             case ["archiver", .. var rest]
                 when OperatingSystem.IsLinux() && ArchiverSoakOptions.Parse(rest) is { } options:
                 return ArchiverSoak.Run(options);
+            case ["live", .. var rest] when OperatingSystem.IsLinux() && LiveSoakOptions.Parse(rest) is { } options:
+                return LiveSoak.Run(options);
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]

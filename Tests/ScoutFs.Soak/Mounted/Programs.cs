@@ -21,6 +21,15 @@ internal sealed partial class Programs
     private readonly HashSet<int> _groups = [];
     private bool _isKilled;
 
+    /// <summary>A program of the product, built beside this one.</summary>
+    public static string Find(string project, string name)
+    {
+        string path = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, $"../../{project}/release/{name}"));
+        return File.Exists(path)
+            ? path
+            : throw new SoakFailure($"{path} is missing. \"dotnet run build.cs build\" makes it.");
+    }
+
     /// <summary>Runs a program to its end.</summary>
     /// <returns>What it printed, errors included.</returns>
     /// <exception cref="ProgramFailure">It ended with an error, or was killed.</exception>

@@ -28,7 +28,7 @@ internal sealed class SoakVolume
 
     private readonly string _directory;
     private readonly Programs _programs = new();
-    private readonly string _scoutfs;
+    private readonly string _scoutfs = Programs.Find("ScoutFs.Cli", "scoutfs");
     private int _node;
 
     /// <summary>A volume in a directory of its own; <see cref="Create"/> makes it.</summary>
@@ -36,20 +36,20 @@ internal sealed class SoakVolume
     {
         _directory = directory;
         MountPoint = Path.Combine(directory, "mnt");
-        _scoutfs = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../ScoutFs.Cli/release/scoutfs"));
-        if (!File.Exists(_scoutfs))
-            throw new SoakFailure($"{_scoutfs} is missing. \"dotnet run build.cs build\" makes it.");
     }
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint { get; }
 
-    private string Meta => Path.Combine(_directory, "meta.img");
+    /// <summary>Its metadata image.</summary>
+    public string Meta => Path.Combine(_directory, "meta.img");
 
-    private string Data => Path.Combine(_directory, "data.img");
+    /// <summary>Its data image.</summary>
+    public string Data => Path.Combine(_directory, "data.img");
 
     /// <summary>Makes an empty volume.</summary>
-    public void Create()
+    /// <param name="slots">Its quorum slots as mkfs takes them; none: one on this machine.</param>
+    public void Create(params string[] slots)
     {
         _ = Directory.CreateDirectory(MountPoint);
         foreach (var (path, sizeBytes) in new[] { (Meta, MetaBytes), (Data, DataBytes) })
@@ -58,7 +58,8 @@ internal sealed class SoakVolume
             file.SetLength(sizeBytes);
         }
 
-        _ = _programs.Run(_scoutfs, "mkfs", "-A", "-Q", "0,127.0.0.1,5000", Meta, Data);
+        var quorum = slots.DefaultIfEmpty("0,127.0.0.1,5000").SelectMany(static slot => new[] { "-Q", slot });
+        _ = _programs.Run(_scoutfs, ["mkfs", "-A", .. quorum, Meta, Data]);
     }
 
     /// <summary>Mounts it as after a start of the machine: nobody says that the last mount is dead.</summary>
