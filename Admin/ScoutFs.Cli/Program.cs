@@ -93,6 +93,7 @@ internal static class Program
             LinkCommand.Create(),
             FenceCommand.Create(),
             LinuxNodesCommand.Create(),
+            ReservationCommands.Create(),
             ClusterCommands.Create(),
             StatusCommand.Create(),
             DisksCommand.Create(),

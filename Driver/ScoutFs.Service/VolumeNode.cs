@@ -453,7 +453,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             _fences = new NodeFences(_records, areLocalImages, CreateAgent(meta, data), _time, _log);
             try
             {
-                await _fences.Agent.JoinAsync(cancellationToken);
+                var others = _plan.IsTakeOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
+                await _fences.Agent.JoinAsync(others, cancellationToken);
             }
             catch
             {

@@ -92,15 +92,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
             Warn("disk", path, "It has no id: make sure that its path means the same disk on every machine.");
         else
             Good("disk", path, $"On all machines it has the id {disk.Ids[0]}.");
-        string? refusal = "It takes no commands for disks.";
-        if (device is RawBlockDevice raw && (refusal = raw.OpenScsiPaths(out var paths)) is null)
-        {
-            using var reservation = new DiskReservation(path, paths, key: 0);
-            var answer = reservation.Probe();
-            refusal = answer.IsHeld ? null : answer.Text;
-        }
-
-        if (refusal is null)
+        using var reservation = DiskReservation.Open(device, key: 0, out string refusal);
+        refusal = reservation?.Probe().Text ?? refusal;
+        if (refusal.Length == 0)
             Good("fencing", path, "It takes reservations: -o fence=scsi cuts off nodes that are gone.");
         else
             Warn("fencing", path, $"{refusal} Nodes that are gone are cut off by -o fence=program, or by your word.");

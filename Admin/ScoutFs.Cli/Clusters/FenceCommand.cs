@@ -49,6 +49,13 @@ internal static class FenceCommand
         return command;
     }
 
+    /// <summary>Reads the number of a mount.</summary>
+    /// <exception cref="VolumeException">It is none; the message ends with the advice.</exception>
+    public static ulong ParseMount(string text, string advice) =>
+        ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong rid)
+            ? rid
+            : throw new VolumeException(FsError.Invalid, $"\"{text}\" is no number of a mount: {advice}.");
+
     private static async Task<int> RunAsync(
         CliConsole console, string mountPoint, string? mount, CancellationToken cancellationToken)
     {
@@ -56,13 +63,7 @@ internal static class FenceCommand
             ?? throw StatusCommand.NotMounted(mountPoint);
         if (mount is null)
             return Print(console, await node.GetStatusAsync(cancellationToken));
-        if (!ulong.TryParse(mount, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong rid))
-        {
-            throw new VolumeException(
-                FsError.Invalid,
-                $"\"{mount}\" is no number of a mount: \"fence {mountPoint}\" shows those that are waited for.");
-        }
-
+        ulong rid = ParseMount(mount, $"\"fence {mountPoint}\" shows those that are waited for");
         await node.ConfirmFenceAsync(rid, cancellationToken);
         console.Print($"Mount {rid:x16} counts as dead. What it had is taken back now.");
         return 0;

@@ -283,7 +283,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Super = super,
             Network = network,
             Fencing = fencing,
-            Admission = new LinuxAdmission(shared.Open(), fencing, time, options.MountPoint),
+            Admission = new LinuxAdmission(shared.Open(), time, options.MountPoint),
             Leader = options.Leader,
             Timing = options.Timing,
             Waiting = options.Waiting,

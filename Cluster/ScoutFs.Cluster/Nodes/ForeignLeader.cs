@@ -36,10 +36,8 @@ internal static class ForeignLeader
 
         string way = !parts.Network.HearsLinux
             ? "stop the program that has the UDP port of this node's slot"
-            : parts.Fencing.LinuxObstacle.Length > 0
-                ? "mount with another option than fence=scsi, which the Linux module knows nothing of"
-                : "let this node take part, in plain text, with this command there: \"setfattr -n "
-                    + $"{LinuxNodes.XattrName} -v 'allow {leader.Slot.AddressText}' DIR\"";
+            : "let this node take part, in plain text, with this command there: \"setfattr -n "
+                + $"{LinuxNodes.XattrName} -v 'allow {leader.Slot.AddressText}' DIR\"";
         return $"A node of Linux scoutfs leads the volume, in slot {leader.Slot}. Unmount it on the Linux nodes first, "
             + $"or {way}.";
     }

@@ -35,10 +35,6 @@ public interface IFencing
     /// </summary>
     bool IsDead(ulong rid) => false;
 
-    /// <summary>Why nodes that run the Linux module cannot be cut off like others, and so must stay out; empty: they
-    /// can.</summary>
-    string LinuxObstacle => "";
-
     /// <summary>Makes sure that a mount can never write to either device again; idempotent.</summary>
     /// <returns>True when that is certain; false when it failed. Whoever asks gives up by cancelling.</returns>
     ValueTask<bool> FenceAsync(FenceRequest request, CancellationToken cancellationToken);

@@ -41,7 +41,6 @@ internal sealed class LinuxAdmission
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
     private readonly IBlockDevice _meta;
-    private readonly IFencing _fencing;
     private readonly TimeProvider _time;
     private readonly string _mountPoint;
     private readonly Turns _turn = new();
@@ -57,13 +56,11 @@ internal sealed class LinuxAdmission
 
     /// <summary>Creates it for a node.</summary>
     /// <param name="meta">Metadata device, for this alone; stays the caller's.</param>
-    /// <param name="fencing">Cuts others off.</param>
     /// <param name="time">Clock.</param>
     /// <param name="mountPoint">Where the volume is mounted, for commands in messages.</param>
-    public LinuxAdmission(IBlockDevice meta, IFencing fencing, TimeProvider time, string mountPoint)
+    public LinuxAdmission(IBlockDevice meta, TimeProvider time, string mountPoint)
     {
         _meta = meta;
-        _fencing = fencing;
         _time = time;
         _mountPoint = mountPoint;
     }
@@ -81,28 +78,23 @@ internal sealed class LinuxAdmission
 
     /// <summary>Whether this node may have a session with the one at an address, whichever of them leads.</summary>
     public async ValueTask<bool> MayTalkAsync(uint address, CancellationToken cancellationToken) =>
-        _fencing.LinuxObstacle.Length == 0 && (await ReadAsync(cancellationToken)).Nodes.Allowed.Contains(address);
+        (await ReadAsync(cancellationToken)).Nodes.Allowed.Contains(address);
 
     /// <summary>Whether the node at an address may have a session with this leader.</summary>
     /// <returns>Empty; or why not.</returns>
     public async ValueTask<string> FindObstacleAsync(uint address, CancellationToken cancellationToken)
     {
-        string obstacle = _fencing.LinuxObstacle;
-        if (obstacle.Length == 0)
+        var (nodes, fault) = await ReadAsync(cancellationToken);
+        if (nodes.Allowed.Contains(address))
         {
-            var (nodes, fault) = await ReadAsync(cancellationToken);
-            if (!nodes.Allowed.Contains(address))
-            {
-                obstacle = fault.Length > 0 ? fault : "This volume lets no node with the Linux module in from there. "
-                    + $"\"scoutfs linux-nodes {_mountPoint} allow {QuorumSlot.TextOf(address)}\" does; what it "
-                    + "then says is neither encrypted nor authenticated.";
-            }
+            Forget(address);
+            return "";
         }
 
-        if (obstacle.Length > 0)
-            Remember(new RefusedLinuxNode(address, _time.GetUtcNow(), obstacle));
-        else
-            Forget(address);
+        string obstacle = fault.Length > 0 ? fault : "This volume lets no node with the Linux module in from there. "
+            + $"\"scoutfs linux-nodes {_mountPoint} allow {QuorumSlot.TextOf(address)}\" does; what it "
+            + "then says is neither encrypted nor authenticated.";
+        Remember(new RefusedLinuxNode(address, _time.GetUtcNow(), obstacle));
         return obstacle;
     }
 

@@ -2,7 +2,6 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
@@ -115,11 +114,8 @@ public sealed class LinuxSlots : IDisposable
 
     private void Note(int slot, in QuorumBlock block)
     {
-        var begin = QuorumSnapshot.Event(block, QuorumEventKind.Begin);
-        bool isOurs = begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false)
-            || begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: true);
         int bit = 1 << slot;
         _looks[slot] = _time.GetTimestamp();
-        _members = QuorumTraces.IsTaken(block) && !isOurs ? _members | bit : _members & ~bit;
+        _members = QuorumSnapshot.HasLinux(block) ? _members | bit : _members & ~bit;
     }
 }

@@ -97,6 +97,14 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
         return QuorumTraces.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false);
     }
 
+    /// <summary>Whether a member with the Linux module has a slot at present; perhaps it has crashed.</summary>
+    public static bool HasLinux(in QuorumBlock block)
+    {
+        var begin = Event(block, QuorumEventKind.Begin);
+        return QuorumTraces.IsTaken(block) && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: false)
+            && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: true);
+    }
+
     /// <summary>An event of a block.</summary>
     public static QuorumEvent Event(in QuorumBlock block, QuorumEventKind kind) => block.Events[(int)kind];
 

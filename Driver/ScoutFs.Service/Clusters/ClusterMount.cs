@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
@@ -62,6 +63,21 @@ internal static class ClusterMount
             Timing = new NodeTiming { Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs) },
         };
         return await ClusterNode.StartAsync(meta, data, options, network, fencing, time, prng, cancellationToken);
+    }
+
+    /// <summary>All mounts of a volume that has members with the Linux module; else none.</summary>
+    public static async Task<IReadOnlyList<VolumeHolder>> FindLinuxClusterAsync(
+        IBlockDevice meta, CancellationToken cancellationToken)
+    {
+        // A leader at work replaces what is read. What is wrong with a volume that cannot be read, mounting says.
+        const int MostReads = 20;
+        for (int attempt = 0; attempt < MostReads; attempt++)
+        {
+            if (await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
+                return use.Quorum.Slots.Any(static slot => QuorumSnapshot.HasLinux(slot.Block)) ? use.Holders : [];
+        }
+
+        return [];
     }
 
     private static ClusterCredentials? ReadCredentials(NodeOptions options, ulong fsid)

@@ -1,7 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Service.Clusters;
 
@@ -37,12 +39,11 @@ internal interface IFenceAgent : IAsyncDisposable
     /// already: a person may be wrong.</summary>
     bool IsHarmless => false;
 
-    /// <summary>Why it cannot cut off nodes that run the Linux module; empty: it can.</summary>
-    string LinuxObstacle => "";
-
     /// <summary>Prepares this node, so that others can cut it off. Before its first write.</summary>
+    /// <param name="others">Mounts that may know nothing of this agent, and must come to no harm.</param>
+    /// <param name="cancellationToken">Gives up.</param>
     /// <exception cref="NodeException">That is not possible here.</exception>
-    Task JoinAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    Task JoinAsync(IReadOnlyList<VolumeHolder> others, CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>Watches whether others have cut this node off, until it is cancelled.</summary>
     /// <param name="isolate">Told once, with a sentence.</param>

@@ -58,9 +58,6 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     /// <summary>Cuts off mounts of other machines.</summary>
     public IFenceAgent Agent { get; }
 
-    /// <inheritdoc/>
-    public string LinuxObstacle => Agent.LinuxObstacle;
-
     /// <summary>Mounts that were cut off so far.</summary>
     public long CountFenced => Interlocked.Read(ref _countFenced);
 

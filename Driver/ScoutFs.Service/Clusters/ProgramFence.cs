@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
@@ -8,6 +9,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Service.Clusters;
 
@@ -50,7 +52,7 @@ internal sealed class ProgramFence : IFenceAgent
     public string Remedy => $"See to {_path}";
 
     /// <inheritdoc/>
-    public Task JoinAsync(CancellationToken cancellationToken)
+    public Task JoinAsync(IReadOnlyList<VolumeHolder> others, CancellationToken cancellationToken)
     {
         const UnixFileMode execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         if (!File.Exists(_path))

@@ -1,10 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Devices;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Volume.Blocks;
 
@@ -16,9 +17,6 @@ internal sealed class ReservationFence : IFenceAgent
 {
     // A node that is cut off and only reads hears of it here.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
-
-    // A disk that cannot abort may still write what a machine has sent it before.
-    private static readonly TimeSpan LastWrites = TimeSpan.FromSeconds(2);
 
     private readonly DiskReservation[] _disks;
     private readonly TimeProvider _time;
@@ -40,11 +38,6 @@ internal sealed class ReservationFence : IFenceAgent
 
     /// <inheritdoc/>
     public string Name => "scsi";
-
-    /// <inheritdoc/>
-    public string LinuxObstacle =>
-        "The disks are reserved for nodes that have a key (fence=scsi), which the Linux module does not get. Nodes "
-        + "with the Linux module can take part when all of ours are mounted with fence=program.";
 
     /// <inheritdoc/>
     public string Remedy => "See to the disks and the paths to them";
@@ -70,8 +63,15 @@ internal sealed class ReservationFence : IFenceAgent
     }
 
     /// <inheritdoc/>
-    public async Task JoinAsync(CancellationToken cancellationToken)
+    public async Task JoinAsync(IReadOnlyList<VolumeHolder> others, CancellationToken cancellationToken)
     {
+        var users = others.Select(static other => new DiskUser(other.Rid, other.Address));
+        foreach (var disk in _disks)
+        {
+            if (await Task.Run(() => disk.MayReserve(users), CancellationToken.None) is { IsHeld: false } refused)
+                throw Impossible(refused.Text);
+        }
+
         foreach (var disk in _disks)
         {
             var answer = await Task.Run(disk.Register, CancellationToken.None);
@@ -123,15 +123,14 @@ internal sealed class ReservationFence : IFenceAgent
     {
         foreach (var disk in _disks)
         {
-            var answer = await Task.Run(() => disk.Fence(request.Rid), cancellationToken);
+            var answer = await Task.Run(() => disk.Fence(request.Rid, request.Address.Addr), cancellationToken);
             if (answer.State == ReservationState.Lost)
                 _isolate?.Invoke(answer.Text);
             if (!answer.IsHeld)
                 return new FenceAnswer(false, answer.Text);
         }
 
-        if (_disks.Any(static disk => disk.CannotAbort))
-            await Task.Delay(LastWrites, _time, cancellationToken);
+        await Task.Delay(_disks.Max(static disk => disk.LastWrites), _time, cancellationToken);
         return new FenceAnswer(true, "Both disks refuse what it writes.");
     }
 
@@ -154,13 +153,8 @@ internal sealed class ReservationFence : IFenceAgent
         return ValueTask.CompletedTask;
     }
 
-    private static DiskReservation OpenDisk(IBlockDevice device, ulong rid)
-    {
-        string? refusal = $"{device.Name} is no disk.";
-        if (device is RawBlockDevice raw && (refusal = raw.OpenScsiPaths(out var paths)) is null)
-            return new DiskReservation(device.Name, paths, rid);
-        throw Impossible(refusal);
-    }
+    private static DiskReservation OpenDisk(IBlockDevice device, ulong rid) =>
+        DiskReservation.Open(device, rid, out string refusal) ?? throw Impossible(refusal);
 
     private static NodeException Impossible(string reason) => new(
         $"fence=scsi does not work here. {reason} Mount with fence=program or fence=confirm, on all nodes alike.");

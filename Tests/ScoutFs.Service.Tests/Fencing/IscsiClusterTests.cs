@@ -72,6 +72,35 @@ internal sealed class IscsiClusterTests
     }
 
     [Test]
+    public async Task MachineWithTheLinuxModule_AndANodeOfOurs_FenceEachOther()
+    {
+        using var linux = _target.Connect("linux", 1);
+        using var ours = _target.Connect("ours", 1);
+        var mount = new DiskUser(0x1111_1111_1111_1111, 0x0a000001);
+        var machine = new MachineReservation([new DiskReservation("disk", [linux], 0)], mount.Address, [mount]);
+        var node = new DiskReservation("disk", [ours], 0xb);
+        byte[] block = new byte[4096];
+        Assert.That(node.MayReserve([mount]).IsHeld, Is.False);
+        machine.Join(isInUse: true);
+        Assert.That(node.MayReserve([mount]).IsHeld && node.Register().IsHeld, Is.True);
+        Assert.That(await WriteAsync(), Is.EqualTo((FsError.None, FsError.None)));
+
+        Assert.That(node.Fence(mount.Rid, mount.Address).IsHeld, Is.True);
+        Assert.That(await WriteAsync(), Is.EqualTo((FsError.Isolated, FsError.None)));
+
+        machine.Join(isInUse: false);
+        _ = machine.Fence(new DiskUser(0xb, 0x0a000002));
+        Assert.That(await WriteAsync(), Is.EqualTo((FsError.None, FsError.Isolated)));
+
+        // Under another key.
+        new MachineReservation([new DiskReservation("disk", [linux], 0)], mount.Address, []).Join(isInUse: false);
+        Assert.That(await WriteAsync(), Is.EqualTo((FsError.None, FsError.Isolated)));
+
+        async Task<(FsError Linux, FsError Ours)> WriteAsync() =>
+            (await linux.WriteAsync(0, block, default), await ours.WriteAsync(0, block, default));
+    }
+
+    [Test]
     public async Task Leader_WithoutNetwork_IsFencedAndIsolatesItself()
     {
         using var slots = new LoopbackSlots(Slots);

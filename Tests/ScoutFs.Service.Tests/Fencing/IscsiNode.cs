@@ -55,7 +55,7 @@ internal sealed class IscsiNode : IAsyncDisposable
         var agent = new ReservationFence(
             new DiskReservation(meta.Name, [meta], rid), new DiskReservation(data.Name, [data], rid),
             TimeProvider.System, log);
-        await agent.JoinAsync(CancellationToken.None);
+        await agent.JoinAsync([], CancellationToken.None);
         var records = new MountRecords(folder.CreateSubdirectory(machine).FullName, "boot");
         var fences = new NodeFences(records, areLocalImages: false, agent, TimeProvider.System, log);
         var network = new GrpcNodeNetwork(slots.All[slot], fsid, credentials: null, log);

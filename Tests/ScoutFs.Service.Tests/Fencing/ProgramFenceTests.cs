@@ -37,7 +37,7 @@ internal sealed class ProgramFenceTests
     public async Task Try_ProgramEndsWithZero_HasFenced(CancellationToken cancellationToken)
     {
         var fence = Create("echo $SCOUTFS_FENCE_RID $SCOUTFS_FENCE_IP $SCOUTFS_FENCE_REASON");
-        await fence.JoinAsync(cancellationToken);
+        await fence.JoinAsync([], cancellationToken);
         var answer = await fence.TryAsync(Request, cancellationToken);
         Assert.That(answer.IsFenced, Is.True);
         Assert.That(() => _log.Lines, Has.Some.Contains(": 0000000000000123 10.0.1.2 LostConnection").After(5000, 20));
@@ -70,11 +70,11 @@ internal sealed class ProgramFenceTests
         var fence = Create("true");
         File.SetUnixFileMode(Path.Combine(_folder.FullName, "fence"), UnixFileMode.UserRead);
         Assert.That(
-            (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync(cancellationToken)))!.Message,
+            (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], cancellationToken)))!.Message,
             Does.Contain("chmod +x"));
         File.Delete(Path.Combine(_folder.FullName, "fence"));
         Assert.That(
-            (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync(cancellationToken)))!.Message,
+            (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], cancellationToken)))!.Message,
             Does.Contain("There is no program"));
         Assert.That((await fence.TryAsync(Request, cancellationToken)).Text, Does.Contain("could not be started"));
     }

@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Devices.Reservations;
 
@@ -82,16 +84,32 @@ public sealed class DiskReservation : IDisposable
     /// </summary>
     public bool CannotAbort { get; private set; }
 
+    /// <summary>How long that may be.</summary>
+    public TimeSpan LastWrites => TimeSpan.FromSeconds(CannotAbort ? 2 : 0);
+
+    /// <summary>Opens all ways to a device, which stays the caller's; null and a sentence: it is no disk.</summary>
+    public static DiskReservation? Open(IBlockDevice device, ulong key, out string refusal)
+    {
+        IReadOnlyList<IScsiPath> paths = [];
+        refusal = device is RawBlockDevice raw ? raw.OpenScsiPaths(out paths) ?? "" : $"{device.Name} is no disk.";
+        return refusal.Length == 0 ? new DiskReservation(device.Name, paths, key) : null;
+    }
+
     /// <summary>Asks whether the disk takes reservations at all; changes nothing.</summary>
     /// <returns>Held when it does; else why not.</returns>
-    public ReservationAnswer Probe()
+    public ReservationAnswer Probe() => Read(out _, out _);
+
+    /// <summary>Asks whether reserving the disk would take it from mounts that work; changes nothing.</summary>
+    /// <returns>Held when it would not; else from whom.</returns>
+    public ReservationAnswer MayReserve(IEnumerable<DiskUser> users)
     {
-        lock (_latch)
-        {
-            return ReadKeys(out _) is { } fault
-                ? Judge(fault, "takes no persistent reservations")
-                : new ReservationAnswer(ReservationState.Held);
-        }
+        var answer = Read(out var keys, out bool isReserved);
+        string[] missing = [.. users.Where(user => !keys.Any(key => key == user.Rid || user.IsMachineKey(key)))
+            .Select(static user => QuorumSlot.TextOf(user.Address)).Distinct()];
+        return !answer.IsHeld || isReserved || missing.Length == 0 ? answer : new(
+            ReservationState.Impossible,
+            $"Reserving {Name} would cut off the nodes at {string.Join(", ", missing)}, which are not registered on "
+            + "it. Run \"scoutfs reservation join META DATA\" on each that has the Linux module.");
     }
 
     /// <summary>Registers the mount, before it writes anything.</summary>
@@ -99,26 +117,8 @@ public sealed class DiskReservation : IDisposable
     {
         lock (_latch)
         {
-            if (ReadKeys(out _) is { } fault)
-                return Judge(fault, "takes no persistent reservations");
-            var failed = new List<string>();
-            var reply = default(ScsiReply);
-            foreach (var path in _paths)
-            {
-                reply = RegisterOn(path, ReserveAction.RegisterAnyway, _key);
-                if (reply.Outcome != ScsiOutcome.Done)
-                    failed.Add($"{path.Name}: {reply.Text}");
-            }
-
-            if (failed.Count == _paths.Count)
-                return Judge(reply, "does not register this machine");
-            var answer = Reserve();
-            return answer.IsHeld && failed.Count > 0
-                ? new(
-                    ReservationState.Held,
-                    $"{Name} cannot be reached by all paths ({string.Join("; ", failed)}). If such a path comes back "
-                    + "and is used, this node is cut off: mount again as soon as all paths are there.")
-                : answer;
+            var enrolled = Enrol([]);
+            return enrolled.IsHeld && Reserve() is { IsHeld: false } refused ? refused : enrolled;
         }
     }
 
@@ -130,17 +130,23 @@ public sealed class DiskReservation : IDisposable
     }
 
     /// <summary>Makes sure that a mount can never write to the disk again.</summary>
+    /// <param name="rid">The mount.</param>
+    /// <param name="address">Its machine, which has the key if it runs the Linux module; 0: it does not.</param>
     /// <returns>Held: that is certain.</returns>
-    public ReservationAnswer Fence(ulong rid)
+    public ReservationAnswer Fence(ulong rid, uint address = 0)
     {
+        var gone = new DiskUser(rid, address);
         lock (_latch)
         {
             for (int turn = 0; turn < MostTurns; turn++)
             {
                 var answer = LookNow(out var keys);
-                if (!answer.IsHeld || !keys.Contains(rid))
+
+                // A machine has one mount at a time, so that any other of this one has ended.
+                ulong found = keys.FirstOrDefault(key => key != _key && gone.MayWriteBy(key));
+                if (!answer.IsHeld || found == 0)
                     return answer;
-                var reply = Preempt(rid);
+                var reply = Preempt(found);
                 _hasFenced |= reply.Outcome == ScsiOutcome.Done;
                 if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
                     return Judge(reply, "does not remove a registration");
@@ -182,6 +188,64 @@ public sealed class DiskReservation : IDisposable
     {
         foreach (var path in _paths)
             path.Dispose();
+    }
+
+    /// <summary>The same ways to the disk, which stay this one's, for another key.</summary>
+    internal DiskReservation WithKey(ulong key) => new(Name, _paths, key);
+
+    /// <summary>Reads who is registered, and whether all others are kept from writing.</summary>
+    internal ReservationAnswer Read(out IReadOnlyList<ulong> keys, out bool isReserved)
+    {
+        lock (_latch)
+        {
+            HeldReservation held = default;
+            var failure = ReadKeys(out keys) ?? ReadReservation(out held);
+            isReserved = !held.IsNone;
+            return failure is { } fault ? Judge(fault, "takes no persistent reservations") : new(ReservationState.Held);
+        }
+    }
+
+    /// <summary>Registers the key on all ways, and reserves nothing.</summary>
+    /// <param name="former">Keys that the machine had, perhaps on ways that it has no more.</param>
+    internal ReservationAnswer Enrol(IEnumerable<ulong> former)
+    {
+        lock (_latch)
+        {
+            if (ReadKeys(out _) is { } fault)
+                return Judge(fault, "takes no persistent reservations");
+            var failed = new List<string>();
+            var reply = default(ScsiReply);
+            foreach (var path in _paths)
+            {
+                reply = RegisterOn(path, ReserveAction.RegisterAnyway, _key);
+                if (reply.Outcome != ScsiOutcome.Done)
+                    failed.Add($"{path.Name}: {reply.Text}");
+            }
+
+            if (failed.Count == _paths.Count)
+                return Judge(reply, "does not register this machine");
+            foreach (ulong key in former.Where(key => key != _key))
+            {
+                if (Preempt(key) is { Outcome: not (ScsiOutcome.Done or ScsiOutcome.Conflict) } refused)
+                    return Judge(refused, "does not remove a registration");
+            }
+
+            return failed.Count == 0 ? new(ReservationState.Held) : new(
+                ReservationState.Held,
+                $"{Name} cannot be reached by all paths ({string.Join("; ", failed)}). If such a path comes back "
+                + "and is used, this node is cut off: mount again as soon as all paths are there.");
+        }
+    }
+
+    /// <summary>Ends the registration on a disk that nobody has reserved.</summary>
+    internal ReservationAnswer Withdraw()
+    {
+        lock (_latch)
+        {
+            return RegisterOnAll(ReserveAction.Register, 0) is { } reply
+                ? Judge(reply, "does not end the registration of this machine")
+                : new(ReservationState.Held);
+        }
     }
 
     private ReservationAnswer LookNow(out IReadOnlyList<ulong> keys)

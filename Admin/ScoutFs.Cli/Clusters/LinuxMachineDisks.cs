@@ -1,0 +1,95 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Devices;
+using ScoutFs.Devices.Reservations;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cli.Clusters;
+
+/// <summary>The disks of a volume on a machine that mounts it with the Linux module.</summary>
+internal sealed class LinuxMachineDisks : IAsyncDisposable
+{
+    private readonly string[] _paths;
+    private readonly List<IBlockDevice> _devices = [];
+    private readonly List<DiskReservation> _disks = [];
+    private DiskUser[] _users = [];
+    private uint _address;
+
+    private LinuxMachineDisks(string[] paths) => _paths = paths;
+
+    /// <summary>What the machine does with them.</summary>
+    public MachineReservation Reservation => new(_disks, _address, _users);
+
+    /// <summary>Address by which leaders know the machine.</summary>
+    public string AddressText => QuorumSlot.TextOf(_address);
+
+    /// <summary>Opens both; nothing is changed.</summary>
+    /// <exception cref="VolumeException">They have no volume, or are no disks.</exception>
+    public static async Task<LinuxMachineDisks> OpenAsync(
+        (string Meta, string Data) paths, CancellationToken cancellationToken)
+    {
+        var disks = new LinuxMachineDisks([paths.Meta, paths.Data]);
+        try
+        {
+            await disks.ReadAsync(cancellationToken);
+            return disks;
+        }
+        catch
+        {
+            await disks.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Keeps everybody on this machine from mounting them; false: somebody may have.</summary>
+    public bool TryHoldAlone()
+    {
+        foreach (string path in _paths)
+        {
+            if (BlockDevices.Open(path, DeviceOpenOptions.ForWriting).Device is not { } device)
+                return false;
+            _devices.Add(device);
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        _disks.ForEach(static disk => disk.Dispose());
+        foreach (var device in _devices)
+            await device.DisposeAsync();
+    }
+
+    private async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        foreach (string path in _paths)
+            _devices.Add(await CliDevices.OpenForReadingAsync(path, cancellationToken));
+        var super = await OfflineVolume.ReadSupersAsync(
+            _devices[0], _devices[1], AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
+        foreach (var device in _devices)
+        {
+            _disks.Add(DiskReservation.Open(device, key: 0, out string refusal) ?? throw new VolumeException(
+                FsError.Unsupported, $"{refusal} Nodes must be cut off in another way, as by their power."));
+        }
+
+        _address = MachineAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
+        var (error, use) = await VolumeClaim.InspectAsync(_devices[0], cancellationToken);
+        var holders = use?.Holders ?? throw new VolumeException(
+            error, $"The mounts of the volume on {_paths[0]} cannot be read: {FsErrorTable.TextOf(error)}. Try again.");
+
+        // Clients first: they are the ones that a leader will fence.
+        _users = [.. holders.OrderBy(static holder => !holder.IsClient)
+            .Select(static holder => new DiskUser(holder.Rid, holder.Address))];
+    }
+}
