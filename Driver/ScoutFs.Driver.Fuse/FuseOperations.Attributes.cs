@@ -22,7 +22,7 @@ internal sealed partial class FuseOperations
     }
 
     // Programs take a file without blocks for one that is empty, and would not look for what others have written into
-    // it through mappings. Of a shared volume there are none.
+    // it through mappings. On a shared volume that counts once it is written out.
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(FuseRequest request)
     {
         ulong ino = request.Header.Node;

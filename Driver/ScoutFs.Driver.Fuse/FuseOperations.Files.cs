@@ -37,6 +37,8 @@ internal sealed partial class FuseOperations
             return;
         }
 
+        if ((wanted.ReadFlags & FuseReadIn.HasOwner) == 0)
+            _pages?.OnRead(ino);
         bool waits = !isAhead && _recalls.IsForAll;
         FsError error;
         int read;

@@ -28,6 +28,7 @@ internal sealed partial class FuseOperations
     private readonly FuseFileCaches _caches;
     private readonly ParkedWrites _parked;
     private readonly KeptTimes _keptTimes;
+    private readonly SharedPages? _pages;
     private volatile RecallRules _recalls;
     private ulong _attributesValidSec;
     private FuseFlags _flags;
@@ -52,10 +53,11 @@ internal sealed partial class FuseOperations
         // Where names and attributes change through this mount alone, the kernel sees it.
         _entryValidSec = options.IsShared ? 0UL : 3600;
         _attributesValidSec = _entryValidSec;
-        if (options.IsShared)
-            fs.SetCaches(new SharedInodes(fs, notifier));
         _callerFiles = new CallerFiles(device);
         var files = new OwnFiles(fs, options.MountPoint, device);
+        _pages = options is { IsShared: true, HasSharedMappings: true } ? new SharedPages(fs, files) : null;
+        if (options.IsShared)
+            fs.SetCaches(new SharedInodes(fs, notifier, _pages));
         _parked = new ParkedWrites(fs, files, _untaken);
         _caches = new FuseFileCaches(fs, files, _parked, notifier);
         _keptTimes = new KeptTimes(files);
@@ -266,7 +268,9 @@ internal sealed partial class FuseOperations
             if (offer.Minor >= countsEvictions)
                 _attributesValidSec = sharedSec;
             wanted &= ~(FuseFlags.NoOpenSupport | FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks
-                | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto | FuseFlags.DirectIoAllowMmap);
+                | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto);
+            if (_pages is null)
+                wanted &= ~FuseFlags.DirectIoAllowMmap;
 
             // Pages it has nevertheless of what programs map privately, or have it copy. It drops them when it learns
             // that the file has another time or size.

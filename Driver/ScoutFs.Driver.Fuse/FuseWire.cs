@@ -235,6 +235,9 @@ internal struct FuseReadIn
     /// <summary>O_DIRECT, whose bit is one of two, depending on the machine; files never have the other one.</summary>
     public const uint Direct = 0x4000 | 0x10000;
 
+    /// <summary>Of <see cref="ReadFlags"/>: a program reads into its own memory, not the kernel into pages.</summary>
+    public const uint HasOwner = 1 << 1;
+
     /// <summary>O_NOATIME.</summary>
     public const uint NoAccessTime = 0x40000;
 

@@ -17,7 +17,8 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Way to the kernel.</param>
-internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier) : IInodeCaches
+/// <param name="pages">Pages of mapped files; null: there are no shared mappings.</param>
+internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedPages? pages) : IInodeCaches
 {
     private const int PatienceMs = 1000;
 
@@ -28,6 +29,7 @@ internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier) : IInod
     {
         if (inos.Length == 0)
             return;
+        pages?.Drop(inos);
 
         // Where one waits, another goes on with the rest.
         int next = -1;

@@ -59,6 +59,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
             KeepsProcessorsAwake = plan.Options.KeepsProcessorsAwake,
             UsesIoUring = plan.Options.UsesIoUring,
             IsShared = plan.Options.IsCluster,
+            HasSharedMappings = plan.Options.HasSharedMappings,
             NeedsNetwork = plan.Options.NeedsNetwork,
             Recalls = RulesOf(plan.Options),
         };

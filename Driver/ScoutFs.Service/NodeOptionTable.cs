@@ -160,6 +160,12 @@ internal static class NodeOptionTable
             options => (ulong)options.Workers,
             "threads that serve requests; 0: chosen for the machine"),
         NodeOption.Number(
+            "shared_mappings", 0, 1,
+            (options, value) => options with { HasSharedMappings = value == 1 },
+            options => options.HasSharedMappings ? 1UL : null,
+            "1 or 0: whether files may have shared mappings on Linux, with cluster; of nodes that change one page at "
+            + "the same time the last wins"),
+        NodeOption.Number(
             "keep_awake", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },
             options => options.KeepsProcessorsAwake ? 1UL : 0,

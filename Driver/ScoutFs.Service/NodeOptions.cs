@@ -39,6 +39,9 @@ internal sealed record NodeOptions
     /// <summary>Other nodes may have the volume mounted at the same time.</summary>
     public bool IsCluster { get; init; }
 
+    /// <summary>Files may have shared mappings all the same.</summary>
+    public bool HasSharedMappings { get; init; }
+
     /// <summary>Certificate of the volume's authority; null: all nodes are on this machine.</summary>
     public string? AuthorityPath { get; init; }
 

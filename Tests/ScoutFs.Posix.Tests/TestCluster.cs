@@ -24,14 +24,15 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("scoutfs-cluster-").FullName;
     private readonly NodeProcess?[] _nodes = new NodeProcess?[Nodes];
 
-    private TestCluster()
-    {
-    }
+    private readonly string _options;
+
+    private TestCluster(string options) => _options = options;
 
     /// <summary>Makes a volume and mounts it on all nodes.</summary>
-    public static async Task<TestCluster> MountAsync()
+    /// <param name="options">Further mount options, each with a comma before it.</param>
+    public static async Task<TestCluster> MountAsync(string options = "")
     {
-        var cluster = new TestCluster();
+        var cluster = new TestCluster(options);
         try
         {
             await cluster.FormatAsync();
@@ -51,7 +52,9 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Starts a node that has ended.</summary>
     public async Task StartAsync(int node) => _nodes[node] = await NodeProcess.StartAsync(
         // Longer than a busy machine keeps a program from running: others would take it for dead, and end it.
-        _folder, PlaceOf(node), $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000");
+        _folder,
+        PlaceOf(node),
+        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000{_options}");
 
     /// <summary>Unmounts on a node.</summary>
     public async Task EndAsync(int node)

@@ -1,0 +1,44 @@
+using System;
+using System.Collections.Generic;
+using ScoutFs.Volume.Mounting;
+
+namespace ScoutFs.Driver.Fuse;
+
+/// <summary>Has the kernel write out and drop the pages of mapped files once another node may change them.</summary>
+/// <remarks>That happens a moment after the lock has gone, not before: the kernel waits for pages that are being read
+/// or written, and those wait for the lock. Any thread.</remarks>
+/// <param name="fs">The filesystem.</param>
+/// <param name="files">Its files, through the kernel.</param>
+internal sealed class SharedPages(FileSystem fs, OwnFiles files)
+{
+    private const int FewFiles = 1024;
+
+    // Files of which the kernel has asked for pages since they were dropped last; locked by itself, as is the limit.
+    private readonly HashSet<ulong> _paged = [];
+    private int _limit = FewFiles;
+
+    /// <summary>The kernel wants pages of a file. Before they are read: whoever drops them meanwhile waits for them.
+    /// </summary>
+    public void OnRead(ulong ino)
+    {
+        lock (_paged)
+        {
+            if (!_paged.Add(ino) || _paged.Count < _limit)
+                return;
+            _ = _paged.RemoveWhere(other => !fs.IsInUse(other));
+            _limit = Math.Max(FewFiles, 2 * _paged.Count);
+        }
+    }
+
+    /// <summary>The lock over some inodes goes.</summary>
+    public void Drop(ulong[] inos)
+    {
+        lock (_paged)
+            inos = Array.FindAll(inos, _paged.Remove);
+
+        // Opening a file is enough, as the kernel is never told to keep its pages. Each by itself: one may have to wait
+        // for the archive.
+        foreach (ulong ino in inos)
+            _ = files.UseAsync(ino, static _ => { });
+    }
+}
