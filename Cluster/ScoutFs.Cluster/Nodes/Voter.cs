@@ -36,6 +36,7 @@ internal sealed class Voter : IDisposable
     private readonly QuorumSlot[] _slots;
     private readonly QuorumEffects _effects = new();
     private readonly ITimer _timer;
+    private bool _hasYielded;
 
     // Guarded by _latch.
     private readonly Lock _latch = new();
@@ -246,6 +247,11 @@ internal sealed class Voter : IDisposable
             if (wasKept)
                 Array.Fill(_heard, _parts.Time.GetTimestamp());
         }
+
+        // Not twice in a row: a machine that is always late must stand some time, too.
+        _hasYielded = wasKept && !_hasYielded && _member.Role == QuorumRole.Follower;
+        if (_hasYielded)
+            _member.Yield(Now);
     }
 
     private async ValueTask CarryOutAsync()

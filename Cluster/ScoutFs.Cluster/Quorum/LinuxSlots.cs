@@ -40,14 +40,13 @@ public sealed class LinuxSlots : IDisposable
     public ushort Members => (ushort)Volatile.Read(ref _members);
 
     /// <summary>Whether the member in a slot runs the Linux module, as far as is known.</summary>
-    /// <remarks>Looks again now and then, meanwhile: the next one there may be a node of this product.</remarks>
+    /// <remarks>Looks again now and then, meanwhile: the next one there may be of the other kind, and a follower
+    /// says nothing until it is elected.</remarks>
     public bool Has(int slot)
     {
-        if ((Members & (1 << slot)) == 0)
-            return false;
         if (TryBeginLook(slot))
             _ = LookAsync(slot);
-        return true;
+        return (Members & (1 << slot)) != 0;
     }
 
     /// <summary>Takes what somebody has read.</summary>
@@ -64,8 +63,8 @@ public sealed class LinuxSlots : IDisposable
     /// </summary>
     public async ValueTask<bool> IsGenuineAsync(QuorumMessage message)
     {
-        if (Has(message.From))
-            return true;
+        if ((Members & (1 << message.From)) != 0)
+            return Has(message.From);
         if (!TryBeginLook(message.From))
             return false;
         await LookAsync(message.From);

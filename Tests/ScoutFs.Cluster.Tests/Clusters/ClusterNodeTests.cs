@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -197,6 +198,39 @@ internal sealed class ClusterNodeTests
             Assert.That(cluster.Fences.Select(static fence => fence.Rid), Is.All.EqualTo(leader.Node.Rid));
             leader.Kill();
             await cluster.UnmountAsync();
+        });
+    }
+
+    // A lock that is being given up may want one.
+    [Test]
+    public void Commit_AfterTheLastOne_DoesNotWaitForTheLeader()
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var node = (await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(null)))[1].Node;
+            Assert.That(await node.UnmountAsync(), Is.EqualTo(FsError.None));
+            Assert.That(await node.Mount.Transaction.SyncAsync(None), Is.EqualTo(FsError.None));
+            await cluster.UnmountAsync();
+        });
+    }
+
+    // The module takes a call in another language for a lost node, should it come to lead (DEV-5).
+    [Test]
+    public void LinuxMember_ThatComesLaterAndSaysNothing_IsKnownByItsBlock()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var (_, super, _) = await SmallBlocks.ReadSuperAsync(cluster.OpenMeta(), None);
+            using var slots = new LinuxSlots(new QuorumRecords(cluster.OpenMeta(), super), cluster.Time);
+            slots.Learn(await cluster.ReadRecordsAsync());
+            await LinuxRecords.WriteAsync(cluster.OpenMeta(), slot: 2, rid: 7, QuorumEventKind.Begin, term: 0);
+            for (int heartbeat = 0; heartbeat < 20 && !slots.Has(2); heartbeat++)
+                await Task.Delay(QuorumMember.HeartbeatInterval, cluster.Time);
+            Assert.That(slots.Members, Is.EqualTo(1 << 2));
         });
     }
 

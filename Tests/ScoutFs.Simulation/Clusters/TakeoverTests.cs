@@ -36,6 +36,22 @@ public sealed class TakeoverTests
         Assert.That(waits[^1], Is.LessThan(TimeSpan.FromSeconds(2)));
     }
 
+    [Test]
+    public void Follower_ThatStoodStill_ListensBeforeItStands()
+    {
+        var world = new ClusterWorld(1, slots: 3, SimLatency.Usual, new ClusterNodeOptions { Timing = Timing });
+        world.Scheduler.Run(async () =>
+        {
+            await world.FormatAsync();
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(nr => world.MountAsync(nr)));
+            var follower = world.Living.First(static member => !member.Node!.IsLeading);
+            ulong term = follower.Node!.Term;
+            await world.PauseAsync(follower, Timing.Heartbeat * 1.5);
+            await Task.Delay(Timing.Heartbeat, world.Time);
+            Assert.That(world.Living.Select(static member => member.Node!.Term), Is.All.EqualTo(term));
+        });
+    }
+
     // The time until another node has made a file that lasts.
     private static async Task<TimeSpan> KillLeaderAsync(ClusterWorld world)
     {

@@ -321,11 +321,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                         await Task.Delay(length, World.Time);
                         break;
                     case 6:
-                        // The whole machine stands still.
-                        World.Stall(one, length);
-                        World.Note($"{one.Name} is cut off");
-                        World.Network.CutOff(one.Network);
-                        await Task.Delay(length, World.Time);
+                        await World.PauseAsync(one, length);
                         break;
                     default:
                         World.Note($"{one.Name} is cut off for {length}");

@@ -140,6 +140,7 @@ public sealed class ClusterWorld
         {
             // As the node will draw it: it may be fenced before it has mounted.
             Rid = prng.Fork("rid").NextUInt64(),
+            Time = new SimTime(Scheduler, 1000 - SkewPerMille + prng.Fork("clock").NextInt32((2 * SkewPerMille) + 1)),
         };
         member.Meta.Writing = (offsetBytes, bytes) => OnWrite(member, offsetBytes, bytes);
         member.Meta.FlushFailed = () => _lastSuper.IsUnsure |= _lastSuper.Writer == member;
@@ -151,7 +152,7 @@ public sealed class ClusterWorld
             options,
             member.Network,
             new Fencing(this, member),
-            new SimTime(Scheduler, 1000 - SkewPerMille + prng.Fork("clock").NextInt32((2 * SkewPerMille) + 1)),
+            member.Time,
             prng,
             None);
         if (node is null)
@@ -221,6 +222,17 @@ public sealed class ClusterWorld
     {
         Note($"disks of {member.Name} hang for {length}");
         member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks = Scheduler.NowTicks + length.Ticks;
+    }
+
+    /// <summary>Lets a whole machine stand still for a while: disks, timers and network.</summary>
+    public async Task PauseAsync(ClusterMember member, TimeSpan length)
+    {
+        Stall(member, length);
+        Note($"{member.Name} stands still");
+        member.Time.PausedUntilTicks = Scheduler.NowTicks + length.Ticks;
+        Network.CutOff(member.Network);
+        await Task.Delay(length, Time);
+        Network.Heal();
     }
 
     /// <summary>Looks at the disks as they are now, whoever has them mounted.</summary>
@@ -357,6 +369,8 @@ public sealed class ClusterMember
     internal bool Leads { get; set; }
 
     internal ulong Rid { get; init; }
+
+    internal SimTime Time { get; init; } = null!;
 
     internal SimDiskView Meta { get; }
 

@@ -13,6 +13,9 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
     /// <summary>When every simulation begins; far enough from 0 that a mistake in units shows.</summary>
     public static readonly DateTimeOffset Start = new(2031, 5, 6, 7, 8, 9, TimeSpan.Zero);
 
+    /// <summary>No timer fires before this time of the world: the program stands still.</summary>
+    public long PausedUntilTicks { get; set; }
+
     /// <inheritdoc/>
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
@@ -28,12 +31,18 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
     /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
     {
-        var timer = new Timer(scheduler, perMille, callback, state);
+        var timer = new Timer(this, callback, state);
         _ = timer.Change(dueTime, period);
         return timer;
     }
 
-    private sealed class Timer(SimScheduler scheduler, int perMille, TimerCallback callback, object? state) : ITimer
+    private SimAlarm Schedule(TimeSpan delay, Action action) =>
+        scheduler.Schedule(((delay.Ticks * 1000) + perMille - 1) / perMille, action);
+
+    private SimAlarm? PutOff(Action action) =>
+        PausedUntilTicks - scheduler.NowTicks is > 0 and var left ? scheduler.Schedule(left, action) : null;
+
+    private sealed class Timer(SimTime time, TimerCallback callback, object? state) : ITimer
     {
         private SimAlarm? _alarm;
         private TimeSpan _period;
@@ -45,7 +54,7 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
                 return false;
             _alarm?.SwitchOff();
             _period = period;
-            _alarm = dueTime == Timeout.InfiniteTimeSpan ? null : Schedule(dueTime);
+            _alarm = dueTime == Timeout.InfiniteTimeSpan ? null : time.Schedule(dueTime, Fire);
             return true;
         }
 
@@ -62,13 +71,12 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
             return ValueTask.CompletedTask;
         }
 
-        private SimAlarm Schedule(TimeSpan delay) =>
-            scheduler.Schedule(((delay.Ticks * 1000) + perMille - 1) / perMille, Fire);
-
         private void Fire()
         {
+            if ((_alarm = time.PutOff(Fire)) is not null)
+                return;
             bool isPeriodic = _period != Timeout.InfiniteTimeSpan && _period > TimeSpan.Zero;
-            _alarm = isPeriodic ? Schedule(_period) : null;
+            _alarm = isPeriodic ? time.Schedule(_period, Fire) : null;
             callback(state);
         }
     }

@@ -250,14 +250,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(RunLoopAsync(loop));
 
     /// <summary>The leader wants this mount's transaction to end soon.</summary>
-    public void OnSyncLogTrees()
-    {
-        lock (_gate)
-        {
-            if (!_isUnmounted)
-                _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
-        }
-    }
+    public void OnSyncLogTrees() => _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
 
     /// <summary>Which inodes of a group are in use here.</summary>
     public void ReadOpenInodes(ulong group, Span<byte> bits) => OpenInodes.Read(group, bits);

@@ -29,6 +29,11 @@ public sealed partial class Transaction
 
     // Of the running or the last commit: completed once it cannot be lost any more.
     private TaskCompletionSource<FsError> _durable = new();
+    private bool _isStopped;
+
+    // A commit that began after the last one, say for a lock that is being given up, might never be answered: the
+    // farewell is on its way.
+    private bool HasNothingToCommit => TransSeq == 0 || (_isStopped && _running is null && IsClean);
 
     /// <summary>Commits what was changed before the call; with or without the gate, await without it.</summary>
     /// <returns>None; Isolated; Cancelled when only the wait was given up.</returns>
@@ -39,7 +44,7 @@ public sealed partial class Transaction
         {
             if (IsIsolated)
                 return FsError.Isolated;
-            if (TransSeq == 0)
+            if (HasNothingToCommit)
                 return FsError.None;
 
             // Nothing was changed since a running one started.
@@ -60,7 +65,7 @@ public sealed partial class Transaction
         {
             if (IsIsolated)
                 return FsError.Isolated;
-            if (TransSeq == 0)
+            if (HasNothingToCommit)
                 return FsError.None;
             _running ??= RunCommitAsync();
             durable = _durable.Task;

@@ -257,14 +257,14 @@ public sealed partial class Transaction : IDisposable
         OnIsolated?.Invoke();
     }
 
-    /// <summary>Waits for a commit or allocation under way; without the gate.</summary>
+    /// <summary>Waits for a commit or allocation under way, which are the last; without the gate.</summary>
     public async ValueTask StopAsync()
     {
         while (true)
         {
             Task? running;
             lock (_gate)
-                running = _running ?? _taking;
+                (running, _isStopped) = (_running ?? _taking, true);
             if (running is null)
                 return;
             await running;
