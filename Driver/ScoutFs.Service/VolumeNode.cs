@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
@@ -418,6 +419,12 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             var stopping = Task.Run(async () => await _node.DisposeAsync());
             IsStuck = !await HasEndedAsync(stopping, ClosePatience, CancellationToken.None);
+            if (IsStuck)
+            {
+                // What a device that hangs was given may still be written: the mount is dead only with its process.
+                _ = GCHandle.Alloc(_record);
+                _record = null;
+            }
         }
 
         if (_fences is not null)

@@ -212,6 +212,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             await _voting;
         }
 
+        // Others take a node that has ended for dead, and do not fence it.
+        _leadership.Stop();
+        await _leadership.Ended;
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
@@ -321,10 +324,21 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         _parts.Network.Open(this);
         if (_voter is not null)
-            _voting = GuardAsync(_voter.RunAsync(), "The voter");
+            _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_seeker.RunAsync(_stop.Token), "The way to the leader");
         var error = await _channel.GreetAsync(cancellationToken);
         return error == FsError.None ? await _mount.StartAsync(cancellationToken) : error;
+    }
+
+    // Others count on the vote of a member for as long as it is mounted, and would wait for it without a word (DEV-1).
+    private async Task VoteAsync(Voter voter)
+    {
+        await voter.RunAsync();
+        if (voter.Fault is not (FsError.None or FsError.Isolated) && !_stop.IsCancellationRequested)
+        {
+            Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
+                + " See to the metadata device and that no other node uses this slot, then mount again.");
+        }
     }
 
     // CancelAsync would wake whoever waits on threads of the pool.

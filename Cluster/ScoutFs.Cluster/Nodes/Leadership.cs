@@ -32,6 +32,9 @@ internal sealed class Leadership
     /// <summary>Told why a term has ended that the voter did not end.</summary>
     public Action<string> Failed { get; set; } = static _ => { };
 
+    /// <summary>Completes when nothing of the last term is on its way to a device any more; for who starts.</summary>
+    public Task Ended { get; private set; } = Task.CompletedTask;
+
     /// <summary>What the node's leader does.</summary>
     public LeaderServerStatus Status
     {
@@ -70,7 +73,7 @@ internal sealed class Leadership
             _term = started = new LeaderTerm(_parts, term) { IsSilent = IsSilent };
         }
 
-        _ = RunAsync(started);
+        Ended = RunAsync(started);
     }
 
     /// <summary>The node leads no longer; completes later.</summary>

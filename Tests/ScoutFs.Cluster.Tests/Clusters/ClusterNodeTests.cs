@@ -201,6 +201,39 @@ internal sealed class ClusterNodeTests
         });
     }
 
+    [Test]
+    public void Node_CutOffWhileItsLeaderWrites_EndsAfterThatWrite()
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var members = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(null));
+            _ = await members[1].CreateAsync("f");
+            long start = cluster.Time.GetTimestamp();
+            var stall = TimeSpan.FromSeconds(20);
+            members[0].Meta.Writing = (_, _) => cluster.Stall(members[0], stall);
+            _ = members[1].Node.Fs.SyncAsync(None).AsTask();
+            await Task.Delay(TimeSpan.FromMilliseconds(200), cluster.Time);
+            await members[0].Node.DisposeAsync();
+            Assert.That(cluster.Time.GetElapsedTime(start), Is.GreaterThanOrEqualTo(stall));
+        });
+    }
+
+    [Test]
+    public void Node_WhoseQuorumBlockAnotherOverwrites_SaysSoInsteadOfWaiting()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var mounting = cluster.TryMountAsync(0);
+            await Task.Delay(TimeSpan.FromMilliseconds(150), cluster.Time);
+            await LinuxRecords.WriteAsync(cluster.OpenMeta(), slot: 0, rid: 7, QuorumEventKind.Begin, term: 0);
+            Assert.That((await mounting).Message, Does.Contain("no other node uses this slot"));
+        });
+    }
+
     // A lock that is being given up may want one.
     [Test]
     public void Commit_AfterTheLastOne_DoesNotWaitForTheLeader()

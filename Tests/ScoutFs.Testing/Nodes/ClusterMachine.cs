@@ -86,6 +86,7 @@ public sealed class ClusterMachine(ClusterOptions options)
         private readonly int?[] _places;
         private readonly List<Task> _mounts = [];
         private readonly List<Task> _ends = [];
+        private readonly List<Task> _strikes = [];
         private readonly bool _isBusy;
         private string _mountFault = "none";
         private bool _isFaulty;
@@ -302,8 +303,19 @@ public sealed class ClusterMachine(ClusterOptions options)
                 World.Network.LatePerMille = _prng.NextInt32(3) == 0 ? _prng.NextInt32(500) : 0;
                 World.FailFencePerMille = _prng.NextInt32(4) == 0 ? 300 : 0;
                 World.Faults.FailFlushPerMille = _prng.NextInt32(4) == 0 ? 50 : 0;
-                switch (_prng.NextInt32(8))
+                if (_prng.NextInt32(2) == 0)
+                    World.Ambush(_prng.NextInt32(_prng.NextInt32(2) == 0 ? 8 : 100), Strike);
+                switch (_prng.NextInt32(10))
                 {
+                    case 8:
+                        one.Node!.Isolate("It was unmounted by force.");
+                        World.NoteIsolated();
+                        break;
+                    case 9:
+                        World.Note("the leader hands over");
+                        _ = living.FirstOrDefault(static member => member.Node!.IsLeading)?.Node!
+                            .HandOverAsync(other.Slot, default).AsTask();
+                        break;
                     case 0 or 1:
                         World.Kill(one);
                         break;
@@ -333,8 +345,23 @@ public sealed class ClusterMachine(ClusterOptions options)
                 World.Network.Heal();
             }
 
+            World.Ambush(0, null);
+            await Task.WhenAll(_strikes);
             World.Network.LossPerMille = World.Network.LatePerMille = World.FailFencePerMille = 0;
             World.Faults.Clear();
+        }
+
+        private void Strike(ClusterMember member) => _strikes.Add(_prng.NextInt32(2) == 0
+            ? World.PauseAsync(member, TimeSpan.FromMilliseconds(_prng.NextInt32(25_000)))
+            : KillSoonAsync(member));
+
+        // Before the write has ended, or just after it.
+        private async Task KillSoonAsync(ClusterMember member)
+        {
+            await Task.Yield();
+            await Task.Delay(TimeSpan.FromMilliseconds(_prng.NextInt32(2)), World.Time);
+            if (member.IsUsable)
+                World.Kill(member);
         }
 
         // Puts another node in the place of each that was lost.

@@ -42,6 +42,7 @@ public sealed class ClusterWorld
     // The last super block that was written, and whether it may be gone again.
     private (ClusterMember? Writer, ulong Seq, bool IsUnsure) _lastSuper;
     private string? _violation;
+    private (int Writes, Action<ClusterMember>? Strike) _ambush;
 
     /// <summary>Creates a world without nodes.</summary>
     /// <param name="seed">Decides everything in it.</param>
@@ -235,6 +236,12 @@ public sealed class ClusterWorld
         Network.Heal();
     }
 
+    /// <summary>Does something to the node that begins a later write of metadata, whichever that is: faults by the
+    /// clock seldom meet a node in the middle of its work.</summary>
+    /// <param name="writes">So many pass before.</param>
+    /// <param name="strike">What is done; null: nothing any more.</param>
+    public void Ambush(int writes, Action<ClusterMember>? strike) => _ambush = (writes, strike);
+
     /// <summary>Looks at the disks as they are now, whoever has them mounted.</summary>
     /// <returns>What the checker found wrong, or null; and what is on them.</returns>
     public (string? Damage, ModelState? State) Inspect()
@@ -285,12 +292,14 @@ public sealed class ClusterWorld
         if (leader.IsGone || _prng.NextInt32(1000) < FailFencePerMille)
             return false;
         CountFences++;
-        if (_members.Find(member => member.Rid == request.Rid) is { IsGone: false } member)
+        if (_members.Find(member => member.Rid == request.Rid) is { IsKilled: false } member)
         {
+            // Also one that has cut itself off: its last writes may still be on their way.
             Note($"{leader.Name} fences {member.Name}: {request.Reason}");
             member.Meta.Fence();
             member.Data.Fence();
-            member.EndGone($"fenced: {request.Reason}");
+            if (!member.IsGone)
+                member.EndGone($"fenced: {request.Reason}");
         }
 
         return true;
@@ -299,6 +308,8 @@ public sealed class ClusterWorld
     // Each leader goes on from the super block that the last one wrote: whoever writes an older one leads no more.
     private void OnWrite(ClusterMember member, long offsetBytes, ReadOnlyMemory<byte> bytes)
     {
+        if (member.IsUsable && _ambush.Strike is { } strike && _ambush.Writes-- == 0)
+            strike(member);
         if (offsetBytes != (long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes)
             return;
         ulong seq = Disk.Ref<SuperBlock>(bytes.Span).Header.Seq;
