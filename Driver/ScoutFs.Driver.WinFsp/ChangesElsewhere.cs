@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Channels;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -51,14 +52,14 @@ internal sealed class ChangesElsewhere : IInodeCaches, IAsyncDisposable
     public ChangesElsewhere(FileSystem fs, OpenFiles open, NameMap map, TimeProvider time) =>
         (_fs, _open, _map, _time) = (fs, open, map, time);
 
-    /// <summary>Called with the path of an open file that has changed.</summary>
+    /// <summary>Called with the path of a file that has changed.</summary>
     public Action<string> Changed { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a name that has come.</summary>
-    public Action<string> Added { get; set; } = static _ => { };
+    /// <summary>Called with the path of a name that has come, and whether it is a directory's.</summary>
+    public Action<string, bool> Added { get; set; } = static (_, _) => { };
 
-    /// <summary>Called with the path of a name that has gone.</summary>
-    public Action<string> Removed { get; set; } = static _ => { };
+    /// <summary>Called with the path of a name that has gone, and whether it was a directory's.</summary>
+    public Action<string, bool> Removed { get; set; } = static (_, _) => { };
 
     /// <summary>Begins to look, once it is known whom to tell.</summary>
     public void Begin() => _task = Task.Run(RunAsync);
@@ -138,31 +139,39 @@ internal sealed class ChangesElsewhere : IInodeCaches, IAsyncDisposable
         }
     }
 
-    private void Compare(string directory, Dictionary<ulong, string> before, Dictionary<ulong, string> now)
+    private void Compare(string directory, Dictionary<ulong, Child> before, Dictionary<ulong, Child> now)
     {
-        foreach (var (pos, name) in before)
+        foreach (var (pos, child) in before)
         {
             if (!now.ContainsKey(pos))
-                Removed(directory + name);
+                Removed(directory + child.Name, child.IsDirectory);
         }
 
-        foreach (var (pos, name) in now)
+        foreach (var (pos, child) in now)
         {
-            if (!before.ContainsKey(pos))
-                Added(directory + name);
+            if (!before.TryGetValue(pos, out var old))
+                Added(directory + child.Name, child.IsDirectory);
+            else if (old.Version != child.Version)
+                Changed(directory + child.Name);
         }
     }
 
     // By position, which no other name ever gets; null: there are too many.
-    private async ValueTask<Dictionary<ulong, string>?> ListAsync(ulong directory)
+    private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory)
     {
         var entries = new List<ListedEntry>();
         var (error, isEnd) = await _fs.ListAsync(directory, 0, entries, MostNames, _end.Token);
         if (error != FsError.None || !isEnd)
             return null;
-        var names = new Dictionary<ulong, string>(entries.Count);
+        var names = new Dictionary<ulong, Child>(entries.Count);
         foreach (var entry in entries)
-            names[entry.Pos] = _map.Decode(entry.Name);
+        {
+            // One that has gone since it was listed is told with the next look.
+            (error, var item) = await _fs.GetAttributesAsync(entry.Ino, _end.Token);
+            ulong version = error == FsError.None ? item.Version.Value : 0;
+            names[entry.Pos] = new Child(_map.Decode(entry.Name), entry.Type == DirentType.Directory, version);
+        }
+
         return names;
     }
 
@@ -175,5 +184,7 @@ internal sealed class ChangesElsewhere : IInodeCaches, IAsyncDisposable
         }
     }
 
-    private sealed record Known(ulong Version, Dictionary<ulong, string>? Names);
+    private readonly record struct Child(string Name, bool IsDirectory, ulong Version);
+
+    private sealed record Known(ulong Version, Dictionary<ulong, Child>? Names);
 }

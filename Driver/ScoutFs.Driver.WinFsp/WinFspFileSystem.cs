@@ -44,6 +44,9 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <summary>Says whether whoever makes the request to open that this thread handles is an administrator.</summary>
     public Func<bool> IsAdministrator { get; set; } = CallerToken.IsAdministrator;
 
+    /// <summary>Says the share mode of the request to open that this thread handles.</summary>
+    public Func<System.IO.FileShare> GetShareMode { get; set; } = CreationRetry.GetShareMode;
+
     /// <summary>Keeps the system from caching contents for whoever makes the request to open that this thread
     /// handles.</summary>
     public Action DisableCache { get; set; } = CreationRetry.DisableCache;
@@ -128,6 +131,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             Path = FileName,
             Options = (OpenOptions)CreateOptions,
             Granted = (AccessRights)GrantedAccess,
+            Share = GetShareMode(),
             Attributes = (WindowsAttributes)FileAttributes,
             Descriptor = SecurityDescriptor,
             ExtendedAttributes = ExtraBufferIsReparsePoint ? default : extra.Memory,
@@ -154,7 +158,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         FileNode = null;
         using var call = _waits.Begin();
         var opened = call.Finish(_operations.OpenAsync(
-            FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token));
+            FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
+            GetShareMode()));
         return Tell(opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
@@ -175,6 +180,10 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             FileOf(FileDesc), (WindowsAttributes)FileAttributes, ReplaceFileAttributes, extra.Memory, call.Token,
             AllocationSize));
         extra.GiveBack();
+
+        // The open has failed with it: no cleanup follows, and the close may take a while.
+        if (facts.Status != NtStatus.Success)
+            _operations.ReleaseClaim(FileOf(FileDesc));
         return Tell(facts, out FileInfo);
     }
 
@@ -185,7 +194,10 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             return;
         file.HasNoHandle = true;
         if (WinFspOperations.HasNothingToCleanUp(file, (CleanupTasks)Flags))
+        {
+            _operations.ReleaseClaim(file);
             return;
+        }
 
         // What it does holds however long it takes: the program has been told that its file is closed, or deleted.
         var work = CleanUpAsync(file, (CleanupTasks)Flags);
@@ -417,6 +429,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             _ = ExceptionHandler(exception);
         }
 
+        // Only now: nobody may open a file that is about to be deleted.
+        _operations.ReleaseClaim(file);
         if (isCounted)
             Unanswered.End(ino);
     }

@@ -71,6 +71,20 @@ internal static partial class WinFspMessages
         + "written last to files that are open may be missing")]
     public static partial void NotFlushed(this ILogger log, string mountPoint, string reason);
 
+    [LoggerMessage(
+        3210,
+        LogLevel.Warning,
+        "The leader, or a node that has had {Path} open, has not said in time whether it may be used, and a program "
+        + "has got an error. \"scoutfs status\" on the node that leads shows who is gone")]
+    public static partial void SharingTimedOut(this ILogger log, string path);
+
+    [LoggerMessage(
+        3211,
+        LogLevel.Warning,
+        "Share modes cannot be read from this version of WinFsp: programs of this node keep nobody on other nodes "
+        + "from their files. With WinFsp 2.2 they do")]
+    public static partial void ShareModesUnknown(this ILogger log);
+
     [LoggerMessage(3901, LogLevel.Critical, "A request met a broken invariant; the mount is isolated")]
     public static partial void RequestBroke(this ILogger log, Exception exception);
 

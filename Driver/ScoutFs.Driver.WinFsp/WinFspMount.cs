@@ -72,6 +72,7 @@ public sealed class WinFspMount : IAsyncDisposable
                 else
                     log.DeletionFailed(path, status);
             },
+            SharingTimedOut = log.SharingTimedOut,
             IdMissing = log.IdMissing,
             RecallBegun = log.RecallBegun,
             RecallRefused = log.RecallRefused,
@@ -130,7 +131,11 @@ public sealed class WinFspMount : IAsyncDisposable
         fs,
         options,
         log,
-        static host => NativeCalls.Prepare(host.FileSystemHandle()),
+        host =>
+        {
+            if (!NativeCalls.Prepare(host.FileSystemHandle()) && options.IsShared)
+                log.ShareModesUnknown();
+        },
         TimeProvider.System,
         cancellationToken);
 
@@ -145,6 +150,7 @@ public sealed class WinFspMount : IAsyncDisposable
     /// the token that WinFsp has.</param>
     /// <param name="disableCache">Keeps the system from caching contents for him, likewise; null: by WinFsp's
     /// response.</param>
+    /// <param name="getShareMode">Says his share mode, likewise; null: by WinFsp's request.</param>
     internal static async Task<WinFspMount> StartAsync(
         FileSystem fs,
         WinFspOptions options,
@@ -153,7 +159,8 @@ public sealed class WinFspMount : IAsyncDisposable
         TimeProvider time,
         CancellationToken cancellationToken,
         Func<bool>? isAdministrator = null,
-        Action? disableCache = null)
+        Action? disableCache = null,
+        Func<FileShare>? getShareMode = null)
     {
         var (error, root) = await fs.GetAttributesAsync(FormatConstants.RootIno, cancellationToken);
         if (error != FsError.None)
@@ -177,6 +184,8 @@ public sealed class WinFspMount : IAsyncDisposable
         var mount = new WinFspMount(
             fs, options, properties, threads, log, prepare, time, isAdministrator, disableCache);
         mount._operations.Directory = directory;
+        if (getShareMode is not null)
+            mount._files.GetShareMode = getShareMode;
         int status = mount._host.MountEx(options.MountPoint, (uint)threads);
         if (status < 0)
         {
@@ -191,7 +200,7 @@ public sealed class WinFspMount : IAsyncDisposable
             mount._reading = mount.ReadDirectoryAgainAsync(options.ReadDirectory, time);
         mount._notifier = new ChangeNotifier(mount._host);
         mount._operations.Changed = mount._notifier.Add;
-        mount._operations.Linked = mount._notifier.AddName;
+        mount._operations.Linked = path => mount._notifier.AddName(path, isDirectory: false);
         if (mount._operations.Elsewhere is { } elsewhere)
         {
             elsewhere.Changed = mount._notifier.Add;

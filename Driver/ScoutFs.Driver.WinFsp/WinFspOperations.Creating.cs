@@ -7,12 +7,13 @@ using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
 /// <summary>What a program creates.</summary>
-internal readonly record struct Creation
+internal readonly record struct Creation()
 {
     /// <summary>Path of the new file, directory or stream.</summary>
     public required string Path { get; init; }
@@ -22,6 +23,9 @@ internal readonly record struct Creation
 
     /// <summary>What it is opened for.</summary>
     public AccessRights Granted { get; init; }
+
+    /// <summary>What programs of other nodes may do with it meanwhile.</summary>
+    public System.IO.FileShare Share { get; init; } = WinFspOperations.ShareAll;
 
     /// <summary>Its attributes.</summary>
     public WindowsAttributes Attributes { get; init; }
@@ -86,6 +90,31 @@ internal sealed partial class WinFspOperations
         ReadOnlyMemory<byte> extendedAttributes,
         CancellationToken cancellationToken,
         ulong allocatedBytes = 0)
+    {
+        // Whatever it was opened for: to overwrite is to write, to supersede is to delete.
+        var claim = new ShareClaim(
+            ShareKeyOf(file), BitsOf(replacesAttributes ? AccessRights.Delete : AccessRights.WriteData));
+        var status = await AcquireAsync(claim, file.Path, cancellationToken);
+        if (status != NtStatus.Success)
+            return status;
+        try
+        {
+            return await EmptyAsync(
+                file, attributes, replacesAttributes, extendedAttributes, allocatedBytes, cancellationToken);
+        }
+        finally
+        {
+            Release(claim);
+        }
+    }
+
+    private async ValueTask<Answer<FileFacts>> EmptyAsync(
+        OpenFile file,
+        WindowsAttributes attributes,
+        bool replacesAttributes,
+        ReadOnlyMemory<byte> extendedAttributes,
+        ulong allocatedBytes,
+        CancellationToken cancellationToken)
     {
         if (file.IsDirectory)
             return NtStatus.FileIsADirectory;
@@ -157,6 +186,8 @@ internal sealed partial class WinFspOperations
 
         bool isDirectory = Has(creation.Options, OpenOptions.IsDirectory);
         uint type = reparse.Type != 0 ? reparse.Type : isDirectory ? FileMode.Directory : linux.TypeOfNew();
+        var bits = BitsOf(creation.Granted, creation.Share);
+        var claimNew = bits == ShareBits.None ? null : ClaimOnCreation(bits);
         while (true)
         {
             var found = await _paths.FindPlaceAsync(creation.Path, cancellationToken);
@@ -186,7 +217,7 @@ internal sealed partial class WinFspOperations
             ulong pos = _options.IsCaseSensitive ? 0 : found.NextPos;
             var (error, ino, item, directoryVersion) = await _fs.CreateInUseAsync(
                 found.Directory, name.AsMemory(0, bytes), mode, linux.Device ?? 0, reparse.Target, creator,
-                cancellationToken, new CreationTerms(xattrs, pos, InheritsAcl: false));
+                cancellationToken, new CreationTerms(xattrs, pos, InheritsAcl: false, claimNew));
             if (error == FsError.Stale)
                 continue;
             if (error != FsError.None)
@@ -211,9 +242,17 @@ internal sealed partial class WinFspOperations
                 creation.Granted,
                 creation.ProcessId,
                 cancellationToken);
+            var claim = new ShareClaim(new ShareKey(ino), bits);
             if (opened.Status != NtStatus.Success)
+            {
+                Release(claim);
                 _fs.Close(ino, hasNoLinks: false);
-            if (opened.Status != NtStatus.Success || creation.AllocatedBytes == 0 || !InodeAccess.IsRegular(item))
+                return opened;
+            }
+
+            if (bits != ShareBits.None)
+                _claims[opened.Value.File] = claim;
+            if (creation.AllocatedBytes == 0 || !InodeAccess.IsRegular(item))
                 return opened;
             var (_, facts) = await TakeSpaceAsync(opened.Value.File, creation.AllocatedBytes, cancellationToken);
             return opened.Value with { Facts = facts };

@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
@@ -7,6 +8,7 @@ using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
@@ -84,12 +86,20 @@ internal sealed partial class WinFspOperations
     /// <param name="granted">What it is opened for.</param>
     /// <param name="processId">Who opens it.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="share">What programs of other nodes may do with it meanwhile.</param>
     /// <returns>The file; else as <see cref="GetSecurityByNameAsync"/>, and SharingViolation when the system would take
-    /// it for another file that is open.</returns>
+    /// it for another file that is open, or when an open on another node conflicts.</returns>
     public async ValueTask<Answer<OpenedFile>> OpenAsync(
-        string path, OpenOptions options, AccessRights granted, int processId, CancellationToken cancellationToken)
+        string path,
+        OpenOptions options,
+        AccessRights granted,
+        int processId,
+        CancellationToken cancellationToken,
+        FileShare share = ShareAll)
     {
-        for (bool isAgain = false; ; isAgain = true)
+        var bits = BitsOf(granted, share);
+        bool isAgain = false;
+        for (int attempt = 1; ; attempt++)
         {
             byte[] buffer = RentName();
             var found = await _paths.FollowAsync(path, buffer, isOpening: true, cancellationToken);
@@ -100,6 +110,14 @@ internal sealed partial class WinFspOperations
             Answer<OpenedFile> opened = CheckWaiting(found.Ino);
             if (opened.Status == NtStatus.Success)
                 opened = await OpenAsync(path, found, entry, options, granted, processId, cancellationToken);
+            if (opened.Status == NtStatus.Success && bits != ShareBits.None)
+            {
+                opened = await ClaimOrCloseAsync(path, opened.Value, bits, cancellationToken);
+                if (opened.Status == NtStatus.FileInvalid && attempt < NameAttempts)
+                    continue;
+                return opened;
+            }
+
             if (opened.Status != NtStatus.Success)
                 _fs.Close(found.Ino, hasNoLinks: false);
             if (opened.Status != NtStatus.SharingViolation)
@@ -111,6 +129,7 @@ internal sealed partial class WinFspOperations
             }
 
             // Two names that differ in case alone: once all names are known, the older one is meant.
+            isAgain = true;
             var (error, directory) = await _fs.GetAttributesAsync(found.Directory, cancellationToken);
             if (error == FsError.None)
                 (error, _) = await _names.GetIndexAsync(found.Directory, directory, cancellationToken);
@@ -122,6 +141,7 @@ internal sealed partial class WinFspOperations
     /// <summary>Ends the use of an open file.</summary>
     public void Close(OpenFile file)
     {
+        ReleaseClaim(file);
         if (_open.Remove(file))
             _fs.Close(file.Ino, hasNoLinks: false);
     }

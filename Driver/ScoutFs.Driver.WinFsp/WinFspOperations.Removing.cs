@@ -3,8 +3,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Names;
+using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
@@ -72,7 +74,8 @@ internal sealed partial class WinFspOperations
     /// <param name="replaces">A file of that name goes.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>Success; ObjectNameCollision; AccessDenied to replace a directory, or by one; CannotDelete under
-    /// retention; InvalidParameter for a directory that would contain itself…</returns>
+    /// retention; InvalidParameter for a directory that would contain itself; SharingViolation to replace a file
+    /// that another node does not let be deleted…</returns>
     public async ValueTask<NtStatus> RenameAsync(
         OpenFile file, string newPath, bool replaces, CancellationToken cancellationToken)
     {
@@ -139,19 +142,34 @@ internal sealed partial class WinFspOperations
         if (IsSame(from, to))
             return NtStatus.Success;
         bool isReplacing = isTaken && !isItself;
-        var terms = new RenameTerms(file.Ino, _options.IsCaseSensitive ? 0 : target.NextPos);
+
+        // To replace a file is to delete it. The position makes sure that no other one has got its name meanwhile.
+        var claim = isReplacing ? new ShareClaim(new ShareKey(target.Ino), BitsOf(AccessRights.Delete)) : default;
+        var status = await AcquireAsync(claim, target.Path, cancellationToken);
+        if (status != NtStatus.Success)
+            return status;
+        bool takesAnyPos = _options.IsCaseSensitive && claim.Bits == ShareBits.None;
+        var terms = new RenameTerms(file.Ino, takesAnyPos ? 0 : target.NextPos);
 
         // It takes the place of a name that may differ in case, and gets its own.
         bool isRespelled = isReplacing && !IsSame(there, to);
-        var error = await _fs.RenameAsync(
-            from.Directory, from.Name, to.Directory, to.Name, !isReplacing, cancellationToken,
-            isRespelled ? terms with { Replaced = there.Name } : terms);
-        if (error == FsError.Exists && isRespelled)
+        FsError error;
+        try
         {
-            // That is there as well, made on Linux. So it gets the other's.
-            to = there;
             error = await _fs.RenameAsync(
-                from.Directory, from.Name, to.Directory, to.Name, false, cancellationToken, terms);
+                from.Directory, from.Name, to.Directory, to.Name, !isReplacing, cancellationToken,
+                isRespelled ? terms with { Replaced = there.Name } : terms);
+            if (error == FsError.Exists && isRespelled)
+            {
+                // That is there as well, made on Linux. So it gets the other's.
+                to = there;
+                error = await _fs.RenameAsync(
+                    from.Directory, from.Name, to.Directory, to.Name, false, cancellationToken, terms);
+            }
+        }
+        finally
+        {
+            Release(claim);
         }
 
         if (error == FsError.Exists && replaces)

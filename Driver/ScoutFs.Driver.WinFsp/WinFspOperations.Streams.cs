@@ -85,7 +85,9 @@ internal sealed partial class WinFspOperations
             error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
         return error != FsError.None
             ? StatusMap.Of(error)
-            : await OpenAsync(creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken);
+            : await OpenAsync(
+                creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken,
+                creation.Share);
     }
 
     // The attributes are those of the file, which may be a directory.

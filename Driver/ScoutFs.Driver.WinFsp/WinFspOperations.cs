@@ -11,6 +11,7 @@ using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
@@ -34,6 +35,7 @@ internal sealed partial class WinFspOperations : IDisposable
     private static readonly byte[] LabelXattr = "user.scoutfs.label"u8.ToArray();
 
     private readonly FileSystem _fs;
+    private readonly IShareModes? _shares;
     private volatile WinFspOptions _options;
     private readonly NameLookup _names;
     private readonly PathWalk _paths;
@@ -51,6 +53,7 @@ internal sealed partial class WinFspOperations : IDisposable
     public WinFspOperations(FileSystem fs, WinFspOptions options, TimeProvider time)
     {
         _fs = fs;
+        _shares = fs.Shares;
         _options = options;
         _ids = new IdMap(options.Ids, options.DomainSid);
         _traits = new TraitCache(fs, CachedInodes);
@@ -179,7 +182,10 @@ internal sealed partial class WinFspOperations : IDisposable
         _streamTurn.Dispose();
         _securityTurn.Dispose();
         foreach (var file in _open.Clear())
+        {
+            ReleaseClaim(file);
             _fs.Close(file.Ino, hasNoLinks: false);
+        }
     }
 
     private bool IsRefused(ReadOnlySpan<char> name) => _options.RefusesDeviceNames && DeviceNames.IsOne(name);

@@ -106,6 +106,8 @@ internal sealed class ClusterMountTests
         for (int node = 0; node < Nodes; node++)
         {
             var status = await StatusAsync(node);
+            Assert.That((string?)status["cluster"]!["share_modes"], Is.EqualTo("cluster"));
+            Assert.That(status["cluster"]!["limits"]!.AsArray(), Is.Empty);
             if ((bool)status["cluster"]!["is_leading"]!)
                 leader = node;
         }

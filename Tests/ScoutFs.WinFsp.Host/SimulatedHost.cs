@@ -52,6 +52,9 @@ public static class SimulatedHost
     /// </summary>
     public static void DisableCache() => Dispatcher.DisablesCache = true;
 
+    /// <summary>Stands for a look at the share mode of a request to open. To be called by Open and CreateEx.</summary>
+    public static System.IO.FileShare GetShareMode() => (System.IO.FileShare)CreateDispatch.CurrentShare;
+
     /// <summary>Takes the driver away under a mounted volume, which has to be unmounted all the same.</summary>
     public static void StopDriver(FileSystemHost host) => VolumeOf(host).StopDispatcher(isNormal: false);
 

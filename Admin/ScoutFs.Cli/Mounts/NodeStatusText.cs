@@ -56,6 +56,8 @@ internal static class NodeStatusText
         {
             yield return (
                 "cluster", string.Create(CultureInfo.InvariantCulture, $"{RoleOf(cluster)}, term {cluster.Term}"));
+            foreach (string limit in cluster.Limits)
+                yield return ("limited", limit);
             foreach (var fence in cluster.Fences)
             {
                 yield return ("gone", TextOf(fence));
@@ -160,6 +162,11 @@ internal static class NodeStatusText
         writer.WriteNumber("term", cluster.Term);
         writer.WriteNumber("locks", cluster.Locks);
         writer.WriteString("leader_fault", cluster.LeaderFault);
+        writer.WriteString("share_modes", cluster.ShareModes);
+        writer.WriteStartArray("limits");
+        foreach (string limit in cluster.Limits)
+            writer.WriteStringValue(limit);
+        writer.WriteEndArray();
         writer.WriteStartArray("fences");
         foreach (var fence in cluster.Fences)
         {

@@ -38,6 +38,9 @@ internal abstract class FrameLink : IFrameLink
     /// <summary>Address of the other end, for people.</summary>
     public string Peer { get; }
 
+    /// <summary>What both hellos have, set before the first frame; none with the Linux module.</summary>
+    public LinkFeatures Features { get; set; }
+
     /// <summary>Cancelled when the link is closed, from a thread of the pool.</summary>
     protected CancellationTokenSource Stop { get; }
 

@@ -81,7 +81,10 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         "A message to the voter was damaged, for another volume or from a quorum slot that is not configured.";
 
     /// <summary>What this node says first in a session.</summary>
-    internal static SessionMessage Hello => new() { Hello = new Hello { Version = 1 } };
+    internal SessionMessage Hello => new() { Hello = new Hello { Version = 1, Features = (ulong)Features } };
+
+    /// <summary>What this node offers to others; with less than all it speaks as an earlier release does.</summary>
+    public LinkFeatures Features { get; init; } = LinkFeatures.All;
 
     /// <inheritdoc/>
     public bool HearsLinux { get; private set; } = true;
@@ -321,7 +324,10 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         try
         {
             await call.RequestStream.WriteAsync(Hello, link.Stopping);
-            return await call.ResponseStream.MoveNext(link.Stopping);
+            if (!await call.ResponseStream.MoveNext(link.Stopping))
+                return false;
+            link.Features = Features & (LinkFeatures)(call.ResponseStream.Current.Hello?.Features ?? 0);
+            return true;
         }
         catch (Exception exception)
         {

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Network;
@@ -28,11 +29,12 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkJournal journ
         using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
         if (!await TryHearHelloAsync(requestStream, link))
             throw new RpcException(new Status(StatusCode.InvalidArgument, "A session begins with a hello."));
+        link.Features = network.Features & (LinkFeatures)requestStream.Current.Hello.Features;
         var peer = PeerAddresses.ToVolume(http.Connection.RemoteIpAddress, http.Connection.RemotePort);
         if (network.Accept(peer, link) is not { } endpoint)
             throw new RpcException(new Status(StatusCode.Unavailable, NotLeading));
         journal.Log.MountConnected(address);
-        await network.CarryAsync(link, endpoint, requestStream, responseStream, GrpcNodeNetwork.Hello);
+        await network.CarryAsync(link, endpoint, requestStream, responseStream, network.Hello);
     }
 
     /// <inheritdoc/>

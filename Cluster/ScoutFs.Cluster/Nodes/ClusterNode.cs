@@ -57,7 +57,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate };
         _mount = new Mount(
             new MountParts(
-                parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters),
+                parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
+            {
+                Shares = _channel.Shares,
+            },
             parts.Super,
             options)
         {
@@ -76,6 +79,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <inheritdoc/>
     public ulong Term => _channel.Term;
+
+    /// <summary>Share modes count between nodes: the leader that was greeted last keeps them.</summary>
+    public bool HasShareModes => _channel.HasShareModes;
+
+    /// <summary>The leader that was called last runs the Linux module.</summary>
+    public bool IsLedByLinux => _seeker.IsLinux;
 
     /// <summary>Number of the mount.</summary>
     public ulong Rid => _parts.Rid;

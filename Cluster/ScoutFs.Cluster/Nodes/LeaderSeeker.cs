@@ -25,7 +25,7 @@ internal sealed class LeaderSeeker : IDisposable
     private readonly LeaderChannel _channel;
     private readonly IBlockDevice _meta;
     private volatile TaskCompletionSource? _connected;
-    private bool _isLinux;
+    private volatile bool _isLinux;
     private long? _lostAt;
 
     /// <summary>Creates it for a mount's end of its session.</summary>
@@ -41,6 +41,9 @@ internal sealed class LeaderSeeker : IDisposable
     /// <summary>Told when a device or the leader refuses the node: it was fenced, and nobody else may ever tell it.
     /// </summary>
     public Action<string> Fenced { get; init; } = static _ => { };
+
+    /// <summary>The leader that was called last runs the Linux module.</summary>
+    public bool IsLinux => _isLinux;
 
     /// <summary>Connects again and again, until it is cancelled or the mount is cut off.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

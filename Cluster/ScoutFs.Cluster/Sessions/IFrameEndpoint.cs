@@ -24,10 +24,27 @@ public interface IFrameEndpoint
     void OnDisconnected(IFrameLink link);
 }
 
+/// <summary>What nodes can do beyond the frames of the Linux module; bits of the hello, never renumber.</summary>
+[Flags]
+public enum LinkFeatures : ulong
+{
+    /// <summary>Nothing.</summary>
+    None = 0,
+
+    /// <summary>The commands for share modes.</summary>
+    ShareModes = 1,
+
+    /// <summary>What this release can do.</summary>
+    All = ShareModes,
+}
+
 /// <summary>A connection as one of its ends sees it.</summary>
 /// <remarks>Calls never wait and never call back; they may be made with any latch held, by any thread.</remarks>
 public interface IFrameLink
 {
+    /// <summary>What both ends can do; everything where they are in one program.</summary>
+    LinkFeatures Features => LinkFeatures.All;
+
     /// <summary>There may be frames to take.</summary>
     void NotifyFrames();
 

@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Shares;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
@@ -35,6 +36,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     // Guarded by _latch.
     private readonly Lock _latch = new();
     private readonly ReliableSession _session;
+    private readonly ShareClient _shares;
     private readonly Dictionary<ulong, (ulong Term, ulong Id)> _asked = [];
     private IFrameLink? _link;
     private ulong _lastToken;
@@ -54,6 +56,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     {
         _counters = counters ?? new Counters();
         _session = ReliableSession.ForMount(_counters);
+        _shares = new ShareClient(_latch, SendShares);
         _fsid = fsid;
         _formatVersion = formatVersion;
         _rid = rid;
@@ -78,6 +81,19 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
         {
             lock (_latch)
                 return _session.Term;
+        }
+    }
+
+    /// <summary>Share modes between this mount and others.</summary>
+    public IShareModes Shares => _shares;
+
+    /// <summary>The leader that was greeted last keeps share modes.</summary>
+    public bool HasShareModes
+    {
+        get
+        {
+            lock (_latch)
+                return _shares.IsServed;
         }
     }
 
@@ -175,7 +191,11 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     public async ValueTask<FsError> FarewellAsync(CancellationToken cancellationToken)
     {
         lock (_latch)
+        {
             _isLeaving = true;
+            _shares.End();
+        }
+
         var farewell = Submit(WireCommand.Farewell);
         lock (_latch)
             _farewell = farewell;
@@ -195,6 +215,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
             link = _link;
             _link = null;
             _session.Abandon(abandoned);
+            _shares.End();
             _asked.Clear();
         }
 
@@ -280,8 +301,12 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     public void Request(in WireLock request) => Send(WireCommand.Lock, Disk.Bytes(in request), call: null);
 
     /// <inheritdoc/>
-    public void AnswerInvalidation(ulong requestId, in WireLock answer) =>
+    public void AnswerInvalidation(ulong requestId, in WireLock answer)
+    {
+        lock (_latch)
+            _shares.Flush();
         Respond(WireCommand.Lock, requestId, Disk.Bytes(in answer));
+    }
 
     /// <inheritdoc/>
     public void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks)
@@ -319,10 +344,12 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
             if (verdict != FrameVerdict.Deliver)
                 return verdict == FrameVerdict.Drop;
             _isResumed = false;
+            if (received.Command == WireCommand.Share)
+                return OnShare(link, received);
             if (received.Command == WireCommand.Greeting)
             {
                 isGreeting = true;
-                isAccepted = TryAccept(received);
+                isAccepted = TryAccept(link, received);
             }
             else if (!received.IsResponse)
             {
@@ -350,7 +377,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     }
 
     /// <summary>Checks the answer to our greeting and opens the session; called with the latch held.</summary>
-    private bool TryAccept(in ReceivedFrame received)
+    private bool TryAccept(IFrameLink link, in ReceivedFrame received)
     {
         if (received.Error != 0 || received.Payload.Length != Disk.SizeOf<WireGreeting>())
             return false;
@@ -359,12 +386,45 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
             return false;
 
         _isResumed = greeting.ServerTerm == _session.Term;
-
-        // What the old leader asked is not answered any more; its successor asks again (DEV-9).
-        if (greeting.ServerTerm != _session.Term)
+        if (!_isResumed)
+        {
+            // What the old leader asked is not answered any more; its successor asks again (DEV-9).
             _asked.Clear();
+
+            // This one may not know these commands. If it does, it hears of all open files ahead of all locks.
+            _session.Withdraw(WireCommand.Share);
+            _session.Withdraw(WireCommand.ShareReport);
+            _shares.OnNewLeader(link.Features.HasFlag(LinkFeatures.ShareModes));
+        }
+
         _session.Accept(greeting.ServerTerm);
         return true;
+    }
+
+    /// <summary>Takes an answer about share modes, or answers a recall; called with the latch held.</summary>
+    private bool OnShare(IFrameLink link, in ReceivedFrame received)
+    {
+        if (!_shares.IsServed || received.Payload.Length != Disk.SizeOf<WireShare>())
+            return false;
+        var claim = ShareRows.FromWire(received.Payload);
+        if (received.IsResponse)
+        {
+            _shares.OnAnswer(received.Id, claim.Bits);
+            return true;
+        }
+
+        var used = ShareRows.ToWire(_shares.OnRecall(claim.Key));
+        _session.Respond(_session.Term, WireCommand.Share, received.Id, error: 0, Disk.Bytes(in used));
+        link.NotifyFrames();
+        return true;
+    }
+
+    /// <summary>Queues a request about share modes; called with the latch held.</summary>
+    private ulong SendShares(WireCommand command, ReadOnlySpan<byte> payload)
+    {
+        ulong id = _session.Request(command, payload, state: null);
+        _link?.NotifyFrames();
+        return id;
     }
 
     private bool OnGreeting(IFrameLink link, bool isAccepted, byte wireError)

@@ -31,6 +31,9 @@ internal sealed class LeaderConnection : IFrameEndpoint
         _peer = peer;
     }
 
+    /// <summary>What both ends can do; known from the first frame on.</summary>
+    public LinkFeatures Features => _link?.Features ?? LinkFeatures.None;
+
     /// <summary>The session has frames to send.</summary>
     public void NotifyFrames() => _link?.NotifyFrames();
 

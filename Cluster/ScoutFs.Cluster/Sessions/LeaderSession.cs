@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Shares;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -155,6 +156,8 @@ internal sealed class LeaderSession
             _hasReceived = true;
         }
 
+        if (received.Command is WireCommand.Share or WireCommand.ShareReport)
+            return connection.Features.HasFlag(LinkFeatures.ShareModes) && OnShare(received);
         return received.IsResponse ? OnResponse(received) : OnRequest(received);
     }
 
@@ -169,6 +172,26 @@ internal sealed class LeaderSession
         if (error == FsError.Isolated && !_table.Stopping.IsCancellationRequested)
             _table.Close(Rid);
         return error is not (FsError.Cancelled or FsError.Isolated);
+    }
+
+    private bool OnShare(in ReceivedFrame received)
+    {
+        var payload = received.Payload;
+        switch (received.Command, received.IsResponse)
+        {
+            case (WireCommand.Share, false) when IsExactly<WireShare>(received):
+                _table.OnShareRequest(Rid, received.Id, ShareRows.FromWire(payload));
+                return true;
+            case (WireCommand.Share, true) when IsExactly<WireShare>(received):
+                _table.OnShareRecalled(Rid, ShareRows.FromWire(payload));
+                return true;
+            case (WireCommand.ShareReport, false) when payload.Length % Disk.SizeOf<WireShare>() == 0:
+                _table.OnShareReport(Rid, payload);
+                Respond(WireCommand.ShareReport, received.Id, FsError.None, default);
+                return true;
+            default:
+                return false;
+        }
     }
 
     private bool OnResponse(in ReceivedFrame received)

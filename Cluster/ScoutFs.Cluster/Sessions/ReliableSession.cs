@@ -133,7 +133,9 @@ public sealed class ReliableSession
         bool isResponse = (header.Flags & FrameHeader.FlagResponse) != 0;
         if (header.Seq == 0 || header.Id == 0 || header.DataLen > FrameHeader.MaxPayloadBytes)
             return false;
-        if (header.Command > (byte)WireCommand.Farewell || (header.Flags & ~FrameHeader.FlagResponse) != 0)
+        bool isKnown = (WireCommand)header.Command
+            is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport;
+        if (!isKnown || (header.Flags & ~FrameHeader.FlagResponse) != 0)
             return false;
         if (header.Error > WireErrors.Greatest || (header.Error != 0 && (!isResponse || header.DataLen != 0)))
             return false;
@@ -203,6 +205,19 @@ public sealed class ReliableSession
         _requests.Add(_lastId, frame);
         _asked.Append(frame);
         return _lastId;
+    }
+
+    /// <summary>Mount: forgets the requests of a command, before <see cref="Accept"/> of another leader.</summary>
+    public void Withdraw(WireCommand command)
+    {
+        Invariant.Require(_isGreeting);
+        foreach (var (id, frame) in _requests)
+        {
+            if (frame.Header.Command != (byte)command)
+                continue;
+            _requests.Remove(id);
+            Retire(_asked, frame);
+        }
     }
 
     /// <summary>Queues an answer.</summary>

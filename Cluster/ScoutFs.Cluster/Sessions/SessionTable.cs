@@ -4,12 +4,14 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Locks;
+using ScoutFs.Cluster.Shares;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>The sessions of one leader, with the two services that live from them: locks and the open map.</summary>
+/// <summary>The sessions of one leader, with the services that live from them: locks, open map, share modes.</summary>
 /// <remarks>
 /// <para>Order of use: create; <see cref="ExpectMount"/> for every mounted client that an earlier leader left; then
 /// <see cref="Accept"/> for every connection. <see cref="DropLocks"/> and <see cref="DropOpenMap"/> are parts of a
@@ -32,6 +34,7 @@ public sealed class SessionTable
     private readonly HashSet<ulong> _expected = [];
     private readonly LockServer _locks;
     private readonly OpenMapService _openMap;
+    private readonly ShareServer _shares;
     private readonly Queue<(ulong Rid, bool IsLast)> _recovered = new();
     private bool _isStopped;
 
@@ -60,6 +63,7 @@ public sealed class SessionTable
         var port = new Port(this);
         _locks = new LockServer(port);
         _openMap = new OpenMapService(port);
+        _shares = new ShareServer(port);
     }
 
     /// <summary>Mounts with a session, connected or not.</summary>
@@ -100,6 +104,7 @@ public sealed class SessionTable
             _expected.Add(rid);
             _locks.ExpectRecovery(rid);
             _openMap.Hold();
+            _shares.Hold();
         }
     }
 
@@ -121,11 +126,15 @@ public sealed class SessionTable
     /// <param name="peer">Where it comes from.</param>
     public IFrameEndpoint Accept(InetAddress peer) => new LeaderConnection(this, peer);
 
-    /// <summary>Drops all lock entries of a mount that is gone, and grants what waited for it (cluster §4.6).</summary>
+    /// <summary>Drops locks and share modes of a mount that is gone, and grants what waited (cluster §4.6).</summary>
     public void DropLocks(ulong rid)
     {
         lock (_latch)
+        {
+            _shares.Reclaim(rid);
             _locks.Reclaim(rid);
+        }
+
         ReportRecovered();
     }
 
@@ -276,6 +285,36 @@ public sealed class SessionTable
             _openMap.OnAnswer(rid, answer);
     }
 
+    /// <summary>A mount wants share bits.</summary>
+    internal void OnShareRequest(ulong rid, ulong requestId, ShareClaim wanted)
+    {
+        lock (_latch)
+        {
+            // The last frame of a fenced mount may come after its reclaim, and nobody would answer recalls.
+            if (_sessions.ContainsKey(rid))
+                _shares.OnRequest(rid, requestId, wanted);
+        }
+    }
+
+    /// <summary>A mount says which share bits it has, in whole rows.</summary>
+    internal void OnShareReport(ulong rid, ReadOnlySpan<byte> rows)
+    {
+        lock (_latch)
+        {
+            if (!_sessions.ContainsKey(rid))
+                return;
+            for (; !rows.IsEmpty; rows = rows[Disk.SizeOf<WireShare>()..])
+                _shares.OnReport(rid, ShareRows.FromWire(rows));
+        }
+    }
+
+    /// <summary>A mount answers a recall of share bits.</summary>
+    internal void OnShareRecalled(ulong rid, ShareClaim used)
+    {
+        lock (_latch)
+            _shares.OnRecalled(rid, used);
+    }
+
     /// <summary>Opens a transaction once all locks are known: its seq is above every held one (DEV-11).</summary>
     internal async ValueTask<(FsError Error, LogTrees LogTrees)> GetLogTreesAsync(ulong rid)
     {
@@ -322,8 +361,8 @@ public sealed class SessionTable
             session.Respond(command, id, FsError.None, payload);
     }
 
-    /// <summary>Where locks and open map send; always called under the latch.</summary>
-    private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort
+    /// <summary>Where the services send; always called under the latch.</summary>
+    private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort, IShareServerPort
     {
         public ulong NextSeq() => table.Handlers.NextSeq();
 
@@ -338,7 +377,26 @@ public sealed class SessionTable
         public void SendRecoverRequest(ulong rid, in ItemKey from) =>
             table.Send(rid, WireCommand.LockRecover, Disk.Bytes(in from));
 
-        public void RecoveryEnded(ulong rid, bool isLast) => table._recovered.Enqueue((rid, isLast));
+        public void RecoveryEnded(ulong rid, bool isLast)
+        {
+            table._recovered.Enqueue((rid, isLast));
+
+            // Mounts report their share bits ahead of their locks.
+            if (isLast)
+                table._shares.Release();
+        }
+
+        public void AnswerShare(ulong rid, ulong requestId, ShareClaim granted)
+        {
+            var row = ShareRows.ToWire(granted);
+            table.Respond(rid, WireCommand.Share, requestId, Disk.Bytes(in row));
+        }
+
+        public void RecallShare(ulong rid, ShareKey key)
+        {
+            var row = ShareRows.ToWire(new ShareClaim(key, ShareBits.None));
+            table.Send(rid, WireCommand.Share, Disk.Bytes(in row));
+        }
 
         public void AskOpenInodes(ulong rid, in WireOpenInoArgs args) =>
             table.Send(rid, WireCommand.OpenInoMap, Disk.Bytes(in args));

@@ -35,11 +35,11 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     /// <summary>Tells of a file that has changed.</summary>
     public void Add(string path) => Add(path, NotifyAction.Modified, Contents);
 
-    /// <summary>Tells of a new name of a file.</summary>
-    public void AddName(string path) => Add(path, NotifyAction.Added, NotifyFilter.ChangeFileName);
+    /// <summary>Tells of a new name.</summary>
+    public void AddName(string path, bool isDirectory) => Add(path, NotifyAction.Added, FilterOf(isDirectory));
 
     /// <summary>Tells of a name that has gone.</summary>
-    public void AddRemoval(string path) => Add(path, NotifyAction.Removed, NotifyFilter.ChangeFileName);
+    public void AddRemoval(string path, bool isDirectory) => Add(path, NotifyAction.Removed, FilterOf(isDirectory));
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -48,6 +48,9 @@ internal sealed class ChangeNotifier : IAsyncDisposable
         _ = _changes.Writer.TryComplete();
         await _task;
     }
+
+    private static NotifyFilter FilterOf(bool isDirectory) =>
+        isDirectory ? NotifyFilter.ChangeDirName : NotifyFilter.ChangeFileName;
 
     private void Add(string path, NotifyAction action, NotifyFilter filter) =>
         _ = _changes.Writer.TryWrite(new NotifyInfo { FileName = path, Action = action, Filter = filter });

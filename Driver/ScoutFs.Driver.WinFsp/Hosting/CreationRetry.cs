@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
@@ -17,6 +18,7 @@ internal static unsafe class CreationRetry
     // Offsets in the request; the disposition is the upper byte of the options.
     private const int DispositionOffset = 19;
     private const int CreateDisposition = 2;
+    private const int ShareOffset = 56;
 
     // Of who makes the request; its upper half is a process.
     private const int TokenOffset = 40;
@@ -32,6 +34,9 @@ internal static unsafe class CreationRetry
     [ThreadStatic]
     private static bool _disablesCache;
 
+    [ThreadStatic]
+    private static FileShare? _share;
+
     private static delegate* unmanaged<IntPtr, byte*, byte*, int> _create;
 
     /// <summary>The function to install.</summary>
@@ -43,11 +48,15 @@ internal static unsafe class CreationRetry
     /// <summary>The system is not to keep contents for the open that this thread handles.</summary>
     public static void DisableCache() => _disablesCache = true;
 
+    /// <summary>Share mode of the open that this thread handles; it denies nothing where that is unknown.</summary>
+    public static FileShare GetShareMode() => _share ?? WinFspOperations.ShareAll;
+
     [UnmanagedCallersOnly]
     private static int Create(IntPtr fileSystem, byte* request, byte* response)
     {
         int status = 0;
         CallerToken.Current = (IntPtr)(*(uint*)(request + TokenOffset));
+        _share = *(FileShare*)(request + ShareOffset);
         for (int tries = 0; tries < MaxTries; tries++)
         {
             if (tries > 0)
@@ -61,6 +70,7 @@ internal static unsafe class CreationRetry
         if (_disablesCache && status == 0)
             response[FlagsOffset] |= IsUncached;
         CallerToken.Current = 0;
+        _share = null;
         return status;
     }
 }

@@ -29,10 +29,11 @@ internal static unsafe class NativeCalls
     /// as well: such creations are made again (<see cref="CreationRetry"/>).</para>
     /// </remarks>
     /// <param name="fileSystem">WinFsp's handle of the volume; 0: there is no native side.</param>
-    public static void Prepare(IntPtr fileSystem)
+    /// <returns>False: requests of this version of WinFsp cannot be read.</returns>
+    public static bool Prepare(IntPtr fileSystem)
     {
         if (fileSystem == 0)
-            return;
+            return true;
         string architecture = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "a64" : "x64";
 
         // WinFsp's own assembly has loaded it.
@@ -43,11 +44,12 @@ internal static unsafe class NativeCalls
 
         // Requests lie in memory as that version has them; with another one a program may hear of a collision.
         if (FileSystemHost.Version() is not { Major: 2, Minor: 2 })
-            return;
+            return false;
         CreationRetry.Install(
             (delegate* unmanaged<IntPtr, byte*, byte*, int>)NativeLibrary.GetExport(library, "FspFileSystemOpCreate"));
         var setOperation = (delegate* unmanaged<IntPtr, int, IntPtr, void>)NativeLibrary.GetExport(
             library, "FspFileSystemSetOperationF");
         setOperation(fileSystem, CreationRetry.RequestKind, CreationRetry.Address);
+        return true;
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 
@@ -19,6 +20,8 @@ internal static class ClusterStatusText
             Term = node?.Term ?? 0,
             LeaderFault = node?.LeaderFault ?? "",
             Locks = (ulong)(node?.Mount.Locks.Count ?? 0),
+            ShareModes = node is null ? "" : node.HasShareModes ? "cluster" : "node",
+            Limits = { node is null ? [] : LimitsOf(node) },
         };
         foreach (var refused in node?.RefusedLinuxNodes ?? [])
         {
@@ -46,6 +49,21 @@ internal static class ClusterStatusText
         }
 
         return status;
+    }
+
+    /// <summary>What does not work as usual under the node's leader, in sentences.</summary>
+    public static IEnumerable<string> LimitsOf(ClusterNode node)
+    {
+        if (node.HasShareModes)
+            yield break;
+        bool isLinux = node.IsLedByLinux;
+        yield return "Share modes of Windows count on each node alone: the leader runs "
+            + (isLinux ? "the Linux module." : "an earlier release.");
+        if (!isLinux)
+            yield break;
+        yield return "The session with the leader is neither encrypted nor authenticated.";
+        yield return "The leader fences by its own agents: nodes that are gone do not show here.";
+        yield return "The leader cannot be asked to hand over: it leads until it unmounts or fails.";
     }
 
     private static string AdviceOn(FenceWait wait, string remedy, string mountPoint)

@@ -1,4 +1,5 @@
 using System;
+using System.IO;
 using System.Runtime.InteropServices;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
@@ -13,6 +14,7 @@ internal sealed unsafe class CreationRetryTests
     private static int _collisions;
     private static IntPtr _token;
     private static int _status;
+    private static FileShare _share;
 
     [TestCase(3, 2, NtStatus.Success, 3, Description = "open or create")]
     [TestCase(5, 1, NtStatus.Success, 2, Description = "overwrite or create")]
@@ -26,6 +28,7 @@ internal sealed unsafe class CreationRetryTests
         byte* memory = stackalloc byte[requestBytes + responseBytes];
         new Span<byte>(memory, requestBytes + responseBytes).Clear();
         memory[19] = disposition;
+        memory[56] = 1;
         *(ulong*)(memory + 40) = 0x1234_0000_0abcUL;
         byte* response = memory + requestBytes;
         response[8] = 7;
@@ -35,6 +38,7 @@ internal sealed unsafe class CreationRetryTests
         Assert.That((NtStatus)create(0, memory, response), Is.EqualTo(expected));
         Assert.That(_calls, Is.EqualTo(calls));
         Assert.That((_token, CallerToken.Current), Is.EqualTo(((IntPtr)0xabc, IntPtr.Zero)), "known meanwhile");
+        Assert.That((_share, CreationRetry.GetShareMode()), Is.EqualTo((FileShare.Read, WinFspOperations.ShareAll)));
         Assert.That((response[8], response[20]), Is.EqualTo(((byte)7, (byte)1)), "as after one call");
     }
 
@@ -68,6 +72,7 @@ internal sealed unsafe class CreationRetryTests
     {
         response[20]++;
         _token = CallerToken.Current;
+        _share = CreationRetry.GetShareMode();
         return ++_calls <= _collisions ? unchecked((int)NtStatus.ObjectNameCollision) : 0;
     }
 }

@@ -18,7 +18,7 @@ namespace ScoutFs.Integration.Tests.Windows;
 internal sealed class CrossDriveTests
 {
     private const int Nodes = 3;
-    private const uint FileNotFound = 2, AccessDenied = 5;
+    private const uint FileNotFound = 2, AccessDenied = 5, SharingViolation = 32;
     private const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -39,9 +39,20 @@ internal sealed class CrossDriveTests
             await CompareWatchersAsync(one, other, folder);
         }
 
-        foreach (var leaving in drives.Select(static drive => drive.DisposeAsync().AsTask()).ToArray())
-            await leaving;
-        _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
+        await LeaveAsync(images, drives);
+    }
+
+    [Test]
+    public async Task ShareModes_OfThreeNodes_CountAsOnOne()
+    {
+        using var images = await FormatAsync();
+        var drives = await Task.WhenAll(
+            Enumerable.Range(0, Nodes).Select(slot => WindowsDrive.JoinAsync(images, slot)));
+        CompareShareModes(drives[0], drives[1]);
+        for (int here = 0; here < Nodes; here++)
+            ProtectNewFile(drives[here], drives[(here + 1) % Nodes], $@"X:\document {here}");
+        await TakeTurnsAsync(drives);
+        await LeaveAsync(images, drives);
     }
 
     [Test]
@@ -92,6 +103,96 @@ internal sealed class CrossDriveTests
         _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
     }
 
+    // Every pair of opens: another node must say what the system says on the same one.
+    private static void CompareShareModes(WindowsDrive one, WindowsDrive other)
+    {
+        const string name = @"X:\pairs";
+        one.Write(name, "text");
+        uint[] accesses =
+        [
+            Rights.ReadAttributes, Rights.ReadContents, Rights.Traverse, Rights.WriteContents, Rights.Append,
+            Rights.Delete,
+        ];
+        var opens = accesses.SelectMany(
+            static access => Enumerable.Range(0, 8).Select(share => (access, share: (FileShare)share))).ToArray();
+        foreach (var (access, share) in opens)
+        {
+            Expect(one.Calls.CreateFile(name, access, share, FileMode.Open, out var file));
+            uint[] there = [.. opens.Select(open => TryOpen(other, name, open.access, open.share))];
+            uint[] here = [.. opens.Select(open => TryOpen(one, name, open.access, open.share))];
+            Assert.That(there, Is.EqualTo(here), $"beside {access:x}, {share}");
+            Expect(one.Calls.CloseHandle(file!));
+
+            // The system closes opens that it has refused a moment later.
+            one.Kernel.Activity.WaitUntilSettled();
+        }
+    }
+
+    private static void ProtectNewFile(WindowsDrive one, WindowsDrive other, string name)
+    {
+        Expect(one.Calls.CreateFile(name, Rights.AllWrite, FileShare.Read, FileMode.CreateNew, out var file));
+        Expect(one.Calls.WriteFile(file!, "mine"u8.ToArray(), out _));
+        Expect(one.Calls.CreateFile(name + ":a", Rights.AllWrite, FileShare.None, FileMode.CreateNew, out var stream));
+        other.Write(name + ":b", "a stream has share modes of its own");
+        other.Write(name + ".new", "theirs");
+        uint[] errors =
+        [
+            TryOpen(other, name, Rights.AllWrite), TryOpen(other, name + ":A", Rights.AllRead),
+            TryOpen(other, name, Rights.AllRead, mode: FileMode.Create), other.Calls.DeleteFile(name),
+            other.Calls.MoveFileEx(name, name + ".old"), other.Calls.MoveFileEx(name + ".new", name, replaces: true),
+        ];
+        Assert.That(errors, Is.All.EqualTo(SharingViolation));
+        Assert.That(other.Read(name), Is.EqualTo("mine"));
+        Expect(one.Calls.CloseHandle(stream!), one.Calls.CloseHandle(file!));
+        Expect(TryOpen(one, name, Rights.AllWrite, FileShare.None));
+        Expect(other.Calls.MoveFileEx(name + ".new", name, replaces: true));
+        Assert.That(one.Read(name), Is.EqualTo("theirs"));
+    }
+
+    // A lock file that goes with its handle: nobody may get one that was deleted while he asked for it.
+    private static async Task TakeTurnsAsync(WindowsDrive[] drives)
+    {
+        const int turns = 15;
+        const uint fileExists = 80;
+        var token = TestContext.CurrentContext.CancellationToken;
+        drives[0].Write(@"X:\turns", "x");
+        await Task.WhenAll(drives.Select(drive => Task.Factory.StartNew(
+            () => TakeTurns(drive), token, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        Assert.That(drives[0].Read(@"X:\turns"), Has.Length.EqualTo(1 + (turns * Nodes)));
+
+        void TakeTurns(WindowsDrive drive)
+        {
+            for (int turn = 0; turn < turns && !token.IsCancellationRequested;)
+            {
+                uint error = drive.Calls.CreateFile(
+                    @"X:\lock", Rights.AllWrite | Rights.Delete, FileShare.None, FileMode.OpenOrCreate, out var file,
+                    OpenFlags.DeleteOnClose);
+                if (file is null)
+                {
+                    Assert.That(error, Is.AnyOf(SharingViolation, fileExists));
+                    continue;
+                }
+
+                drive.Write(@"X:\turns", drive.Read(@"X:\turns") + "x");
+                Expect(drive.Calls.CloseHandle(file));
+                turn++;
+            }
+        }
+    }
+
+    private static uint TryOpen(
+        WindowsDrive drive, string name, uint access, FileShare share = ShareAll, FileMode mode = FileMode.Open)
+    {
+        uint error = drive.Calls.CreateFile(name, access, share, mode, out var file);
+        return file is null ? error : drive.Calls.CloseHandle(file);
+    }
+
+    private static async Task LeaveAsync(CliImages images, WindowsDrive[] drives)
+    {
+        await Task.WhenAll(drives.Select(static drive => drive.DisposeAsync().AsTask()));
+        _ = (await CliRun.RunAsync("check", images.Meta, images.Data)).Expect(0);
+    }
+
     private static void CompareFiles(WindowsDrive one, WindowsDrive other, string folder)
     {
         string name = folder + @"\file";
@@ -139,7 +240,16 @@ internal sealed class CrossDriveTests
         var file = Open(other, folder + @"\new", Rights.AllRead);
         await HearAsync(watch, NotifyAction.Modified, "new", () => one.Write(folder + @"\new", "longer"));
         Expect(other.Calls.CloseHandle(file));
+
+        // A file that nobody has open is looked at when its directory changes.
+        await HearAsync(watch, NotifyAction.Modified, "new", () =>
+        {
+            one.Write(folder + @"\new", "longer still");
+            Expect(one.Calls.CreateDirectory(folder + @"\sub"));
+        });
         await HearAsync(watch, NotifyAction.Removed, "new", () => Expect(one.Calls.DeleteFile(folder + @"\new")));
+        watch = other.Kernel.Watch(directory, NotifyFilter.ChangeDirName, includesBelow: false);
+        await HearAsync(watch, NotifyAction.Removed, "sub", () => Expect(one.Calls.RemoveDirectory(folder + @"\sub")));
         Expect(other.Calls.CloseHandle(directory));
     }
 

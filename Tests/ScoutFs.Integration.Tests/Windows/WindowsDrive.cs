@@ -186,7 +186,8 @@ internal sealed class WindowsDrive : IAsyncDisposable
                 SimulatedHost.RepeatCreations(host);
             },
             TimeProvider.System,
-            CancellationToken.None);
+            CancellationToken.None,
+            getShareMode: SimulatedHost.GetShareMode);
     }
 
     // ACL:S-1-1-0:0/0x0/0x00120089

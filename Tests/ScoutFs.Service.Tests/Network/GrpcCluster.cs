@@ -8,12 +8,14 @@ using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -54,9 +56,11 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     /// <summary>Mounts on one more node.</summary>
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="credentials">Its certificate; null: plain text.</param>
-    public async Task<GrpcMember> MountAsync(int? slot, ClusterCredentials? credentials = null)
+    /// <param name="features">What its hello offers.</param>
+    public async Task<GrpcMember> MountAsync(
+        int? slot, ClusterCredentials? credentials = null, LinkFeatures features = LinkFeatures.All)
     {
-        var (error, member, message) = await TryMountAsync(slot, slot, credentials);
+        var (error, member, message) = await TryMountAsync(slot, slot, credentials, features);
         Assert.That(error, Is.EqualTo(FsError.None), () => message + "\n" + string.Join('\n', Log.Lines));
         return member!;
     }
@@ -74,10 +78,14 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
     /// <param name="address">Slot whose address it listens at; null: none.</param>
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="credentials">Its certificate; null: plain text.</param>
+    /// <param name="features">What its hello offers.</param>
     public async Task<(FsError Error, GrpcMember? Member, string Message)> TryMountAsync(
-        int? address, int? slot, ClusterCredentials? credentials = null)
+        int? address, int? slot, ClusterCredentials? credentials = null, LinkFeatures features = LinkFeatures.All)
     {
-        var network = new GrpcNodeNetwork(address is { } nr ? Slots.All[nr] : null, Fsid, credentials, Log);
+        var network = new GrpcNodeNetwork(address is { } nr ? Slots.All[nr] : null, Fsid, credentials, Log)
+        {
+            Features = features,
+        };
         await network.ListenAsync(Token);
         return await TryMountAsync(_meta, network, slot);
     }
@@ -165,6 +173,10 @@ internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node)
         Assert.That(error, Is.EqualTo(FsError.None), name);
         return ino;
     }
+
+    /// <summary>Uses a file without sharing it, for good.</summary>
+    public ValueTask<FsError> ClaimAsync(ulong ino) =>
+        Node.Fs.Shares!.AcquireAsync(new ShareClaim(new ShareKey(ino), ShareBits.All), GrpcCluster.Token);
 
     /// <summary>Lets nodes with the Linux module in, from addresses of this machine.</summary>
     public async Task AllowLinuxAsync(params IEnumerable<QuorumSlot> slots)

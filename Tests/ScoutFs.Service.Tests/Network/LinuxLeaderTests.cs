@@ -1,6 +1,7 @@
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
@@ -29,6 +30,8 @@ internal sealed class LinuxLeaderTests
         var second = await cluster.MountAsync(0);
         Assert.That(second.Node.IsLeading, Is.False);
         Assert.That(await second.LookUpAsync("linux, alone"), Is.Not.Zero);
+        Assert.That(await second.ClaimAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(ClusterStatusText.LimitsOf(second.Node), Has.One.Match("^Share modes.*alone.*Linux module"));
         for (int i = 0; i < 10; i++)
         {
             _ = await second.CreateAsync($"ours {i}");

@@ -20,6 +20,7 @@ internal static unsafe class InstalledLibrary
     private const int RequestLength = 88;
     private const int ResponseLength = 128;
     private const int OptionsAt = 16;
+    private const int ShareAt = 56;
 
     private static readonly ConcurrentDictionary<IntPtr, SimulatedVolume> Volumes = [];
     private static readonly Lazy<bool> IsConnected = new(Connect);
@@ -72,6 +73,7 @@ internal static unsafe class InstalledLibrary
             new Span<byte>(request, RequestLength).Clear();
             new Span<byte>(response, ResponseLength).Clear();
             *(uint*)(request + OptionsAt) = (uint)disposition << 24;
+            *(uint*)(request + ShareAt) = CreateDispatch.CurrentShare;
             _creation = create;
             int status = ((delegate* unmanaged<IntPtr, byte*, byte*, int>)handler)(files, request, response);
             _creation = null;

@@ -12,6 +12,9 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
 {
     private const uint NormalAttribute = 0x80;
 
+    [ThreadStatic]
+    private static uint _currentShare;
+
     private readonly SecurityChecks _checks =
         new(dispatcher, request.Caller, request.Has(FILE_OPEN_FOR_BACKUP_INTENT));
 
@@ -20,6 +23,13 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
     private FileInfo _info;
     private string? _normalizedName;
     private uint _granted;
+
+    /// <summary>Share mode of the request that was begun last on this thread.</summary>
+    public static uint CurrentShare
+    {
+        get => _currentShare;
+        private set => _currentShare = value;
+    }
 
     public object? FileNode => _fileNode;
 
@@ -40,6 +50,7 @@ internal sealed class CreateDispatch(Dispatcher dispatcher, OpenRequest request,
 
     public int Run()
     {
+        CurrentShare = request.Share;
         GuardMode mode = request.Disposition == Disposition.Open ? GuardMode.Shared : GuardMode.Exclusive;
         return dispatcher.RunFor(
             request.Caller, mode,

@@ -66,6 +66,13 @@ public enum WireCommand : byte
 
     /// <summary>Last request of a mount that leaves.</summary>
     Farewell = 19,
+
+    /// <summary>Mount: wants share bits of a file. Leader: recalls those that are not in use.</summary>
+    /// <remarks>Commands from here on need a feature of the connection; numbers below are left to Linux.</remarks>
+    Share = 128,
+
+    /// <summary>Says which share bits the mount has of some files.</summary>
+    ShareReport = 129,
 }
 
 /// <summary>Header of a frame; payload of at most 1100 bytes follows (cluster §3.2).</summary>
@@ -185,6 +192,31 @@ public struct WireLockRecover
     /// <summary>Zero.</summary>
     [At(2)]
     public Pad6 Pad;
+}
+
+/// <summary>Share modes of Windows that a mount has or wants of one file; unknown to Linux (windows §7.4).</summary>
+[OnDisk(16)]
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+public struct WireShare
+{
+    /// <summary>Most rows in one report.</summary>
+    public const int MaxRows = 68;
+
+    /// <summary>Inode.</summary>
+    [At(0)]
+    public Le64 Ino;
+
+    /// <summary>0: the file itself; else the CRC-32C of the name of a stream's xattr, with bit 0 set.</summary>
+    [At(8)]
+    public Le32 Stream;
+
+    /// <summary>1 reads, 2 writes, 4 deletes; 8, 16, 32: denies these to other mounts.</summary>
+    [At(12)]
+    public byte Bits;
+
+    /// <summary>Zero.</summary>
+    [At(13)]
+    public Pad3 Pad;
 }
 
 /// <summary>A range of inode numbers (cluster §5).</summary>

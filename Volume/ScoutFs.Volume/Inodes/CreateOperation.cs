@@ -25,7 +25,10 @@ public readonly record struct NewXattr(byte[] Name, byte[] Value);
 /// </param>
 /// <param name="InheritsAcl">The directory's default ACL counts. Else the mode does, and says the same as a POSIX ACL
 /// among the xattrs.</param>
-public sealed record CreationTerms(IReadOnlyList<NewXattr> Xattrs, ulong Pos, bool InheritsAcl = true);
+/// <param name="Made">Gets the inode's number before anybody else can find it: under the gate, and must not wait.
+/// </param>
+public sealed record CreationTerms(
+    IReadOnlyList<NewXattr> Xattrs, ulong Pos, bool InheritsAcl = true, Action<ulong>? Made = null);
 
 /// <summary>Creates an inode with a name, or without one (O_TMPFILE) (engine §6.4).</summary>
 /// <remarks>The name is checked before anything is made, so a lost race leaves nothing behind.</remarks>
@@ -253,6 +256,7 @@ public struct CreateOperation : IOperation
 
         _item = inode.Item;
         _openInodes?.Open(Ino);
+        _terms?.Made?.Invoke(Ino);
 
         // The last use ends it, unless it gets a name meanwhile.
         if (_isUnnamed)

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
@@ -29,6 +30,9 @@ public sealed partial class FileSystem
 {
     /// <summary>Whether the mount was cut off from the volume: nothing works any more.</summary>
     public bool IsIsolated => _mount.Transaction.IsIsolated;
+
+    /// <summary>Share modes between mounts; null: the node has the volume alone.</summary>
+    public IShareModes? Shares { get; internal init; }
 
     /// <summary>Stays the same as long as every path of directories leads where it did, and no directory has got
     /// xattrs.</summary>

@@ -34,6 +34,9 @@ public sealed record MountParts(
     Prng Prng,
     Counters Counters)
 {
+    /// <summary>Share modes between mounts; null: there are no others.</summary>
+    public IShareModes? Shares { get; init; }
+
     /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
     public DevicePair? WithLeader { get; init; }
 }
@@ -100,7 +103,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         OpenInodes = new OpenInodes(_gate);
         Deletion = new InodeDeletion(this, parts.Leader);
         Runner.Returns = Deletion;
-        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time);
+        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time) { Shares = parts.Shares };
     }
 
     /// <summary>The filesystem's operations.</summary>

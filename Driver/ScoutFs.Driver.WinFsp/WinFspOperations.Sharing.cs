@@ -1,0 +1,91 @@
+using System;
+using System.Collections.Concurrent;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Volume.Locking;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.WinFsp;
+
+/// <content>Share modes between nodes (windows §7.4). Among programs of one node the system sees to them.</content>
+internal sealed partial class WinFspOperations
+{
+    /// <summary>The share mode that denies nothing.</summary>
+    public const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
+
+    // Beside the open files, which so cost no more on a node that is alone.
+    private readonly ConcurrentDictionary<OpenFile, ShareClaim> _claims = new();
+
+    /// <summary>Called with the path of a file of which other nodes have not said in time whether they use it.
+    /// </summary>
+    public Action<string> SharingTimedOut { get; set; } = static _ => { };
+
+    /// <summary>An open file is in nobody's way on other nodes any more; harmless a second time.</summary>
+    public void ReleaseClaim(OpenFile file)
+    {
+        if (_shares is not null && _claims.TryRemove(file, out var claim))
+            _shares.Release(claim);
+    }
+
+    // As on NTFS, who wants neither contents nor name denies nothing either. None as well on a node that is alone.
+    private ShareBits BitsOf(AccessRights granted, FileShare share = ShareAll)
+    {
+        if (_shares is null)
+            return ShareBits.None;
+        var uses = ((granted & (AccessRights.ReadData | AccessRights.Execute)) != 0 ? ShareBits.Reads : 0)
+            | ((granted & (AccessRights.WriteData | AccessRights.AppendData)) != 0 ? ShareBits.Writes : 0)
+            | ((granted & AccessRights.Delete) != 0 ? ShareBits.Deletes : 0);
+        var denials = ((share & FileShare.Read) == 0 ? ShareBits.DeniesReading : 0)
+            | ((share & FileShare.Write) == 0 ? ShareBits.DeniesWriting : 0)
+            | ((share & FileShare.Delete) == 0 ? ShareBits.DeniesDeleting : 0);
+        return uses == ShareBits.None ? uses : uses | denials;
+    }
+
+    private static ShareKey ShareKeyOf(OpenFile file) =>
+        new(file.Ino, file.Stream is null ? 0 : Crc32C.Compute(file.Stream) | 1);
+
+    private async ValueTask<NtStatus> AcquireAsync(ShareClaim claim, string path, CancellationToken cancellationToken)
+    {
+        var error = claim.Bits == ShareBits.None ? FsError.None : await _shares!.AcquireAsync(claim, cancellationToken);
+        if (error == FsError.Cancelled)
+            SharingTimedOut(path);
+        return error == FsError.WouldBlock ? NtStatus.SharingViolation : StatusMap.Of(error);
+    }
+
+    private void Release(ShareClaim claim)
+    {
+        if (claim.Bits != ShareBits.None)
+            _shares!.Release(claim);
+    }
+
+    private Action<ulong> ClaimOnCreation(ShareBits bits) =>
+        ino => _shares!.AcquireNew(new ShareClaim(new ShareKey(ino), bits));
+
+    // Whoever had the file until now may have changed, renamed or deleted it since it was found: so it is looked for
+    // once more. FileInvalid: the path leads to another one by now.
+    private async ValueTask<Answer<OpenedFile>> ClaimOrCloseAsync(
+        string path, OpenedFile opened, ShareBits bits, CancellationToken cancellationToken)
+    {
+        var file = opened.File;
+        var claim = new ShareClaim(ShareKeyOf(file), bits);
+        Answer<FileFacts> facts = await AcquireAsync(claim, file.Path, cancellationToken);
+        if (facts.Status == NtStatus.Success)
+        {
+            _claims[file] = claim;
+            byte[] name = RentName();
+            var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
+            ReturnName(name);
+            facts = found.Status != NtStatus.Success ? found.Status
+                : found.Ino != file.Ino ? NtStatus.FileInvalid
+                : await DescribeAsync(file, found.Item, cancellationToken);
+        }
+
+        if (facts.Status == NtStatus.Success)
+            return opened with { Facts = facts.Value };
+        Close(file);
+        return facts.Status;
+    }
+}

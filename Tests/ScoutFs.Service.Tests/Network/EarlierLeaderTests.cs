@@ -1,0 +1,58 @@
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Service.Clusters;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Tests.Network;
+
+/// <summary>A leader whose hello has no features. It hangs up on every frame that needs one.</summary>
+[CancelAfter(120_000)]
+internal sealed class EarlierLeaderTests
+{
+    [Test]
+    public async Task ShareModes_UnderAnEarlierRelease_CountOnEachNodeUntilTheNextLeader()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
+        var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+        var earlier = await cluster.MountAsync(2, features: LinkFeatures.None);
+        Assert.That(await nodes[0].ClaimAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock));
+
+        // Requests are under way while the leader changes.
+        var moving = MoveLeaderAsync(2, nodes[0], nodes[1], earlier);
+        for (ulong ino = 100; !moving.IsCompleted; ino++)
+        {
+            Assert.That(await nodes[1].ClaimAsync(ino), Is.EqualTo(FsError.None));
+            await Task.Delay(10, GrpcCluster.Token);
+        }
+
+        await moving;
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(await nodes[0].ClaimAsync(2), Is.EqualTo(FsError.None));
+        Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Has.One.Contains("earlier release"));
+        Assert.That(((INodeReceiver)earlier.Node).Counters[Counter.NetRecvError], Is.Zero);
+
+        await MoveLeaderAsync(0, nodes[0], nodes[1], earlier);
+        Assert.That(await nodes[1].ClaimAsync(2), Is.EqualTo(FsError.WouldBlock));
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock), "both have it, and nobody joins");
+        Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Is.Empty);
+        await cluster.UnmountAsync();
+    }
+
+    // On a slow machine another one may win the election.
+    private static async Task MoveLeaderAsync(int slot, params GrpcMember[] nodes)
+    {
+        while (!nodes[slot].Node.IsLeading)
+        {
+            foreach (var node in nodes)
+                _ = await node.Node.HandOverAsync(slot, GrpcCluster.Token);
+            await Task.Delay(10, GrpcCluster.Token);
+        }
+
+        // Each has to ask the new leader for the directory.
+        for (int i = 0; i < nodes.Length; i++)
+            _ = await nodes[i].CreateAsync($"{i} under {slot}");
+    }
+}
