@@ -3,6 +3,19 @@ using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Cluster.Locks;
 
+/// <summary>The three lists of a lock.</summary>
+internal enum LockStage : byte
+{
+    /// <summary>Asked for.</summary>
+    Requested,
+
+    /// <summary>Held.</summary>
+    Granted,
+
+    /// <summary>Held and asked to be lowered.</summary>
+    Invalidated,
+}
+
 /// <summary>What one mount has to do with one lock: asks for it, holds it or is giving it up.</summary>
 internal sealed class LockEntry
 {
@@ -21,18 +34,24 @@ internal sealed class LockEntry
     /// <summary>The lock.</summary>
     public ServedLock Lock = null!;
 
-    /// <summary>The list of <see cref="Lock"/> that the entry is in.</summary>
-    public LockEntryList? List;
+    /// <summary>Which list of <see cref="Lock"/> the entry is in.</summary>
+    public LockStage Stage;
 
     /// <summary>Neighbours in <see cref="List"/>.</summary>
     public LockEntry? Previous, Next;
 
     /// <summary>Neighbours in the list of the mount's entries; the next free entry while it is free.</summary>
     public LockEntry? PreviousOfMount, NextOfMount;
+
+    /// <summary>The list of its stage.</summary>
+    public ref LockEntryList List => ref Stage == LockStage.Requested ? ref Lock.Requested
+        : ref Stage == LockStage.Granted ? ref Lock.Granted
+        : ref Lock.Invalidated;
 }
 
 /// <summary>A list in order of arrival, linked through its entries so that removal needs no search.</summary>
-internal sealed class LockEntryList
+/// <remarks>It lies inside its lock: with many locks every further object is a wait for memory.</remarks>
+internal struct LockEntryList
 {
     /// <summary>Oldest entry.</summary>
     public LockEntry? First { get; private set; }
@@ -43,7 +62,6 @@ internal sealed class LockEntryList
     /// <summary>Puts an entry that is in no list at the end.</summary>
     public void Add(LockEntry entry)
     {
-        entry.List = this;
         entry.Previous = Last;
         entry.Next = null;
         if (Last is null)
@@ -64,12 +82,11 @@ internal sealed class LockEntryList
             Last = entry.Previous;
         else
             entry.Next.Previous = entry.Previous;
-        entry.List = null;
         entry.Previous = entry.Next = null;
     }
 
     /// <summary>The mount's entry, or null; a list has at most one.</summary>
-    public LockEntry? Find(ulong rid)
+    public readonly LockEntry? Find(ulong rid)
     {
         for (var entry = First; entry is not null; entry = entry.Next)
         {
@@ -97,13 +114,13 @@ internal sealed class ServedLock
     public bool IsFree;
 
     /// <summary>Held.</summary>
-    public LockEntryList Granted { get; } = new();
+    public LockEntryList Granted;
 
     /// <summary>Asked for, oldest first: nobody overtakes.</summary>
-    public LockEntryList Requested { get; } = new();
+    public LockEntryList Requested;
 
     /// <summary>Held and asked to be lowered.</summary>
-    public LockEntryList Invalidated { get; } = new();
+    public LockEntryList Invalidated;
 
     /// <summary>True when no mount has to do with the lock.</summary>
     public bool IsIdle => Granted.First is null && Requested.First is null && Invalidated.First is null;

@@ -101,7 +101,7 @@ public sealed class LockServer
             var served = FindOrAdd(held.Key);
             if (served.Granted.Find(rid) is not null)
                 return FsError.Invalid;
-            served.Granted.Add(NewEntry(served, rid, requestId: 0, (LockMode)held.NewMode));
+            AddEntry(served, LockStage.Granted, rid, requestId: 0, (LockMode)held.NewMode);
             _port.RaiseSeq(held.WriteSeq);
             from = held.Key.Next();
         }
@@ -130,7 +130,7 @@ public sealed class LockServer
         var served = FindOrAdd(request.Key);
         if (served.Requested.Find(rid) is not null)
             return FsError.Invalid;
-        served.Requested.Add(NewEntry(served, rid, requestId, (LockMode)request.NewMode));
+        AddEntry(served, LockStage.Requested, rid, requestId, (LockMode)request.NewMode);
         Process(served);
         return FsError.None;
     }
@@ -157,7 +157,7 @@ public sealed class LockServer
         else
         {
             entry.Mode = mode;
-            Move(entry, served.Granted);
+            Move(entry, LockStage.Granted);
         }
 
         Process(served);
@@ -209,10 +209,11 @@ public sealed class LockServer
 
     private static bool IsMode(byte mode) => mode <= (byte)LockMode.WriteOnly;
 
-    private static void Move(LockEntry entry, LockEntryList list)
+    private static void Move(LockEntry entry, LockStage stage)
     {
-        entry.List!.Remove(entry);
-        list.Add(entry);
+        entry.List.Remove(entry);
+        entry.Stage = stage;
+        entry.List.Add(entry);
     }
 
     private static void Describe(TextWriter writer, string title, LockEntryList list)
@@ -257,7 +258,7 @@ public sealed class LockServer
                 held.Target = isAlone && held.Mode == LockMode.Write && request.Mode == LockMode.Read
                     ? LockMode.Read
                     : LockMode.Null;
-                Move(held, served.Invalidated);
+                Move(held, LockStage.Invalidated);
                 _port.SendInvalidation(held.Rid, new WireLock
                 {
                     Key = served.Key,
@@ -293,7 +294,7 @@ public sealed class LockServer
         if (request.Mode == LockMode.Null)
             Free(request);
         else
-            Move(request, served.Granted);
+            Move(request, LockStage.Granted);
         _port.SendGrant(rid, requestId, grant);
     }
 
@@ -342,7 +343,7 @@ public sealed class LockServer
         _freeLocks.Push(served);
     }
 
-    private LockEntry NewEntry(ServedLock served, ulong rid, ulong requestId, LockMode mode)
+    private void AddEntry(ServedLock served, LockStage stage, ulong rid, ulong requestId, LockMode mode)
     {
         var entry = _freeEntries;
         if (entry is null)
@@ -365,12 +366,13 @@ public sealed class LockServer
         if (entry.NextOfMount is not null)
             entry.NextOfMount.PreviousOfMount = entry;
         _mounts[rid] = entry;
-        return entry;
+        entry.Stage = stage;
+        entry.List.Add(entry);
     }
 
     private void Free(LockEntry entry)
     {
-        entry.List!.Remove(entry);
+        entry.List.Remove(entry);
         if (entry.NextOfMount is not null)
             entry.NextOfMount.PreviousOfMount = entry.PreviousOfMount;
         if (entry.PreviousOfMount is not null)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.CompilerServices;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 
@@ -10,16 +11,16 @@ namespace ScoutFs.Volume.Locking;
 public sealed class ClusterLock
 {
     /// <summary>Users by mode.</summary>
-    internal readonly int[] Users = new int[4];
+    internal InlineArray4<int> Users;
 
-    /// <summary>Requests of the leader that are not answered yet, in order of arrival.</summary>
-    internal readonly Queue<(ulong RequestId, WireLock Message)> Invalidations = new();
+    // Most locks never need one, and a mount keeps up to 100,000 of them.
+    private Queue<(ulong RequestId, WireLock Message)>? _invalidations;
 
     /// <summary>Completed at the next change that a waiter may have waited for.</summary>
     internal TaskCompletionSource? Changed;
 
-    /// <summary>Those who wait for a mode.</summary>
-    internal readonly List<LockWaiter> Waiters = [];
+    /// <summary>Those who wait for a mode; null: nobody.</summary>
+    internal List<LockWaiter>? Waiters;
 
     /// <summary>Waiters that were granted the lock and have not come to use it yet.</summary>
     internal int CountPromised;
@@ -82,11 +83,17 @@ public sealed class ClusterLock
     /// <summary>Last transaction in which a writer used the lock.</summary>
     public ulong DirtyTransSeq { get; internal set; }
 
+    /// <summary>Requests of the leader that are not answered yet, in order of arrival.</summary>
+    internal Queue<(ulong RequestId, WireLock Message)> Invalidations => _invalidations ??= new();
+
+    /// <summary>How many of them there are.</summary>
+    internal int CountInvalidations => _invalidations?.Count ?? 0;
+
     /// <summary>Operations that use it now.</summary>
     public int CountUsers => Users[1] + Users[2] + Users[3];
 
     /// <summary>Another mount waits until it is given up.</summary>
-    public bool IsWantedElsewhere => IsInvalidating || Invalidations.Count > 0;
+    public bool IsWantedElsewhere => IsInvalidating || CountInvalidations > 0;
 
     /// <summary>Whether a few blocks of a file should be moved rather than overwritten: where nodes write by turns, a
     /// commit for each turn is spared. Counts them.</summary>
@@ -102,7 +109,7 @@ public sealed class ClusterLock
 
     /// <summary>True while nobody uses it, wants it or takes it away.</summary>
     internal bool IsIdle => CountUsers == 0
-        && CountPromised == 0 && !IsRequested && !IsInvalidating && Invalidations.Count == 0;
+        && CountPromised == 0 && !IsRequested && !IsInvalidating && CountInvalidations == 0;
 }
 
 /// <summary>One user to be of a lock.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 
@@ -71,8 +72,8 @@ public sealed partial class LockClient
     {
         TakenAt(clusterLock.Range.Start) = (clusterLock.Range.Start, _time.GetTimestamp());
         var wanted = LockMode.Null;
-        bool mayEnter = clusterLock.Waiters.Count == 0 || IsIsolated || _isShutDown;
-        foreach (var waiter in clusterLock.Waiters)
+        bool mayEnter = clusterLock.Waiters is null || IsIsolated || _isShutDown;
+        foreach (var waiter in CollectionsMarshal.AsSpan(clusterLock.Waiters))
         {
             mayEnter |= Covers(clusterLock.Mode, waiter.Mode);
             if (wanted == LockMode.Null || Covers(waiter.Mode, wanted))
@@ -81,7 +82,7 @@ public sealed partial class LockClient
 
         if (mayEnter)
             Wake(clusterLock);
-        else if (clusterLock.Invalidations.Count == 0 && !clusterLock.IsRequested)
+        else if (clusterLock.CountInvalidations == 0 && !clusterLock.IsRequested)
             Request(clusterLock, wanted);
     }
 }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
@@ -122,7 +123,7 @@ public sealed partial class LockClient : ILockMessages
         _counters.AddGated(Counter.LockUnlock);
         if (mode != LockMode.Read)
             clusterLock.DirtyTransSeq = transSeq;
-        if (clusterLock.Invalidations.Count > 0)
+        if (clusterLock.CountInvalidations > 0)
             StartInvalidation(clusterLock);
         Settle(clusterLock);
     }
@@ -148,7 +149,7 @@ public sealed partial class LockClient : ILockMessages
 
         // The next invalidation may be right behind, and would take the lock away before those who waited for it have
         // woken up; two mounts could pass it to and fro for ever.
-        foreach (var waiter in clusterLock.Waiters)
+        foreach (var waiter in CollectionsMarshal.AsSpan(clusterLock.Waiters))
         {
             if (waiter.IsPromised || !Covers(mode, waiter.Mode))
                 continue;
@@ -213,7 +214,7 @@ public sealed partial class LockClient : ILockMessages
         WakeAll();
         foreach (var clusterLock in _locks.Values)
         {
-            while (clusterLock.Invalidations.Count > (clusterLock.IsInvalidating ? 1 : 0))
+            while (clusterLock.CountInvalidations > (clusterLock.IsInvalidating ? 1 : 0))
             {
                 var (requestId, message) = clusterLock.Invalidations.Dequeue();
                 Answer(requestId, message, LockMode.Null);
@@ -255,7 +256,7 @@ public sealed partial class LockClient : ILockMessages
     {
         if (!Covers(clusterLock.Mode, mode))
             return false;
-        if (clusterLock.Invalidations.Count == 0
+        if (clusterLock.CountInvalidations == 0
             || Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, mode))
         {
             return true;
@@ -279,7 +280,9 @@ public sealed partial class LockClient : ILockMessages
             bool isCancelled = await changed.OrCancelledAsync(cancellationToken) != FsError.None;
             lock (_gate)
             {
-                _ = clusterLock.Waiters.Remove(waiter);
+                _ = clusterLock.Waiters!.Remove(waiter);
+                if (clusterLock.Waiters.Count == 0)
+                    clusterLock.Waiters = null;
                 if (waiter.IsPromised)
                     clusterLock.CountPromised--;
                 if (isCancelled || IsIsolated || _isShutDown)
@@ -320,20 +323,20 @@ public sealed partial class LockClient : ILockMessages
         }
 
         Unlist(clusterLock);
-        if (clusterLock.Invalidations.Count > 0)
+        if (clusterLock.CountInvalidations > 0)
             clusterLock.IsMissed = true;
         else if (!clusterLock.IsRequested && !Covers(clusterLock.Mode, mode))
             Request(clusterLock, mode);
 
         clusterLock.Changed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed = clusterLock.Changed.Task;
-        clusterLock.Waiters.Add(waiter);
+        (clusterLock.Waiters ??= []).Add(waiter);
         return clusterLock;
     }
 
     private void StartInvalidation(ClusterLock clusterLock)
     {
-        if (clusterLock.IsInvalidating || clusterLock.IsKept || clusterLock.Invalidations.Count == 0
+        if (clusterLock.IsInvalidating || clusterLock.IsKept || clusterLock.CountInvalidations == 0
             || clusterLock.CountPromised > 0)
         {
             return;
