@@ -14,8 +14,11 @@ namespace ScoutFs.Cluster.Quorum;
 /// </remarks>
 public sealed class LinuxSlots : IDisposable
 {
-    // Nodes of this product send datagrams, too. Nobody need read the disk for each.
+    // Nodes of this product send heartbeats so, too. Nobody need read the disk for each.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    // Whoever sends anything else may lead in a moment. A member is there for longer than this before it stands.
+    private static readonly TimeSpan ElectionLookInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly QuorumRecords _records;
     private readonly TimeProvider _time;
@@ -44,7 +47,7 @@ public sealed class LinuxSlots : IDisposable
     /// says nothing until it is elected.</remarks>
     public bool Has(int slot)
     {
-        if (TryBeginLook(slot))
+        if (TryBeginLook(slot, LookInterval))
             _ = LookAsync(slot);
         return (Members & (1 << slot)) != 0;
     }
@@ -65,7 +68,8 @@ public sealed class LinuxSlots : IDisposable
     {
         if ((Members & (1 << message.From)) != 0)
             return Has(message.From);
-        if (!TryBeginLook(message.From))
+        bool isHeartbeat = message.Kind == QuorumMessageKind.Heartbeat;
+        if (!TryBeginLook(message.From, isHeartbeat ? LookInterval : ElectionLookInterval))
             return false;
         await LookAsync(message.From);
         return (Members & (1 << message.From)) != 0;
@@ -84,11 +88,12 @@ public sealed class LinuxSlots : IDisposable
         _records.Dispose();
     }
 
-    private bool TryBeginLook(int slot)
+    private bool TryBeginLook(int slot, TimeSpan interval)
     {
         lock (_latch)
         {
-            if (_isClosed || (_looks[slot] is { } last && _time.GetElapsedTime(last) < LookInterval))
+            bool isKnown = _looks[slot] is { } last && _time.GetElapsedTime(last) < interval;
+            if (_isClosed || isKnown || _underWay >= FormatConstants.QuorumSlots)
                 return false;
             _looks[slot] = _time.GetTimestamp();
             _underWay++;

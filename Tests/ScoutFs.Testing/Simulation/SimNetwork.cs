@@ -109,11 +109,14 @@ public sealed class SimNetwork
     internal void Schedule(long delayTicks, Action action) => _ = _scheduler.Schedule(delayTicks, action);
 
     internal SimPeer? Find(QuorumSlot slot) =>
-        _peers.FindLast(peer => peer.IsThere && peer.Slot is { } own && own.Address == slot.Address
-            && own.Port == slot.Port);
+        _peers.FindLast(peer => peer.Slot is { } own && own.Address == slot.Address && own.Port == slot.Port)
+            is { IsThere: true } found ? found : null;
 
     internal void Send(SimPeer from, QuorumSlot to, QuorumMessage message, bool isProtected = true)
     {
+        // It knocks now, whatever becomes of the message, at a port that the Linux module opens only while it leads.
+        if (isProtected && Find(to) is { IsLinux: true, IsLeading: true } called && Passes(from, called))
+            Violation ??= $"slot {message.From} calls a leader with the Linux module as if it were none";
         int copies = _prng.NextInt32(1000) < LossPerMille ? 0 : _prng.NextInt32(1000) < LossPerMille ? 2 : 1;
         for (int i = 0; i < copies; i++)
         {
@@ -132,11 +135,9 @@ public sealed class SimNetwork
         }
     }
 
-    // Heartbeats go as datagrams, too. Everything else that is protected knocks at a port that only leaders open.
-    private void HearLinux(SimPeer peer, QuorumMessage message, bool isProtected)
+    // Heartbeats go as datagrams, too.
+    private static void HearLinux(SimPeer peer, QuorumMessage message, bool isProtected)
     {
-        if (isProtected && peer.IsLeading)
-            Violation ??= $"slot {message.From} calls a leader with the Linux module as if it were none";
         if (!isProtected || message.Kind == QuorumMessageKind.Heartbeat)
             peer.Receiver?.OnMessage(message);
     }
