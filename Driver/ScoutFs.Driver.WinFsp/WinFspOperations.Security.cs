@@ -19,7 +19,7 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] DefaultAclXattr = PosixAcl.DefaultName.ToArray();
 
     // Whoever sets a part of a descriptor keeps what others have set meanwhile.
-    private readonly SemaphoreSlim _securityTurn = new(1);
+    private readonly Turns _securityTurn = new();
 
     private readonly KnownDescriptor?[] _descriptors = new KnownDescriptor?[256];
 
@@ -62,7 +62,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _ = _securityTurn.Release();
+            _securityTurn.Leave();
         }
     }
 

@@ -18,7 +18,7 @@ internal readonly record struct StreamFacts(string Name, ulong SizeBytes, ulong 
 internal sealed partial class WinFspOperations
 {
     // Who writes into a stream reads it first; under another name of the file the system does not keep others away.
-    private readonly SemaphoreSlim _streamTurn = new(1);
+    private readonly Turns _streamTurn = new();
 
     /// <summary>Lists the streams of an open file.</summary>
     public async ValueTask<Answer<List<StreamFacts>>> ListStreamsAsync(
@@ -144,7 +144,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _ = _streamTurn.Release();
+            _streamTurn.Leave();
         }
 
         // Nobody else's turn waits for the disks.
@@ -163,7 +163,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _ = _streamTurn.Release();
+            _streamTurn.Leave();
         }
     }
 

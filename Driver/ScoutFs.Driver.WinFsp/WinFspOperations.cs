@@ -179,8 +179,6 @@ internal sealed partial class WinFspOperations : IDisposable
     public void Dispose()
     {
         _recalls.Dispose();
-        _streamTurn.Dispose();
-        _securityTurn.Dispose();
         foreach (var file in _open.Clear())
         {
             ReleaseClaim(file);

@@ -1,4 +1,5 @@
 using System.Threading;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
@@ -18,7 +19,7 @@ internal sealed class FoldIndex
     private ulong _nextPos;
 
     /// <summary>Whoever reads the directory to add to the index.</summary>
-    public SemaphoreSlim Turn { get; } = new(1);
+    public Turns Turn { get; } = new();
 
     /// <summary>All names below this position are in the index; 0: none was read yet.</summary>
     public ulong NextPos

@@ -58,7 +58,7 @@ internal sealed class FoldIndexes
     public void Add(ulong directory, ulong pos, ReadOnlySpan<byte> name)
     {
         // Whoever reads the directory sees the name himself.
-        if (Find(directory) is not { } index || !index.Turn.Wait(0))
+        if (Find(directory) is not { } index || !index.Turn.TryEnter())
             return;
         if (index.NextPos == pos && index.Count < _maxEntries)
         {
@@ -66,7 +66,7 @@ internal sealed class FoldIndexes
             index.NextPos = pos + 1;
         }
 
-        _ = index.Turn.Release();
+        index.Turn.Leave();
         if (index.Bytes != index.CountedBytes)
             Account(directory, index);
     }
@@ -105,7 +105,7 @@ internal sealed class FoldIndexes
         }
         finally
         {
-            _ = index.Turn.Release();
+            index.Turn.Leave();
             Account(directory, index);
         }
     }

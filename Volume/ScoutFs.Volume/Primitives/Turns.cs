@@ -14,6 +14,17 @@ public sealed class Turns
     private readonly Queue<TaskCompletionSource<FsError>> _waiting = new();
     private bool _isTaken;
 
+    /// <summary>Takes a turn if nobody has one.</summary>
+    public bool TryEnter()
+    {
+        lock (_latch)
+        {
+            bool wasFree = !_isTaken;
+            _isTaken = true;
+            return wasFree;
+        }
+    }
+
     /// <summary>Waits for a turn, which whoever gets it ends with <see cref="Leave"/>.</summary>
     /// <returns>None; Cancelled when the wait was given up, and there is no turn to end.</returns>
     public async ValueTask<FsError> EnterAsync(CancellationToken cancellationToken)

@@ -23,11 +23,6 @@ public static class Waits
         }
     }
 
-    /// <summary>Waits for a turn, which whoever gets it gives back.</summary>
-    /// <returns>None; Cancelled when the wait was given up, and there is no turn to give back.</returns>
-    public static ValueTask<FsError> EnterAsync(this SemaphoreSlim turn, CancellationToken cancellationToken) =>
-        turn.WaitAsync(cancellationToken).OrCancelledAsync(CancellationToken.None);
-
     /// <summary>Lets time pass.</summary>
     /// <returns>False when the wait was given up.</returns>
     public static async ValueTask<bool> DelayAsync(
