@@ -34,6 +34,13 @@ internal sealed class NodeMetrics : IDisposable
             "waiting_for_data",
             () => (long)_node.CountWaiting,
             description: "Operations that wait for archived contents.");
+        OfCluster("term", "Term of the leader.", static cluster => (long)cluster.Term);
+        OfCluster("leading", "1 on the node that leads.", static cluster => cluster.IsLeading ? 1 : 0);
+        OfCluster("connected", "1 while the node has a leader.", static cluster => cluster.Leader.Length > 0 ? 1 : 0);
+        OfCluster("locks", "Locks that the mount has.", static cluster => (long)cluster.Locks);
+        OfCluster("lock_waits", "Operations that wait for a lock.", static cluster => (long)cluster.LockWaits);
+        _ = _meter.CreateObservableGauge(
+            "cluster_session_seconds", ReadSessions, description: "Age of each mount's session, on the leader's node.");
         Count("fences", "Mounts of other nodes cut off.", () => (ulong)(_node.Fences?.CountFenced ?? 0));
         _ = _meter.CreateObservableGauge(
             "fence_wait_seconds",
@@ -69,6 +76,19 @@ internal sealed class NodeMetrics : IDisposable
 
     private void Gauge(string name, string description, Func<Space, ulong> read) => _ = _meter.CreateObservableGauge(
         name, () => (long)read(Volatile.Read(ref _space)), description: description);
+
+    private void OfCluster(string name, string description, Func<ClusterStatus, long> read) =>
+        _ = _meter.CreateObservableGauge(
+            "cluster_" + name,
+            () => _node.ClusterStatus is { } cluster ? new[] { new Measurement<long>(read(cluster)) } : [],
+            description: description);
+
+    private IEnumerable<Measurement<long>> ReadSessions() =>
+        (_node.ClusterStatus?.Sessions ?? []).Select(static session => new Measurement<long>(
+            (long)session.AgeSeconds,
+            new("rid", session.Rid.ToString("x16", CultureInfo.InvariantCulture)),
+            new("address", session.Address),
+            new("state", session.State.ToString().ToLowerInvariant())));
 
     private IEnumerable<Measurement<long>> ReadStates()
     {

@@ -157,6 +157,11 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Cuts off mounts of other nodes; null: the node has the volume alone, or has not begun.</summary>
     public NodeFences? Fences => _fences;
 
+    /// <summary>The node's part in its cluster, from memory; null: it has the volume alone.</summary>
+    public ClusterStatus? ClusterStatus => _fences is { } fences
+        ? ClusterStatusText.Of(Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint)
+        : null;
+
     /// <summary>Operations that wait for archived contents.</summary>
     public int CountWaiting => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
 
@@ -370,12 +375,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             status.FormatVersion = mount.FileSystem.FormatVersion;
         }
 
-        if (_fences is not null)
-        {
-            status.Cluster = ClusterStatusText.Of(
-                Volatile.Read(ref _node) as ClusterNode, _fences, _plan.MountPoint);
-        }
-
+        status.Cluster = ClusterStatus;
         (status.State, status.Message) = Condition;
         lock (_lock)
         {

@@ -77,6 +77,8 @@ internal sealed class FenceMountTests
         // The first to mount leads.
         var dead = await StatusAsync(0);
         Assert.That((bool)dead["cluster"]!["is_leading"]!, Is.True);
+        Assert.That((string)dead["cluster"]!["leader"]!, Does.StartWith("127.0.0.1:"));
+        Assert.That(dead["cluster"]!["sessions"]![0]!["age_seconds"], Is.Not.Null);
         await using (var file = File.Create(Path.Combine(_directories[0], "before")))
         {
             file.Write("safe"u8);
@@ -119,6 +121,9 @@ internal sealed class FenceMountTests
         await File.WriteAllTextAsync(_images.InDirectory("fence.off"), "");
         Assert.That(await File.ReadAllTextAsync(Path.Combine(_directories[1], "before")), Is.EqualTo("safe"));
         Assert.That(await ReadAsync("metrics"), Does.Contain("scoutfs_fences_total 1\n"));
+        Assert.That(
+            await ReadAsync("metrics"),
+            Does.Contain("scoutfs_cluster_leading 1\n").And.Contain("scoutfs_cluster_session_seconds{rid="));
     }
 
     private async Task<JsonNode> StatusAsync(int node) =>

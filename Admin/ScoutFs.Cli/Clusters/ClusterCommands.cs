@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -53,28 +52,11 @@ internal static class ClusterCommands
             if (!parse.GetValue(json))
             {
                 foreach (var session in sessions)
-                    console.Print(LineOf(session));
+                    console.Print(SessionText.LineOf(session));
                 return 0;
             }
 
-            CliJson.WriteDocument(console, writer =>
-            {
-                writer.WriteStartArray();
-                foreach (var session in sessions)
-                {
-                    writer.WriteStartObject();
-                    writer.WriteString("mount", NumberOf(session.Rid));
-                    writer.WriteString("address", session.Address);
-                    writer.WriteBoolean("voter", session.IsVoter);
-                    writer.WriteBoolean("leading", session.IsLeading);
-                    writer.WriteBoolean("own", session.IsOwn);
-                    if (session.State != SessionState.Unspecified)
-                        writer.WriteBoolean("connected", session.State == SessionState.Connected);
-                    writer.WriteEndObject();
-                }
-
-                writer.WriteEndArray();
-            });
+            CliJson.WriteDocument(console, writer => SessionText.Write(writer, sessions));
             return 0;
         });
         return command;
@@ -124,18 +106,4 @@ internal static class ClusterCommands
     private static async Task<NodeAdminClient> FindAsync(string directory, CancellationToken cancellationToken) =>
         await NodeAdminClient.FindAsync(directory, cancellationToken)
         ?? throw StatusCommand.NotMounted(MountPointPath.Resolve(directory));
-
-    private static string LineOf(Session session)
-    {
-        string[] parts =
-        [
-            session.IsLeading ? "leads" : session.IsVoter ? "votes" : "has no quorum slot",
-            .. session.State == SessionState.Disconnected ? new[] { "has lost its connection" } : [],
-            .. session.IsOwn ? new[] { "this one" } : [],
-        ];
-        string address = session.Address.Length > 0 ? session.Address : "alone";
-        return $"{NumberOf(session.Rid)}  {address,-15}  {string.Join(", ", parts)}";
-    }
-
-    private static string NumberOf(ulong rid) => rid.ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -56,6 +56,11 @@ internal static class NodeStatusText
         {
             yield return (
                 "cluster", string.Create(CultureInfo.InvariantCulture, $"{RoleOf(cluster)}, term {cluster.Term}"));
+            if (cluster.Leader.Length > 0)
+                yield return ("leader", cluster.Leader);
+            foreach (var session in cluster.Sessions)
+                yield return ("session", $"{SessionText.LineOf(session)}, for {Count(session.AgeSeconds)} s");
+            yield return ("locks", $"{Count(cluster.Locks)} held, {Count(cluster.LockWaits)} operations wait for one");
             foreach (string limit in cluster.Limits)
                 yield return ("limited", limit);
             foreach (var fence in cluster.Fences)
@@ -161,6 +166,10 @@ internal static class NodeStatusText
         writer.WriteBoolean("is_leading", cluster.IsLeading);
         writer.WriteNumber("term", cluster.Term);
         writer.WriteNumber("locks", cluster.Locks);
+        writer.WriteNumber("lock_waits", cluster.LockWaits);
+        writer.WritePropertyName("sessions");
+        SessionText.Write(writer, cluster.Sessions);
+        writer.WriteString("leader", cluster.Leader);
         writer.WriteString("leader_fault", cluster.LeaderFault);
         writer.WriteString("share_modes", cluster.ShareModes);
         writer.WriteStartArray("limits");

@@ -95,6 +95,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <summary>True while the node leads and serves the others.</summary>
     public bool IsLeading => _leadership.Status == LeaderServerStatus.Up;
 
+    /// <summary>Slot of the leader that the mount is connected with; null: with none.</summary>
+    public QuorumSlot? LeaderSlot => _seeker.Leader;
+
+    /// <summary>All mounts of the volume, from memory; null: the node does not lead.</summary>
+    public IReadOnlyList<ClusterMember>? LedMembers => IsLeading && _leadership.Term is { Leader: { } leader } term
+        ? MembersOf(leader.Commit.Stable.Clients.Select(static client => (client.Key, client.Value)), Rid, term)
+        : null;
+
     /// <summary>Why the node stopped leading the last time that nobody had asked it to; empty: it never did.</summary>
     public string LeaderFault { get; private set; } = "";
 
@@ -148,13 +156,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <returns>Null: they cannot be read at the moment.</returns>
     public async ValueTask<IReadOnlyList<ClusterMember>?> ListMembersAsync(CancellationToken cancellationToken)
     {
-        var term = IsLeading ? _leadership.Term : null;
-        var sessions = term?.Sessions;
+        if (LedMembers is { } members)
+            return members;
         List<(ulong Rid, MountedClient Client)>? clients = null;
 
         // Others may have to try again: a leader at work replaces what they read.
-        if (term?.Leader is { } leader)
-            clients = [.. leader.Commit.Stable.Clients.Select(static client => (client.Key, client.Value))];
         for (int attempt = 0; clients is null && attempt < MostReads; attempt++)
         {
             clients = await RecordedClients.ReadAsync(_meta, cancellationToken);
@@ -162,13 +168,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 return null;
         }
 
-        ulong leading = term is not null ? Rid : (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
-        return clients?.OrderBy(static client => client.Rid).Select(client => new ClusterMember(
-            client.Rid,
-            client.Client.Address,
-            (client.Client.Flags & MountedClient.FlagQuorum) != 0,
-            client.Rid == leading,
-            sessions?.IsConnected(client.Rid))).ToArray();
+        ulong leading = (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
+        return clients is null ? null : MembersOf(clients, leading, term: null);
     }
 
     /// <summary>Has another node lead, if this one does, and waits until one does.</summary>
@@ -243,6 +244,16 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Admission.FindObstacleAsync(address, cancellationToken);
 
     IFrameEndpoint? INodeReceiver.Accept(InetAddress peer) => _leadership.Accept(peer);
+
+    private static ClusterMember[] MembersOf(
+        IEnumerable<(ulong Rid, MountedClient Client)> clients, ulong leading, LeaderTerm? term) =>
+        [.. clients.OrderBy(static client => client.Rid).Select(client => new ClusterMember(
+            client.Rid,
+            client.Client.Address,
+            (client.Client.Flags & MountedClient.FlagQuorum) != 0,
+            client.Rid == leading,
+            term?.Sessions?.IsConnected(client.Rid),
+            term?.AgeOf(client.Rid)))];
 
     // The last majority leaves together. If its leader ended half way, the rest needs this node's vote for another one.
     private async ValueTask StayForOthersAsync()

@@ -1,9 +1,11 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
@@ -27,6 +29,7 @@ internal sealed class LeaderSeeker : IDisposable
     private volatile TaskCompletionSource? _connected;
     private volatile bool _isLinux;
     private long? _lostAt;
+    private volatile int _leaderNr = -1;
 
     /// <summary>Creates it for a mount's end of its session.</summary>
     public LeaderSeeker(NodeParts parts, LeaderChannel channel)
@@ -45,6 +48,9 @@ internal sealed class LeaderSeeker : IDisposable
     /// <summary>The leader that was called last runs the Linux module.</summary>
     public bool IsLinux => _isLinux;
 
+    /// <summary>Slot of the leader that the mount is connected with; null: with none. Any thread.</summary>
+    public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
+
     /// <summary>Connects again and again, until it is cancelled or the mount is cut off.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -55,6 +61,7 @@ internal sealed class LeaderSeeker : IDisposable
             {
                 long start = _parts.Time.GetTimestamp();
                 await StayAsync(end, cancellationToken);
+                _leaderNr = -1;
                 bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorLook;
                 _lostAt = _isLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
                 eager = _isLinux || wasShort ? 0 : EagerLooks;
@@ -103,6 +110,7 @@ internal sealed class LeaderSeeker : IDisposable
             ? await _parts.Network.ConnectToLinuxAsync(_channel, leader.Slot, both.Token)
             : await _parts.Network.ConnectAsync(_channel, leader.Slot, both.Token);
         _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
+        _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
         return error == FsError.None ? connected.Task : null;
     }
 

@@ -33,6 +33,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private readonly List<Task> _work = [];
     private LeaderServer? _leader;
 
+    // When each recorded mount was seen first; replaced as a whole.
+    private volatile Dictionary<ulong, long> _seen = [];
+
     /// <summary>Creates the term; nothing is read yet.</summary>
     /// <param name="parts">What the node stands on.</param>
     /// <param name="term">The term that the node was elected for.</param>
@@ -55,6 +58,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
     /// <summary>Completes with a sentence when the leader cannot go on.</summary>
     public Task<string> Ended => _ended.Task;
+
+    /// <summary>For how long a mount has been with this leader.</summary>
+    public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _parts.Time.GetElapsedTime(at) : default;
 
     /// <summary>Fences earlier leaders, reads the volume and begins to serve.</summary>
     /// <returns>Empty, or a sentence: why it cannot lead.</returns>
@@ -212,8 +218,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
         while (await DelayAsync(_parts.Timing.DeathLook))
         {
             var recovering = leader.Recovery.PendingRids;
-            var missing = leader.Commit.Stable.Clients.Keys
-                .Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
+            var rids = leader.Commit.Stable.Clients.Keys;
+            if (!rids.All(_seen.ContainsKey))
+                _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _parts.Time.GetTimestamp()));
+            var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
             foreach (ulong rid in absent.Keys.Where(rid => !missing.Contains(rid)).ToArray())
                 _ = absent.Remove(rid);
             foreach (ulong rid in missing)

@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Linq;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 
@@ -20,6 +21,9 @@ internal static class ClusterStatusText
             Term = node?.Term ?? 0,
             LeaderFault = node?.LeaderFault ?? "",
             Locks = (ulong)(node?.Mount.Locks.Count ?? 0),
+            LockWaits = (ulong)(node?.Mount.Locks.CountWaiting ?? 0),
+            Leader = node?.LeaderSlot is { } slot ? $"{slot.AddressText}:{slot.Port}" : "",
+            Sessions = { node?.LedMembers?.Select(member => ClusterView.SessionOf(member, node)) ?? [] },
             ShareModes = node is null ? "" : node.HasShareModes ? "cluster" : "node",
             Limits = { node is null ? [] : LimitsOf(node) },
         };

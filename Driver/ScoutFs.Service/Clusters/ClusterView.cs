@@ -18,8 +18,13 @@ internal static class ClusterView
         var members = await node.ListMembersAsync(cancellationToken) ?? throw new NodeException(
             "The mounts of the volume cannot be read at the moment. Try again; \"scoutfs status\" says whether the "
             + "node is well.");
-        var reply = new SessionsReply();
-        reply.Sessions.AddRange(members.Select(member => new Session
+        return new SessionsReply { Sessions = { members.Select(member => SessionOf(member, node)) } };
+    }
+
+    /// <summary>A mount as a node tells of it.</summary>
+    public static Session SessionOf(ClusterMember member, ClusterNode node)
+    {
+        var session = new Session
         {
             Rid = member.Rid,
             Address = TextOf(member.Address),
@@ -32,8 +37,10 @@ internal static class ClusterView
                 true => SessionState.Connected,
                 false => SessionState.Disconnected,
             },
-        }));
-        return reply;
+        };
+        if (member.Age is { } age)
+            session.AgeSeconds = (ulong)age.TotalSeconds;
+        return session;
     }
 
     /// <summary>Makes sure that a mount which an administrator takes for dead may be so.</summary>

@@ -59,6 +59,9 @@ public sealed partial class LockClient : ILockMessages
     /// <summary>Locks that are known, whatever their mode.</summary>
     public int Count => _locks.Count;
 
+    /// <summary>Operations that wait for a lock; any thread, for people.</summary>
+    public int CountWaiting { get; private set; }
+
     /// <summary>Grants so far; orders root reads against grants.</summary>
     public ulong GrantStamp { get; private set; }
 
@@ -281,6 +284,7 @@ public sealed partial class LockClient : ILockMessages
             lock (_gate)
             {
                 _ = clusterLock.Waiters!.Remove(waiter);
+                CountWaiting--;
                 if (clusterLock.Waiters.Count == 0)
                     clusterLock.Waiters = null;
                 if (waiter.IsPromised)
@@ -331,6 +335,7 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.Changed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed = clusterLock.Changed.Task;
         (clusterLock.Waiters ??= []).Add(waiter);
+        CountWaiting++;
         return clusterLock;
     }
 
