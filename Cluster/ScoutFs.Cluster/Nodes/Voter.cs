@@ -27,6 +27,9 @@ internal sealed class Voter : IDisposable
     // A voter that wakes later than this was kept from running, and knows nothing of the others' silence.
     private static readonly TimeSpan Timeliness = TimeSpan.FromMilliseconds(500);
 
+    // After so long without a message a member with the Linux module may lead where one of ours was (DEV-5).
+    private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
+
     private readonly NodeParts _parts;
     private readonly QuorumRecords _records;
     private readonly LinuxSlots _linux;
@@ -37,6 +40,7 @@ internal sealed class Voter : IDisposable
     private readonly QuorumEffects _effects = new();
     private readonly ITimer _timer;
     private bool _hasYielded;
+    private TimeSpan _lastSent;
 
     // Guarded by _latch.
     private readonly Lock _latch = new();
@@ -189,10 +193,8 @@ internal sealed class Voter : IDisposable
     // election that only one side knows of.
     private async ValueTask<QuorumLeader?> LookAtRecordsAsync()
     {
-        var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
-        if (error != FsError.None)
+        if (await ReadRecordsAsync() is not { } snapshot)
             return null;
-        _linux.Learn(snapshot);
         _member.RecordedTerm = snapshot.MaxTerm;
         return await ForeignLeader.FindAsync(snapshot, _parts, CancellationToken.None);
     }
@@ -259,6 +261,8 @@ internal sealed class Voter : IDisposable
         for (int i = 0; i < _effects.All.Count; i++)
         {
             var effect = _effects.All[i];
+            if (effect.Kind == QuorumEffectKind.Send)
+                await PrepareSendingAsync();
             if (IsIsolated())
                 break;
             switch (effect.Kind)
@@ -293,6 +297,25 @@ internal sealed class Voter : IDisposable
         _effects.Clear();
         if (IsIsolated())
             _member.Isolate();
+    }
+
+    // Who sends all the time looks at the slots meanwhile, and is not held up by a disk that hangs.
+    private async ValueTask PrepareSendingAsync()
+    {
+        if (Now - _lastSent > Absence)
+            _ = await ReadRecordsAsync();
+        _lastSent = Now;
+    }
+
+    private async ValueTask<QuorumSnapshot?> ReadRecordsAsync()
+    {
+        var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, CancellationToken.None);
+        if (error == FsError.Isolated)
+            Isolate();
+        if (error != FsError.None)
+            return null;
+        _linux.Learn(snapshot);
+        return snapshot;
     }
 
     // A flush that fails once is no reason to vote never again: where all voters had one, nobody could lead.

@@ -36,6 +36,14 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    public void MixedClusters_ThatFailedOnce_AnswerAsTheModel([Values(1669, 2817, 4321, 4627, 4833, 4864)] int seed)
+    {
+        var options = new ClusterOptions { HasLinux = true, CountOperations = 10, CountRounds = 2 };
+
+        Assert.That(new ClusterMachine(options with { HasFaults = seed % 2 != 0 }).Run((ulong)seed).Failure, Is.Null);
+    }
+
+    [Test]
     public void Nodes_ThatComeAndGoTogether_AllLeave()
     {
         // Disks as slow as they seem to programs of a busy machine.

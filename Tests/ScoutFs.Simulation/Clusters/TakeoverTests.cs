@@ -52,6 +52,24 @@ public sealed class TakeoverTests
         });
     }
 
+    [Test]
+    public void Leader_ThatStoodStill_DoesNotCallTheLinuxNodeThatLeadsNow()
+    {
+        var world = new ClusterWorld(1, slots: 2, SimLatency.Usual, new ClusterNodeOptions { Timing = Timing });
+        world.Scheduler.Run(async () =>
+        {
+            await world.FormatAsync();
+            await world.AllowLinuxAsync();
+            var pause = world.PauseAsync(await world.MountAsync(0), TimeSpan.FromSeconds(30));
+            await Task.Delay(TimeSpan.FromMilliseconds(10), world.Time);
+            var linux = await world.MountAsync(1, isLinux: true);
+            await pause;
+            await Task.Delay(Timing.Heartbeat, world.Time);
+            Assert.That(linux.Node!.IsLeading, Is.True);
+        });
+        Assert.That(world.Violation, Is.Null);
+    }
+
     // The time until another node has made a file that lasts.
     private static async Task<TimeSpan> KillLeaderAsync(ClusterWorld world)
     {
