@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Threading.Tasks;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse;
@@ -12,6 +13,7 @@ namespace ScoutFs.Driver.Fuse;
 internal sealed class SharedPages(FileSystem fs, OwnFiles files)
 {
     private const int FewFiles = 1024;
+    private const int MostAttempts = 3;
 
     // Files of which the kernel has asked for pages since they were dropped last; locked by itself, as is the limit.
     private readonly HashSet<ulong> _paged = [];
@@ -39,6 +41,19 @@ internal sealed class SharedPages(FileSystem fs, OwnFiles files)
         // Opening a file is enough, as the kernel is never told to keep its pages. Each by itself: one may have to wait
         // for the archive.
         foreach (ulong ino in inos)
-            _ = files.UseAsync(ino, static _ => { });
+            _ = DropAsync(ino);
+    }
+
+    // Others than root open by a path, which another node may just be changing.
+    private async Task DropAsync(ulong ino)
+    {
+        for (int attempt = 0; attempt < MostAttempts; attempt++)
+        {
+            if (!fs.IsInUse(ino) || await files.UseAsync(ino, static _ => { }))
+                return;
+        }
+
+        // With the next lock that goes.
+        OnRead(ino);
     }
 }

@@ -84,9 +84,10 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
         }
 
         _address = MachineAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
-        var (error, use) = await VolumeClaim.InspectAsync(_devices[0], cancellationToken);
-        var holders = use?.Holders ?? throw new VolumeException(
-            error, $"The mounts of the volume on {_paths[0]} cannot be read: {FsErrorTable.TextOf(error)}. Try again.");
+        var (_, use) = await VolumeClaim.InspectAsync(_devices[0], cancellationToken);
+        var holders = use is { IsComplete: true } ? use.Holders : throw new VolumeException(
+            FsError.Io,
+            $"The mounts of the volume on {_paths[0]} cannot be read. Try again; if it stays so, check the volume.");
 
         // Clients first: they are the ones that a leader will fence.
         _users = [.. holders.OrderBy(static holder => !holder.IsClient)

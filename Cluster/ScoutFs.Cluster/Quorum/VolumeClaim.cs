@@ -58,11 +58,18 @@ public sealed class VolumeClaim : IDisposable
     public static async ValueTask<(FsError Error, VolumeUse? Use)> InspectAsync(
         IBlockDevice meta, CancellationToken cancellationToken)
     {
-        var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
-        if (error != FsError.None)
-            return (error, null);
-        using var records = new QuorumRecords(meta, super);
-        return await InspectAsync(meta, super, records, cancellationToken);
+        // A leader at work replaces what is being read.
+        const int MostReads = 20;
+        for (int attempt = 1; ; attempt++)
+        {
+            var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
+            if (error != FsError.None)
+                return (error, null);
+            using var records = new QuorumRecords(meta, super);
+            var found = await InspectAsync(meta, super, records, cancellationToken);
+            if (found.Use is not { IsComplete: false } || attempt == MostReads)
+                return found;
+        }
     }
 
     /// <summary>Takes a volume.</summary>
@@ -164,7 +171,7 @@ public sealed class VolumeClaim : IDisposable
             return (FsError.None, VolumeUse.Of(quorum, clients));
 
         // A leader that is at work replaces blocks under us. Then its record says enough.
-        var use = VolumeUse.Of(quorum, []);
+        var use = VolumeUse.Of(quorum, []) with { IsComplete = false };
         return use.IsInUse && error != FsError.Cancelled ? (FsError.None, use) : (error, null);
     }
 

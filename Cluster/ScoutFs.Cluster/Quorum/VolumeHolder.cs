@@ -58,6 +58,9 @@ public sealed record VolumeHolder(
 /// <param name="Quorum">The quorum blocks.</param>
 public sealed record VolumeUse(IReadOnlyList<VolumeHolder> Holders, QuorumSnapshot Quorum)
 {
+    /// <summary>False: the mounted clients could not be followed, and only quorum members are listed.</summary>
+    public bool IsComplete { get; init; } = true;
+
     /// <summary>True unless everybody has left cleanly.</summary>
     public bool IsInUse => Holders.Count > 0;
 

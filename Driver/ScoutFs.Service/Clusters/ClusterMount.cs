@@ -69,15 +69,12 @@ internal static class ClusterMount
     public static async Task<IReadOnlyList<VolumeHolder>> FindLinuxClusterAsync(
         IBlockDevice meta, CancellationToken cancellationToken)
     {
-        // A leader at work replaces what is read. What is wrong with a volume that cannot be read, mounting says.
-        const int MostReads = 20;
-        for (int attempt = 0; attempt < MostReads; attempt++)
-        {
-            if (await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
-                return use.Quorum.Slots.Any(static slot => QuorumSnapshot.HasLinux(slot.Block)) ? use.Holders : [];
-        }
-
-        return [];
+        // What is wrong with a volume that cannot be read, mounting says.
+        var (_, use) = await VolumeClaim.InspectAsync(meta, cancellationToken);
+        if (use is null || !use.Quorum.Slots.Any(static slot => QuorumSnapshot.HasLinux(slot.Block)))
+            return [];
+        return use.IsComplete ? use.Holders : throw new NodeException(
+            $"The mounts of the volume on {meta.Name} cannot be read. Try again; if it stays so, check the volume.");
     }
 
     private static ClusterCredentials? ReadCredentials(NodeOptions options, ulong fsid)

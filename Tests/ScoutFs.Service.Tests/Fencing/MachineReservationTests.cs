@@ -63,6 +63,29 @@ internal sealed class MachineReservationTests
     }
 
     [Test]
+    public void Fence_OfAMountOfTheSameMachine_SucceedsOnlyOnceThatHasEnded()
+    {
+        JoinAll();
+        Assert.That(() => On(First).Fence(First), Throws.TypeOf<VolumeException>());
+        On(First).Join(isInUse: false);
+        _ = On(First).Fence(First);
+        Assert.That(Writable(First), Is.EqualTo(2));
+    }
+
+    [Test]
+    public void Join_AgainWhenAPathIsBack_RegistersIt()
+    {
+        var disk = _disks[0];
+        var machine = new MachineReservation(
+            [new DiskReservation("disk", [disk.Connect("a"), disk.Connect("b")], 0)], First.Address, [First]);
+        _ = disk.Broken.Add("b");
+        Assert.That(() => machine.Join(isInUse: true), Throws.TypeOf<VolumeException>());
+        disk.Broken.Clear();
+        machine.Join(isInUse: true);
+        Assert.That(disk.Keys, Has.Count.EqualTo(2));
+    }
+
+    [Test]
     public void Leave_OfAll_SetsTheDisksFreeWithTheLast()
     {
         JoinAll();

@@ -109,7 +109,8 @@ public sealed class DiskReservation : IDisposable
         return !answer.IsHeld || isReserved || missing.Length == 0 ? answer : new(
             ReservationState.Impossible,
             $"Reserving {Name} would cut off the nodes at {string.Join(", ", missing)}, which are not registered on "
-            + "it. Run \"scoutfs reservation join META DATA\" on each that has the Linux module.");
+            + "it. Run \"scoutfs reservation join META DATA\" on each that has the Linux module. If all mounts are "
+            + "certainly dead, mount one of this product with --take-over first.");
     }
 
     /// <summary>Registers the mount, before it writes anything.</summary>
@@ -141,9 +142,7 @@ public sealed class DiskReservation : IDisposable
             for (int turn = 0; turn < MostTurns; turn++)
             {
                 var answer = LookNow(out var keys);
-
-                // A machine has one mount at a time, so that any other of this one has ended.
-                ulong found = keys.FirstOrDefault(key => key != _key && gone.MayWriteBy(key));
+                ulong found = keys.FirstOrDefault(gone.MayWriteBy);
                 if (!answer.IsHeld || found == 0)
                     return answer;
                 var reply = Preempt(found);

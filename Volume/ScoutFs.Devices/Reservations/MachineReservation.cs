@@ -35,8 +35,9 @@ public sealed class MachineReservation(
         var ended = isInUse ? _machine : users.FirstOrDefault(user => user.Address == address, _machine);
         foreach (var (disk, state) in disks.Zip(states))
         {
-            if (!isInUse || state.Keys.Length == 0)
-                Require(disk.WithKey(ended.SuccessorKey).Enrol(state.Keys));
+            ulong key = isInUse ? state.Keys.FirstOrDefault(ended.SuccessorKey) : ended.SuccessorKey;
+            if (!isInUse || !state.IsReserved)
+                Require(disk.WithKey(key).Enrol(state.Keys));
         }
     }
 
@@ -48,6 +49,14 @@ public sealed class MachineReservation(
             FsError.Isolated,
             $"This machine is not registered on {disk.Name}: others have cut it off, or \"scoutfs reservation join\" "
             + "was not run on it.")).ToArray();
+        if (disks.Any(disk => Read(disk).Keys.Any(gone.MayWriteBy)))
+        {
+            throw new VolumeException(
+                FsError.VolumeInUse,
+                $"Mount {gone.Rid:x16} may be the one that this machine has now, and no machine can cut itself off. "
+                + "Another leader can; or unmount here with \"umount -f\", join, and mount again.");
+        }
+
         foreach (var disk in own)
             Require(disk.MayReserve(users.Where(user => user.Rid != gone.Rid)));
         foreach (var disk in own)
