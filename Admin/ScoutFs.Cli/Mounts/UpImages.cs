@@ -162,9 +162,13 @@ internal sealed record UpImages(string Meta, string Data)
         }
     }
 
+    // /dev/shm has ordinary files.
+    private static bool IsAmongDevices(string path) =>
+        path.StartsWith("/dev/", StringComparison.Ordinal) && !path.StartsWith("/dev/shm/", StringComparison.Ordinal);
+
     private async Task MakeAsync(CliConsole console, ulong? sizeBytes, CancellationToken cancellationToken)
     {
-        if (Meta.StartsWith("/dev/", StringComparison.Ordinal) || Data.StartsWith("/dev/", StringComparison.Ordinal))
+        if (IsAmongDevices(Meta) || IsAmongDevices(Data))
         {
             throw new VolumeException(
                 FsError.DeviceNotFound, $"There are no devices {Meta} and {Data}. Check the paths.");
