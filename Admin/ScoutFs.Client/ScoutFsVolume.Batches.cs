@@ -16,13 +16,18 @@ public sealed partial class ScoutFsVolume
     /// <param name="inos">Inode numbers, some hundreds. Those that are gone are left out.</param>
     /// <param name="cancellationToken">Gives up.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesAsync(
-        IEnumerable<ulong> inos, CancellationToken cancellationToken = default) => ListAsync(
-        _node.Archive.DescribeFilesAsync(inos, cancellationToken),
-        static file => new FileDescription(
-            ToState(file.State),
-            [.. file.Links.Select(link => new FileName(link.DirectoryIno, ArchiveClient.ToText(link.Name)))],
-            file.Xattrs.ToDictionary(xattr => ArchiveClient.ToText(xattr.Name), xattr => xattr.Value.ToByteArray())),
-        cancellationToken);
+        IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
+        ListAsync(_node.Archive.DescribeFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
+
+    /// <summary>As <see cref="DescribeFilesAsync"/>, and much faster: it waits neither for programs that write nor for
+    /// a commit.</summary>
+    /// <remarks>What programs have changed in mappings may be missing. A version is good only for comparing it with one
+    /// that another call has told: no copy may be named by it.</remarks>
+    /// <param name="inos">Inode numbers, some hundreds. Those that are gone are left out.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    public IAsyncEnumerable<FileDescription> GlanceAtFilesAsync(
+        IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
+        ListAsync(_node.Archive.GlanceAtFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
 
     /// <summary>Makes many changes in their order. When one fails, the others are made all the same, but for later ones
     /// of the same file.</summary>
@@ -42,4 +47,9 @@ public sealed partial class ScoutFsVolume
                 Errno = (int)failure.Errno,
             }));
     }
+
+    private static FileDescription ToDescription(Description file) => new(
+        ToState(file.State),
+        [.. file.Links.Select(link => new FileName(link.DirectoryIno, ArchiveClient.ToText(link.Name)))],
+        file.Xattrs.ToDictionary(xattr => ArchiveClient.ToText(xattr.Name), xattr => xattr.Value.ToByteArray()));
 }

@@ -93,6 +93,19 @@ public sealed partial class ScoutFsVolume : IDisposable
         };
     }
 
+    /// <summary>Returns when everything that was changed through this mount before is durable.</summary>
+    public Task SyncAsync(CancellationToken cancellationToken = default) =>
+        RunAsync(_node.Archive.SyncAsync(cancellationToken));
+
+    /// <summary>The same volume for as long as one mount lasts: afterwards all calls fail with
+    /// <see cref="ScoutFsError.NotMounted"/>, also when it is mounted again.</summary>
+    /// <remarks>Between two mounts the devices may have been set back to a snapshot. Then inode numbers, versions and
+    /// seqs are given out a second time, and those that a program still has mean something else.</remarks>
+    /// <param name="mountId">The mount's <see cref="VolumeState.MountId"/>.</param>
+    /// <returns>An object of its own, which the caller disposes.</returns>
+    public ScoutFsVolume ForMount(ulong mountId) =>
+        new(NodeAdminClient.Connect(_node.SocketPath, Fsid, mountId), MountPoint, Fsid);
+
     /// <summary>Ends all calls that are still running.</summary>
     public void Dispose() => _node.Dispose();
 

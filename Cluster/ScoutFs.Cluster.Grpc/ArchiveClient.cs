@@ -43,6 +43,10 @@ sealed class ArchiveClient
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) =>
         CallAsync(options => _calls.GetVolumeAsync(new VolumeRequest(), options), cancellationToken);
 
+    /// <summary>Makes durable what was changed through this mount.</summary>
+    public Task SyncAsync(CancellationToken cancellationToken) =>
+        CallAsync(options => _calls.SyncAsync(new SyncRequest(), options), cancellationToken);
+
     /// <summary>Whoever holds free blocks.</summary>
     public async Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken) =>
         (await CallAsync(options => _calls.ListAllocatorsAsync(new AllocatorsRequest(), options), cancellationToken))
@@ -192,11 +196,13 @@ sealed class ArchiveClient
 
     /// <summary>State, names and xattrs of many inodes, but for those that are gone.</summary>
     public IAsyncEnumerable<Description> DescribeFilesAsync(
-        IEnumerable<ulong> inos, CancellationToken cancellationToken)
-    {
-        var request = new DescribeFilesRequest { Inos = { inos } };
-        return ListAsync(options => _calls.DescribeFiles(request, options), piece => piece.Files, cancellationToken);
-    }
+        IEnumerable<ulong> inos, CancellationToken cancellationToken) =>
+        DescribeAsync(new DescribeFilesRequest { Inos = { inos } }, cancellationToken);
+
+    /// <summary>The same without waiting for writers; versions are good for comparing only.</summary>
+    public IAsyncEnumerable<Description> GlanceAtFilesAsync(
+        IEnumerable<ulong> inos, CancellationToken cancellationToken) =>
+        DescribeAsync(new DescribeFilesRequest { Inos = { inos }, IsGlance = true }, cancellationToken);
 
     /// <summary>Makes many changes.</summary>
     /// <returns>Those that failed.</returns>
@@ -354,4 +360,8 @@ sealed class ArchiveClient
                 yield return entry;
         }
     }
+
+    private IAsyncEnumerable<Description> DescribeAsync(
+        DescribeFilesRequest request, CancellationToken cancellationToken) =>
+        ListAsync(options => _calls.DescribeFiles(request, options), piece => piece.Files, cancellationToken);
 }

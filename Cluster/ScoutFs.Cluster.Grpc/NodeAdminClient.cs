@@ -20,9 +20,9 @@ sealed class NodeAdminClient : IDisposable
     private readonly NodeChannel _channel;
     private readonly NodeAdmin.NodeAdminClient _calls;
 
-    private NodeAdminClient(string socketPath, ulong? fsid = null)
+    private NodeAdminClient(string socketPath, ulong? fsid = null, ulong? rid = null)
     {
-        _channel = new NodeChannel(socketPath, fsid);
+        _channel = new NodeChannel(socketPath, fsid, rid);
         _calls = new NodeAdmin.NodeAdminClient(_channel.Calls);
         Archive = new ArchiveClient(_channel);
     }
@@ -41,7 +41,9 @@ sealed class NodeAdminClient : IDisposable
     /// <summary>A client of the node at a socket; connects with the first call.</summary>
     /// <param name="socketPath">Its socket or pipe.</param>
     /// <param name="fsid">Calls of <see cref="Archive"/> fail unless the node has this volume; null: any.</param>
-    public static NodeAdminClient Connect(string socketPath, ulong? fsid = null) => new(socketPath, fsid);
+    /// <param name="rid">They fail unless it is this mount; null: any.</param>
+    public static NodeAdminClient Connect(string socketPath, ulong? fsid = null, ulong? rid = null) =>
+        new(socketPath, fsid, rid);
 
     /// <summary>Asks all nodes of this machine that this user may ask for their status.</summary>
     /// <returns>Sockets and statuses, by socket; the status is null, and the failure says why, where a node does not

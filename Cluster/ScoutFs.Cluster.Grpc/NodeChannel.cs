@@ -23,13 +23,15 @@ internal sealed class NodeChannel : IDisposable
     // As archive.proto has them.
     private const string ErrnoTrailer = "scoutfs-errno";
     private const string FsidHeader = "scoutfs-fsid";
+    private const string RidHeader = "scoutfs-rid";
 
     private readonly GrpcChannel _channel;
 
     /// <summary>Connects with the first call.</summary>
     /// <param name="socketPath">Socket or pipe of the node.</param>
     /// <param name="fsid">The volume that calls are meant for; null: whatever the node has.</param>
-    public NodeChannel(string socketPath, ulong? fsid)
+    /// <param name="rid">The mount that they are meant for; null: any.</param>
+    public NodeChannel(string socketPath, ulong? fsid, ulong? rid)
     {
         SocketPath = socketPath;
         _channel = GrpcChannel.ForAddress("http://node", new GrpcChannelOptions
@@ -44,16 +46,7 @@ internal sealed class NodeChannel : IDisposable
             },
             DisposeHttpClient = true,
         });
-        Calls = _channel.CreateCallInvoker();
-        if (fsid is { } volume)
-        {
-            string number = volume.ToString(CultureInfo.InvariantCulture);
-            Calls = Calls.Intercept(headers =>
-            {
-                headers.Add(FsidHeader, number);
-                return headers;
-            });
-        }
+        Calls = WithHeader(WithHeader(_channel.CreateCallInvoker(), FsidHeader, fsid), RidHeader, rid);
     }
 
     /// <summary>Socket or pipe of the node.</summary>
@@ -118,6 +111,17 @@ internal sealed class NodeChannel : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _channel.Dispose();
+
+    private static CallInvoker WithHeader(CallInvoker calls, string name, ulong? number)
+    {
+        if (number?.ToString(CultureInfo.InvariantCulture) is not { } value)
+            return calls;
+        return calls.Intercept(headers =>
+        {
+            headers.Add(name, value);
+            return headers;
+        });
+    }
 
     private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
     {

@@ -42,6 +42,8 @@ internal sealed class FileTests
         using var volume = await MountedVolume.OpenAsync();
         var (_, ino) = await MountedVolume.MakeFileAsync(volume, "stays", [1]);
         var version = (await volume.GetFileAsync(ino, cancellationToken)).Version;
+        using var oneMount = volume.ForMount((await volume.GetStateAsync(cancellationToken)).MountId);
+        Assert.That((await oneMount.GetFileAsync(ino, cancellationToken)).Version, Is.EqualTo(version));
         var following = Calls.CatchAsync(
             () => Calls.ToListAsync(volume.ListWaitingAsync(follows: true, cancellationToken)));
         await MountedVolume.UnmountAsync();
@@ -58,6 +60,32 @@ internal sealed class FileTests
         }
 
         Assert.That((await volume.GetFileAsync(ino, cancellationToken)).Version, Is.EqualTo(version));
+        var refusal = await Calls.CatchAsync(() => oneMount.GetFileAsync(ino, cancellationToken));
+        Assert.That(refusal.Error, Is.EqualTo(ScoutFsError.NotMounted));
+        Assert.That(refusal.Message, Does.EndWith("was mounted anew."));
+    }
+
+    [Test]
+    public async Task Glance_AtAFileThatWasWrittenAgain_HasAnotherVersion(CancellationToken cancellationToken)
+    {
+        using var volume = await MountedVolume.OpenAsync();
+        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "glanced", [1]);
+        var told = (await volume.GetFileAsync(ino, cancellationToken)).Version;
+        var seen = await Calls.ToListAsync(volume.GlanceAtFilesAsync([1UL << 40, ino], cancellationToken));
+        Assert.That((seen.Count, seen[0].State.Version, seen[0].Names[0].Name), Is.EqualTo((1, told, "glanced")));
+        await File.WriteAllBytesAsync(path, [2], cancellationToken);
+        seen = await Calls.ToListAsync(volume.GlanceAtFilesAsync([ino], cancellationToken));
+        Assert.That(seen[0].State.Version, Is.Not.EqualTo(told));
+    }
+
+    [Test]
+    public async Task Sync_AfterAChange_HasItCommitted(CancellationToken cancellationToken)
+    {
+        using var volume = await MountedVolume.OpenAsync();
+        await volume.SetXattrAsync(1, "user.synced", new byte[1], cancellationToken);
+        ulong seq = (await volume.GetFileAsync(1, cancellationToken)).MetaSeq;
+        await volume.SyncAsync(cancellationToken);
+        Assert.That((await volume.GetStateAsync(cancellationToken)).CommittedSeq, Is.AtLeast(seq));
     }
 
     [Test]

@@ -13,9 +13,11 @@ namespace ScoutFs.Archiver.Catalogue;
 /// volumes/FSID/catalogue/LEVEL-TIME-ID.jsonl.gz          records of inodes
 /// volumes/FSID/movers/NAME.json                          how far a mover is
 /// volumes/FSID/heirs/FSID                                another volume that was rebuilt from these copies
+/// volumes/FSID/reached/SEQ                               how far the volume has come
 /// </code>
 /// Contents are named by what can never get others: an inode number of a volume and a data_version. So a copy that two
-/// movers make, or that is made again after a crash, is the same object.
+/// movers make, or that is made again after a crash, is the same object. A volume that was set back to a snapshot has
+/// another FSID here (<see cref="Moving.VolumeLife"/>).
 /// </remarks>
 internal static class ArchiveKeys
 {
@@ -49,6 +51,9 @@ internal static class ArchiveKeys
             ? level
             : 0;
     }
+
+    /// <summary>Folder of seqs that the volume has a <see cref="LifeMark"/> of.</summary>
+    public static string Reached(ulong fsid) => OfVolume(fsid) + "reached/";
 
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";

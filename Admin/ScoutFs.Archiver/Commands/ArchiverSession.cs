@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -53,6 +54,15 @@ internal sealed class ArchiverSession : IDisposable
             store.Dispose();
             throw;
         }
+    }
+
+    /// <summary>The volume's number in the archive. If it was set back to a snapshot, that is said.</summary>
+    public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken)
+    {
+        var life = await VolumeLife.FindAsync(Volume, Store, cancellationToken);
+        if (life.Notice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
+        return life.Number;
     }
 
     /// <inheritdoc/>

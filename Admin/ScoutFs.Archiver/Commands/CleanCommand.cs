@@ -31,7 +31,7 @@ internal static class CleanCommand
     private static async Task<int> RunAsync(string? config, bool isDry, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
-        var space = await session.Volume.GetSpaceAsync(cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
         var cleaner = new CatalogueCleaner(
             session.Volume, session.Store, session.Settings.Clean, TimeProvider.System);
         long looked = 0;
@@ -39,7 +39,7 @@ internal static class CleanCommand
         await ProgressLine.RunAsync(
             () => string.Create(CultureInfo.InvariantCulture, $"{looked} inodes looked at"),
             async _ => result = await cleaner.CleanAsync(
-                space.Fsid, isDry, count => Volatile.Write(ref looked, count), cancellationToken));
+                number, isDry, count => Volatile.Write(ref looked, count), cancellationToken));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{result.CountInodes} inodes in the catalogue, {result.CountDeleted} deleted since the last time; ")

@@ -23,7 +23,8 @@ internal static class DryRun
         var report = new MoverReport(TimeProvider.System, Console.Error.WriteLine);
         var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, TimeProvider.System);
         var space = await volume.GetSpaceAsync(cancellationToken);
-        var (positions, _) = await MoverGroup.ReadAllAsync(store, space.Fsid, cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
+        var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
         ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
         long countCopies = 0;
         ulong bytes = 0;
@@ -49,7 +50,7 @@ internal static class DryRun
         {
             ulong target = space.TotalBlocks / 100 * (ulong)settings.Release.StopPercent;
             ulong used = space.TotalBlocks - space.FreeBlocks;
-            var releaser = new SpaceReleaser(volume, settings.Release, contents, report, TimeProvider.System);
+            var releaser = new SpaceReleaser(volume, number, settings.Release, contents, report, TimeProvider.System);
             await foreach (var file in releaser.ListCandidatesAsync(cancellationToken))
             {
                 if (used <= target)

@@ -52,10 +52,10 @@ internal static class RebuildCommand
         if (!OperatingSystem.IsLinux())
             throw new NodeException("Volumes are rebuilt on a Linux node: Windows cannot set owners of Linux.");
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
-        var space = await session.Volume.GetSpaceAsync(cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
         var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
-        ulong fsid = Choose(volumes, space.Fsid, lost);
-        await VolumeRecord.AddHeirAsync(session.Store, fsid, space.Fsid, cancellationToken);
+        ulong fsid = Choose(volumes, number, lost);
+        await VolumeRecord.AddHeirAsync(session.Store, fsid, number, cancellationToken);
         VolumeRebuild? rebuild = null;
         await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async say =>
         {

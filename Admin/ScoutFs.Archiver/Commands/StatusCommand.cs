@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
@@ -34,14 +35,16 @@ internal static class StatusCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         var space = await session.Volume.GetSpaceAsync(cancellationToken);
-        var (positions, movers) = await MoverGroup.ReadAllAsync(session.Store, space.Fsid, cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
+        var (positions, movers) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
         int count = 0;
         if (first <= space.CommittedSeq)
         {
             await foreach (var change in session.Volume.ListChangesAsync(first, space.CommittedSeq, cancellationToken))
             {
-                count += positions.IsDone(change.Ino, change.Seq) ? 0 : 1;
+                // The root changes whenever an archiver notes how far it is.
+                count += change.Ino == InodeState.RootIno || positions.IsDone(change.Ino, change.Seq) ? 0 : 1;
                 if (count == MostCounted)
                     break;
             }

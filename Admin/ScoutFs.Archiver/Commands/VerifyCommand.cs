@@ -33,8 +33,8 @@ internal static class VerifyCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
-        var space = await session.Volume.GetSpaceAsync(cancellationToken);
-        var parts = await CatalogueReader.ListAsync(session.Store, space.Fsid, cancellationToken);
+        ulong number = await session.FindNumberAsync(cancellationToken);
+        var parts = await CatalogueReader.ListAsync(session.Store, number, cancellationToken);
         long count = 0;
         long bytes = 0;
         long faults = 0;

@@ -99,6 +99,11 @@ internal sealed class CatalogueCleaner
                     var gone = new InodeRecord { Ino = last.Ino, Seq = last.Seq + 1, Time = now, IsGone = true };
                     all = [.. records, gone];
                 }
+                else if (last.IsGone && await IsListedAsync(last.Ino))
+                {
+                    // A crash or a return to a snapshot has undone its deletion.
+                    all = [.. records.Where(record => !record.IsGone)];
+                }
 
                 var history = InodeHistory.Of(all, since);
                 foreach (var copy in history.Dropped)
@@ -149,7 +154,11 @@ internal sealed class CatalogueCleaner
             return released?.Key == copy.Key;
         }
 
-        async ValueTask<bool> ExistsAsync(ulong ino)
+        // The volume is asked once more before anything is believed to be gone.
+        async ValueTask<bool> ExistsAsync(ulong ino) =>
+            await IsListedAsync(ino) || await _volume.FindInodeAsync(ino, cancellationToken) is not null;
+
+        async ValueTask<bool> IsListedAsync(ulong ino)
         {
             if (group.Number != ino / InodesOfGroup)
             {
@@ -158,8 +167,7 @@ internal sealed class CatalogueCleaner
                 group = (ino / InodesOfGroup, inodes.ToHashSet());
             }
 
-            // The volume is asked once more before anything is believed to be gone.
-            return group.Inodes.Contains(ino) || await _volume.FindInodeAsync(ino, cancellationToken) is not null;
+            return group.Inodes.Contains(ino);
         }
     }
 

@@ -42,6 +42,9 @@ internal sealed class ChangeArchiver
     private readonly HashSet<ulong> _directories = [];
     private long _directoriesSince;
 
+    // Of the record that RecordRootAsync wrote last.
+    private string? _rootDigest;
+
     /// <summary>Makes one.</summary>
     public ChangeArchiver(
         IArchiveVolume volume,
@@ -97,6 +100,20 @@ internal sealed class ChangeArchiver
             count += batch.Count;
             batch.Clear();
         }
+    }
+
+    /// <summary>Records the root directory, if it is in one of some shares and has changed.</summary>
+    /// <remarks>Each <see cref="LifeMark"/> puts it behind the changes that may be archived.</remarks>
+    public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
+    {
+        if (!shares.Contains(WorkShares.ShareOf(InodeState.RootIno))
+            || await _volume.DescribeAsync([InodeState.RootIno], cancellationToken) is not [var root])
+            return;
+        var record = await DescribeAsync(root, null, cancellationToken);
+        string digest = DigestOf(fsid, record);
+        if (digest != _rootDigest)
+            await RecordAsync(fsid, [record], cancellationToken);
+        _rootDigest = digest;
     }
 
     /// <summary>Tries again what could not be copied.</summary>
@@ -203,9 +220,7 @@ internal sealed class ChangeArchiver
             }
         });
         await AddDirectoriesAsync(records, cancellation);
-        string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
-        await CatalogueWriter.WriteAsync(_store, segment, records, cancellation);
-        await _store.FlushAsync(cancellation);
+        await RecordAsync(fsid, records, cancellation);
         if (tags.Count == 0)
             return 0;
         foreach (var (ino, exception) in await _volume.SetTagsAsync(tags, cancellation))
@@ -227,6 +242,13 @@ internal sealed class ChangeArchiver
             positions.Fail(ino, seqs[ino]);
             _report.Say($"Inode {ino}: {exception.Message} It is tried again later.");
         }
+    }
+
+    private async Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken)
+    {
+        string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
+        await CatalogueWriter.WriteAsync(_store, segment, records, cancellationToken);
+        await _store.FlushAsync(cancellationToken);
     }
 
     // A directory in which something happens all the time is never left alone for long enough to be among the changes,
@@ -263,7 +285,10 @@ internal sealed class ChangeArchiver
         {
             _ = await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken);
 
-            if (await _volume.FindInodeAsync(ino, cancellationToken) is not { } whole)
+
+            // Newer contents have a place of their own among the changes.
+            if (await _volume.FindInodeAsync(ino, cancellationToken) is not { } whole
+                || whole.DataVersion != inode.DataVersion)
                 return null;
             if (whole.OfflineBlocks > 0)
                 throw new VolumeCallException(VolumeFault.Refused, "It was released while it was copied.");

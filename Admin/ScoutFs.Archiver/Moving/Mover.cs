@@ -35,11 +35,14 @@ internal sealed class Mover : IDisposable
     private readonly ContentsArchive _contents;
     private readonly RecallServer _recalls;
 
-    private readonly ChangePositions _positions = new();
+
+    // Set by joining, before the work on a mount begins.
+    private ChangePositions _positions = new();
+    private VolumeLife? _life;
     private MoverGroup? _group;
 
-    // Mount that the positions are of; of archiving alone.
-    private ulong? _rid;
+    // When the last cleaning began; of cleaning alone.
+    private long _cleaned;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
@@ -53,6 +56,7 @@ internal sealed class Mover : IDisposable
         _settings = settings;
         _report = report;
         _time = time;
+        _cleaned = time.GetTimestamp();
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
         _recalls = new RecallServer(volume, settings.Recall, _contents, report, time);
     }
@@ -63,13 +67,15 @@ internal sealed class Mover : IDisposable
     /// <summary>Works until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await RepeatAsync(JoinAsync, endsWhenDone: true, cancellationToken);
-        await Task.WhenAll(
-            RepeatAsync(BeatAsync, endsWhenDone: false, cancellationToken),
-            RepeatAsync(ArchiveAsync, endsWhenDone: false, cancellationToken),
-            RepeatAsync(ReleaseAsync, endsWhenDone: false, cancellationToken),
-            RepeatAsync(_recalls.RunAsync, endsWhenDone: false, cancellationToken),
-            RepeatAsync(CleanAsync, endsWhenDone: false, cancellationToken));
+        while (!cancellationToken.IsCancellationRequested)
+        {
+            using var mount = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            await RepeatAsync(_volume.ReopenAsync, endsWhenDone: true, mount.Token);
+
+            // Recalls need nothing of a store but to read it.
+            await Task.WhenAll(KeepAsync(_recalls.RunAsync, mount), ShareWorkAsync(mount));
+        }
+
         await LeaveAsync();
     }
 
@@ -84,8 +90,7 @@ internal sealed class Mover : IDisposable
         {
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
-            int count = await archiver.ArchiveAsync(
-                space.Fsid, _positions, _shares, space.CommittedSeq, cancellationToken);
+            var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
 
             // Tags make files come once more, when they are committed.
             if (count == 0 && _positions.IsSettled)
@@ -108,24 +113,43 @@ internal sealed class Mover : IDisposable
 
     private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
 
-    private SpaceReleaser MakeReleaser() => new(_volume, _settings.Release, _contents, _report, _time);
+    private SpaceReleaser MakeReleaser() => new(_volume, _life!.Number, _settings.Release, _contents, _report, _time);
+
+    private async Task ShareWorkAsync(CancellationTokenSource mount)
+    {
+        await KeepAsync(JoinAsync, mount, endsWhenDone: true);
+        await Task.WhenAll(
+            KeepAsync(BeatAsync, mount),
+            KeepAsync(ArchiveAsync, mount),
+            KeepAsync(ReleaseAsync, mount),
+            KeepAsync(CleanAsync, mount));
+    }
 
     private async Task JoinAsync(CancellationToken cancellationToken)
     {
-        var space = await _volume.GetSpaceAsync(cancellationToken);
+        var life = await VolumeLife.FindAsync(_volume, _store, cancellationToken);
+        if (life.Notice is { } notice)
+            _report.Say(notice);
+        if (_group is null || life.Number != _life?.Number)
+            (_positions, _group) = (new ChangePositions(), new MoverGroup(_store, life.Number, _settings.Name, _time));
+        _life = life;
+
+        // What the last mount had not committed is lost, and with it tags of files.
+        _positions.Lose();
         await VolumeRecord.WriteAsync(
-            _store, space.Fsid, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
-        _group = new MoverGroup(_store, space.Fsid, _settings.Name, _time);
+            _store, life.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
     }
 
     private async Task LeaveAsync()
     {
+        if (_group is null)
+            return;
         using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(10));
         try
         {
-            await _group!.LeaveAsync(_positions, patience.Token);
+            await _group.LeaveAsync(_positions, patience.Token);
         }
         catch (Exception exception) when (exception is StoreException or OperationCanceledException)
         {
@@ -155,23 +179,26 @@ internal sealed class Mover : IDisposable
         while (true)
         {
             var space = await _volume.GetSpaceAsync(cancellationToken);
-
-            // What the last mount had not committed is lost, and with it tags of files.
-            if (_rid is not null && _rid != space.Rid)
-                _positions.Lose();
-            _rid = space.Rid;
             _positions.Commit(space.CommittedSeq);
             ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
-            int count = await archiver.ArchiveAsync(space.Fsid, _positions, _shares, limit, cancellationToken);
+            var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
             if (_time.GetElapsedTime(retried) > RetryFailed)
             {
                 retried = _time.GetTimestamp();
-                await archiver.RetryAsync(space.Fsid, _positions, space.CommittedSeq, cancellationToken);
+                await archiver.RetryAsync(_life!.Number, _positions, reached, cancellationToken);
             }
 
             if (count < ChangeArchiver.BatchInodes)
                 await Task.Delay(BetweenLooks, _time, cancellationToken);
         }
+    }
+
+    private async Task<(int Count, ulong Reached)> PassAsync(
+        ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
+    {
+        ulong reached = await _life!.ReachAsync(lastSeq, committedSeq, cancellationToken);
+        await archiver.RecordRootAsync(_life.Number, _shares, cancellationToken);
+        return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
     }
 
     private async Task ReleaseAsync(CancellationToken cancellationToken)
@@ -188,18 +215,58 @@ internal sealed class Mover : IDisposable
     private async Task CleanAsync(CancellationToken cancellationToken)
     {
         var cleaner = new CatalogueCleaner(_volume, _store, _settings.Clean, _time);
-        long cleaned = _time.GetTimestamp();
         while (true)
         {
             await Task.Delay(BetweenMerges, _time, cancellationToken);
             if (_group!.Alive is not [var first, ..] || first != _settings.Name)
                 continue;
-            var space = await _volume.GetSpaceAsync(cancellationToken);
-            _ = await cleaner.MergeAsync(space.Fsid, cancellationToken);
-            if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(cleaned) < _settings.Clean.Every)
+            _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
+            if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(_cleaned) < _settings.Clean.Every)
                 continue;
-            cleaned = _time.GetTimestamp();
-            _ = await cleaner.CleanAsync(space.Fsid, isDry: false, progress: null, cancellationToken);
+            _cleaned = _time.GetTimestamp();
+            _ = await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken);
+        }
+    }
+
+    // Repeats work while a mount lasts. Whoever finds that it has ended ends all work on it, and so does a bug.
+    private async Task KeepAsync(
+        Func<CancellationToken, Task> work, CancellationTokenSource mount, bool endsWhenDone = false)
+    {
+        try
+        {
+            await RepeatAsync(TryAsync, endsWhenDone, mount.Token);
+        }
+        catch
+        {
+            await mount.CancelAsync();
+            throw;
+        }
+
+        async Task TryAsync(CancellationToken cancellationToken)
+        {
+            try
+            {
+                await work(cancellationToken);
+            }
+            catch (VolumeCallException)
+            {
+                if (await HasMountEndedAsync(cancellationToken))
+                    await mount.CancelAsync();
+                throw;
+            }
+        }
+    }
+
+    private async Task<bool> HasMountEndedAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await _volume.GetSpaceAsync(cancellationToken);
+            return false;
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Lost)
+        {
+            return true;
         }
     }
 

@@ -26,20 +26,23 @@ internal sealed class SpaceReleaser
     private const ulong BlockBytes = 4096;
 
     private readonly IArchiveVolume _volume;
+    private readonly ulong _fsid;
     private readonly ReleaseSettings _settings;
     private readonly ContentsArchive _contents;
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Makes one, for a volume and its number in the archive.</summary>
     public SpaceReleaser(
         IArchiveVolume volume,
+        ulong fsid,
         ReleaseSettings settings,
         ContentsArchive contents,
         MoverReport report,
         TimeProvider time)
     {
         _volume = volume;
+        _fsid = fsid;
         _settings = settings;
         _contents = contents;
         _report = report;
@@ -227,8 +230,7 @@ internal sealed class SpaceReleaser
         }
 
         _report.Say($"{lost} It is copied again.");
-        ulong fsid = (await _volume.GetSpaceAsync(cancellationToken)).Fsid;
-        if (await _contents.CopyAsync(fsid, inode, null, cancellationToken) is not { } copy)
+        if (await _contents.CopyAsync(_fsid, inode, null, cancellationToken) is not { } copy)
             return;
         await _contents.FlushAsync(cancellationToken);
 

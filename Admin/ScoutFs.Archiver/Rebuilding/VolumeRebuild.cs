@@ -23,7 +23,7 @@ namespace ScoutFs.Archiver.Rebuilding;
 internal sealed class VolumeRebuild
 {
     private const string Lost = "lost+found";
-    private const ulong RootIno = 1;
+    private const ulong RootIno = InodeState.RootIno;
     private const ulong BlockBytes = 4096;
     private const uint DirectoryMode = 0x41c0;
 

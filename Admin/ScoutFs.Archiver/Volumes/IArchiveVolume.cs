@@ -7,9 +7,19 @@ using ScoutFs.Archiver.Catalogue;
 namespace ScoutFs.Archiver.Volumes;
 
 /// <summary>What the archiver does with a mounted volume. Any thread.</summary>
-/// <remarks>Failures are <see cref="VolumeCallException"/>. No call waits for the archive.</remarks>
+/// <remarks>Failures are <see cref="VolumeCallException"/>. No call waits for the archive. All calls are for one mount,
+/// and fail as lost when that has ended.</remarks>
 internal interface IArchiveVolume : IDisposable
 {
+    /// <summary>Turns to the mount that is there now. No other call may be running.</summary>
+    Task ReopenAsync(CancellationToken cancellationToken);
+
+    /// <summary>The greatest mark for this archive; zeros when there is none.</summary>
+    Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken);
+
+    /// <summary>Puts a mark in place of lesser ones, and returns when it is durable.</summary>
+    Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken);
+
     /// <summary>The volume as a whole.</summary>
     Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken);
 
@@ -20,7 +30,7 @@ internal interface IArchiveVolume : IDisposable
     /// <returns>Null when it is gone.</returns>
     Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Everything about many inodes, in one call. Those that are gone are left out.</summary>
+    /// <summary>Everything about many inodes, in any order. Those that are gone are left out.</summary>
     Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 

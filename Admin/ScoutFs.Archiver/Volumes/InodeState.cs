@@ -5,6 +5,9 @@ namespace ScoutFs.Archiver.Volumes;
 /// <summary>An inode as the volume has it.</summary>
 internal sealed record InodeState
 {
+    /// <summary>Inode number of the root directory.</summary>
+    public const ulong RootIno = 1;
+
     private const uint TypeMask = 0xf000;
     private const uint FileType = 0x8000;
     private const uint DirectoryType = 0x4000;

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -17,16 +18,21 @@ internal sealed class MountedVolume : IArchiveVolume
 {
     private const long BlockBytes = 4096;
 
-    private readonly ScoutFsVolume _volume;
+    private readonly ScoutFsVolume _anyMount;
 
     // What is noted at files for another archive means nothing here.
     private readonly string _archive;
 
     // Volumes of the first format version have none, and can be archived all the same.
-    private readonly bool _hasIndex;
+    private bool _hasIndex;
 
-    private MountedVolume(ScoutFsVolume volume, string archive, bool hasIndex) =>
-        (_volume, _archive, _hasIndex) = (volume, archive, hasIndex);
+    private ScoutFsVolume _volume;
+
+    private MountedVolume(ScoutFsVolume volume, string archive, VolumeState state)
+    {
+        (_anyMount, _archive) = (volume, archive);
+        Bind(state);
+    }
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint => _volume.MountPoint;
@@ -40,7 +46,35 @@ internal sealed class MountedVolume : IArchiveVolume
     {
         var volume = await RunAsync(ScoutFsVolume.OpenAsync(mountPoint, cancellationToken));
         var state = await RunAsync(volume.GetStateAsync(cancellationToken));
-        return new MountedVolume(volume, archive, state.FormatVersion > 1);
+        return new MountedVolume(volume, archive, state);
+    }
+
+    /// <inheritdoc/>
+    public async Task ReopenAsync(CancellationToken cancellationToken)
+    {
+        var state = await RunAsync(_anyMount.GetStateAsync(cancellationToken));
+        _volume.Dispose();
+        Bind(state);
+    }
+
+    /// <inheritdoc/>
+    public async Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken) =>
+        (await ListMarksAsync(cancellationToken)).DefaultIfEmpty().MaxBy(mark => (mark.Life, mark.Seq));
+
+    /// <inheritdoc/>
+    public async Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
+    {
+        const ulong Root = InodeState.RootIno;
+        List<(ulong, FileEdit)> edits = [(Root, FileEdit.SetXattr(Root, mark.ToAttribute(_archive), []))];
+        foreach (var lesser in (await ListMarksAsync(cancellationToken)).Where(other => other.IsBefore(mark)))
+            edits.Add((Root, FileEdit.RemoveXattr(Root, lesser.ToAttribute(_archive))));
+        if ((await ChangeAsync(edits, cancellationToken)).TryGetValue(Root, out var failure))
+        {
+            throw new VolumeCallException(
+                failure.Fault, $"Cannot note at {MountPoint} how far it is archived: {failure.Message}", failure);
+        }
+
+        await RunAsync(_volume.SyncAsync(cancellationToken));
     }
 
     /// <inheritdoc/>
@@ -49,7 +83,6 @@ internal sealed class MountedVolume : IArchiveVolume
         var state = await RunAsync(_volume.GetStateAsync(cancellationToken));
         return new VolumeSpace(
             state.Fsid,
-            state.MountId,
             state.CommittedSeq,
             (ulong)(state.TotalDataBytes / BlockBytes),
             (ulong)(state.FreeDataBytes / BlockBytes));
@@ -91,27 +124,21 @@ internal sealed class MountedVolume : IArchiveVolume
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
         var found = new List<InodeDescription>(inos.Count);
-        await foreach (var file in ListAsync(_volume.DescribeFilesAsync(inos, cancellationToken), cancellationToken))
+        var changed = new List<ulong>();
+        await foreach (var file in ListAsync(_volume.GlanceAtFilesAsync(inos, cancellationToken), cancellationToken))
         {
-            var others = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
-            foreach (var (name, value) in file.Xattrs.Where(xattr => !IsOwn(xattr.Key)))
-                others[RecordText.Encode(name)] = value;
-            ulong? released = file.Xattrs.Keys.Select(ReleasedCopy.VersionOf)
-                .Where(version => version <= file.State.Version.DataVersion)
-                .Max();
-            found.Add(new InodeDescription(
-                ToState(file.State),
-                [.. file.Names.Select(name => new LinkRecord
-                {
-                    Directory = name.DirectoryIno,
-                    Name = RecordText.Encode(name.Name),
-                })],
-                others,
-                Parse(file.Xattrs.GetValueOrDefault(FileTag.Name)),
-                released is null ? null : Parse(file.Xattrs[ReleasedCopy.AttributeOf(released.Value)])?.Copy,
-                !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute)));
+            // A glance is enough for a version that has a copy: it was told before.
+            var seen = ToDescription(file);
+            if (!seen.Inode.IsFile || seen.Tag?.Copy?.Version == seen.Inode.DataVersion)
+                found.Add(seen);
+            else
+                changed.Add(seen.Inode.Ino);
         }
 
+        if (changed.Count == 0)
+            return found;
+        await foreach (var file in ListAsync(_volume.DescribeFilesAsync(changed, cancellationToken), cancellationToken))
+            found.Add(ToDescription(file));
         return found;
     }
 
@@ -363,16 +390,51 @@ internal sealed class MountedVolume : IArchiveVolume
         RunAsync(_volume.FailWaitingAsync(ino, cancellationToken: cancellationToken));
 
     /// <inheritdoc/>
-    public void Dispose() => _volume.Dispose();
+    public void Dispose()
+    {
+        _volume.Dispose();
+        _anyMount.Dispose();
+    }
 
     private static bool IsOwn(string name) =>
-        name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null;
+        name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
+        || LifeMark.IsAttribute(name);
+
+    [MemberNotNull(nameof(_volume))]
+    private void Bind(VolumeState state) =>
+        (_volume, _hasIndex) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1);
+
+    private async Task<IEnumerable<LifeMark>> ListMarksAsync(CancellationToken cancellationToken) =>
+        (await ListNamesAsync(InodeState.RootIno, cancellationToken))
+        .Select(name => LifeMark.TryParse(name, _archive))
+        .OfType<LifeMark>();
 
     private async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeAsync(
         List<(ulong Ino, FileEdit Edit)> edits, CancellationToken cancellationToken)
     {
         var failures = await RunAsync(_volume.ChangeFilesAsync(edits.Select(edit => edit.Edit), cancellationToken));
         return failures.ToDictionary(failure => edits[failure.Key].Ino, failure => Failure(failure.Value));
+    }
+
+    private InodeDescription ToDescription(FileDescription file)
+    {
+        var others = new SortedDictionary<string, byte[]>(StringComparer.Ordinal);
+        foreach (var (name, value) in file.Xattrs.Where(xattr => !IsOwn(xattr.Key)))
+            others[RecordText.Encode(name)] = value;
+        ulong? released = file.Xattrs.Keys.Select(ReleasedCopy.VersionOf)
+            .Where(version => version <= file.State.Version.DataVersion)
+            .Max();
+        return new InodeDescription(
+            ToState(file.State),
+            [.. file.Names.Select(name => new LinkRecord
+            {
+                Directory = name.DirectoryIno,
+                Name = RecordText.Encode(name.Name),
+            })],
+            others,
+            Parse(file.Xattrs.GetValueOrDefault(FileTag.Name)),
+            released is null ? null : Parse(file.Xattrs[ReleasedCopy.AttributeOf(released.Value)])?.Copy,
+            !_hasIndex || file.Xattrs.Keys.Any(ReleaseIndex.IsAttribute));
     }
 
     private FileTag? Parse(byte[]? value) =>

@@ -27,7 +27,8 @@ internal sealed partial class ArchiveService
             {
                 try
                 {
-                    var file = await volume.UseAsync(ino, _ => DescribeAsync(volume, ino));
+                    var file = await volume.UseAsync(ino, async item => await DescribeAsync(
+                        volume, request.IsGlance ? ToState(ino, item) : await ReadStateAsync(volume, ino)));
                     piece.Files.Add(file);
                     bytes += file.CalculateSize();
                 }
@@ -77,9 +78,10 @@ internal sealed partial class ArchiveService
             return reply;
         });
 
-    private static async Task<Description> DescribeAsync(MountedVolume volume, ulong ino)
+    private static async Task<Description> DescribeAsync(MountedVolume volume, FileState state)
     {
-        var file = new Description { State = await ReadStateAsync(volume, ino) };
+        ulong ino = state.Ino;
+        var file = new Description { State = state };
         await foreach (var links in ListLinksAsync(volume, ino))
             file.Links.AddRange(links.Select(static link => ToLink(link, path: [])));
         var (error, names) = await volume.Fs.ListXattrsAsync(ino, volume.Cancelled);

@@ -22,7 +22,9 @@ internal sealed partial class ArchiveService
         ReadRequest request, IServerStreamWriter<ContentsPiece> responseStream, ServerCallContext context) =>
         ListAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
         {
-            ulong size = await RequireVersionAsync(volume, request);
+            // Writers are waited for once, at the end. What they write from now on has another version.
+            var before = await volume.Fs.ClaimAsync(request.Ino, volume.Cancelled);
+            ulong size = RequireVersion(before.Error, before.Item, request);
             ulong at = Math.Min(request.Offset, size);
             ulong end = request.Length == 0 ? size : at + Math.Min(request.Length, size - at);
             var buffer = BufferFor(end - at);
@@ -45,7 +47,8 @@ internal sealed partial class ArchiveService
             }
 
             // What was read while somebody wrote may be of neither version.
-            return await RequireVersionAsync(volume, request);
+            var after = await volume.Files.ClaimAsync(request.Ino, volume.Cancelled);
+            return RequireVersion(after.Error, after.Item, request);
         }));
 
     /// <inheritdoc/>
@@ -91,9 +94,8 @@ internal sealed partial class ArchiveService
     }
 
     // Size of a file that has the contents that are asked for.
-    private static async Task<ulong> RequireVersionAsync(MountedVolume volume, ReadRequest request)
+    private static ulong RequireVersion(FsError error, in InodeItem item, ReadRequest request)
     {
-        var (error, item) = await volume.Files.ClaimAsync(request.Ino, volume.Cancelled);
         ArchiveFailure.Require(error);
         RequireContents(item);
         ArchiveFailure.Require(item.DataVersion == request.DataVersion ? FsError.None : FsError.Stale);

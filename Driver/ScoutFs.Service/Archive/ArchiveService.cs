@@ -9,6 +9,7 @@ using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
@@ -132,6 +133,14 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             }));
 
     /// <inheritdoc/>
+    public override Task<SyncReply> Sync(SyncRequest request, ServerCallContext context) =>
+        RunAsync(context, async volume =>
+        {
+            ArchiveFailure.Require(await volume.Fs.SyncAsync(volume.Cancelled));
+            return new SyncReply();
+        });
+
+    /// <inheritdoc/>
     public override Task<ResizeReply> Resize(ResizeRequest request, ServerCallContext context) => ChangeAsync(
         context,
         async volume =>
@@ -251,7 +260,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         var ending = node.Calls.Ending;
         try
         {
-            RequireVolume(mounted.Fs.Fsid, context);
+            RequireVolume(mounted.Fs, context);
             using var cancelled = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, ending);
             return await run(new MountedVolume(mounted.Fs, mounted.FrontEnd, cancelled.Token));
         }
@@ -267,14 +276,19 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
     }
 
     // Numbers of inodes and versions mean other files on another volume.
-    private void RequireVolume(ulong fsid, ServerCallContext context)
+    private void RequireVolume(FileSystem fs, ServerCallContext context)
     {
-        string wanted = context.RequestHeaders.GetValue("scoutfs-fsid") ?? "";
-        if (wanted.Length > 0 && wanted != fsid.ToString(CultureInfo.InvariantCulture))
+        if (IsOther("scoutfs-fsid", fs.Fsid))
         {
             throw ArchiveFailure.Of(
                 FsError.Isolated, $"Another volume is mounted at {node.MountPoint} than the one this call is for.");
         }
+
+        if (IsOther("scoutfs-rid", fs.Rid))
+            throw ArchiveFailure.Of(FsError.Isolated, $"{node.MountPoint} was mounted anew.");
+
+        bool IsOther(string header, ulong number) => context.RequestHeaders.GetValue(header) is { Length: > 0 } wanted
+            && wanted != number.ToString(CultureInfo.InvariantCulture);
     }
 
     private static FileState ToState(ulong ino, in InodeItem item) => new()

@@ -39,6 +39,21 @@ internal sealed class CatalogueCleanerTests
     }
 
     [Test]
+    public async Task File_WhoseDeletionACrashHasUndone_KeepsItsCopy()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        archive.Volume.Commit();
+        archive.Volume.Delete(10);
+        await CleanAsync(archive, Keep);
+        archive.Volume.Crash();
+        archive.Time.Pass(TimeSpan.FromDays(31));
+        await CleanAsync(archive, Keep);
+        Assert.That(archive.Store.Objects.Keys, Has.Member((await FindLastAsync(archive))!.Copy?.Key));
+    }
+
+    [Test]
     public async Task Copies_ThatAnotherVolumeWasRebuiltFrom_AreNeverDeleted()
     {
         var archive = new SimulatedArchive();

@@ -45,7 +45,8 @@ internal sealed class SimulatedArchive
     }
 
     public Task<int> ReleaseAsync() =>
-        new SpaceReleaser(Volume, Release, Contents, Report, Time).ReleaseAsync(AllShares, CancellationToken.None);
+        new SpaceReleaser(Volume, SimulatedVolume.Fsid, Release, Contents, Report, Time)
+            .ReleaseAsync(AllShares, CancellationToken.None);
 
     public Task<ulong?> RecallAsync(ulong ino) => new ContentsRecall(Volume, Contents).RecallAsync(
         ino, 0, ulong.MaxValue / 2, CancellationToken.None);

@@ -25,6 +25,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
     private ulong _rid = 1;
     private ulong _version;
 
+    // The mount that calls are for; null: any.
+    private ulong? _opened;
+
+    /// <summary>It commits whenever somebody asks what it has committed, as if time had passed.</summary>
+    public bool CommitsByItself { get; set; }
+
     /// <summary>Inodes that were asked for.</summary>
     public int CountFound { get; private set; }
 
@@ -46,6 +52,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
 
+    private Inode Root => _inodes.GetValueOrDefault(RootIno) ?? new Inode { Ino = RootIno, Name = "", Mode = 0x41ed };
+
     /// <summary>Writes a file whole; makes it when there is none.</summary>
     public void Write(ulong ino, string name, byte[] contents, long mtime = 1000)
     {
@@ -66,7 +74,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public void TouchRoot()
     {
         lock (_latch)
-            _inodes[RootIno] = Touch(new Inode { Ino = RootIno, Name = "", Mode = 0x41ed });
+            _inodes[RootIno] = Touch(Root);
+    }
+
+    public void SetMode(ulong ino, uint mode)
+    {
+        lock (_latch)
+            _inodes[ino] = Touch(_inodes[ino] with { Mode = mode });
     }
 
     /// <summary>Overwrites the beginning of a file, all of whose blocks but the first may be offline.</summary>
@@ -121,7 +135,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
             return () =>
             {
                 lock (_latch)
-                    (_inodes, _committed, _seq, _version, _rid) = (inodes, new(inodes), seq, version, _rid + 1);
+                    (_inodes, _committed, _seq, _version, _rid) = (new(inodes), new(inodes), seq, version, _rid + 1);
             };
         }
     }
@@ -138,13 +152,44 @@ internal sealed class SimulatedVolume : IArchiveVolume
         }
     }
 
+    public Task ReopenAsync(CancellationToken cancellationToken)
+    {
+        lock (_latch)
+            _opened = _rid;
+        return Task.CompletedTask;
+    }
+
+    public Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken)
+    {
+        lock (_latch)
+        {
+            RequireMount();
+            return Task.FromResult(Root.Mark);
+        }
+    }
+
+    public Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
+    {
+        lock (_latch)
+        {
+            RequireMount();
+            _inodes[RootIno] = Touch(mark.IsBefore(Root.Mark) ? Root : Root with { Mark = mark });
+            Commit();
+        }
+
+        return Task.CompletedTask;
+    }
+
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {
         lock (_latch)
         {
+            RequireMount();
+            if (CommitsByItself)
+                Commit();
             ulong used = (ulong)_inodes.Values.Sum(inode => inode.CountBlocks - inode.Offline.Count);
             return Task.FromResult(
-                new VolumeSpace(Fsid, _rid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
+                new VolumeSpace(Fsid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
         }
     }
 
@@ -154,6 +199,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         List<ChangedInode> found;
         lock (_latch)
         {
+            RequireMount();
             found = [.. _inodes.Values.Where(inode => inode.Seq >= firstSeq && inode.Seq <= lastSeq)
                 .Select(inode => new ChangedInode(inode.Seq, inode.Ino))
                 .OrderBy(change => (change.Seq, change.Ino))];
@@ -178,6 +224,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         lock (_latch)
         {
+            RequireMount();
             CountFound++;
             return Task.FromResult(_inodes.GetValueOrDefault(ino)?.ToState());
         }
@@ -443,8 +490,15 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     private Inode Touch(Inode inode) => inode with { Seq = _seq };
 
+    private void RequireMount()
+    {
+        if (_opened is not null && _opened != _rid)
+            throw new VolumeCallException(VolumeFault.Lost, "It was mounted anew.");
+    }
+
     private Inode Get(ulong ino, ulong? version = null)
     {
+        RequireMount();
         if (!_inodes.TryGetValue(ino, out var inode))
             throw new VolumeCallException(VolumeFault.Gone, "It is gone.");
         return version is null || inode.Version == version
@@ -471,6 +525,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         public HashSet<int> Offline { get; init; } = [];
 
         public byte[]? Tag { get; init; }
+
+        public LifeMark Mark { get; init; }
 
         public string[] Index { get; init; } = [];
 

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO;
@@ -21,6 +22,7 @@ internal sealed class ArchivedFiles
 
     // Longer than nodes take to come back.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
 
     private readonly string[] _mounts;
     private readonly int _count;
@@ -82,31 +84,32 @@ internal sealed class ArchivedFiles
     {
         using var volume = await ScoutFsVolume.OpenAsync(_mounts[0]);
         _done = 0;
-        await Parallel.ForAsync(0, _count, async (file, cancellationToken) =>
+        var released = new HashSet<ulong>();
+        var sinceLast = Stopwatch.StartNew();
+        ChangeCursor? place = null;
+        while (released.Count < _count)
         {
-            var start = Stopwatch.StartNew();
-            while (!await IsReleasedAsync(volume, file, cancellationToken))
+            if (sinceLast.Elapsed > Patience * 2)
+                throw new SoakFailure($"{_count - released.Count} files are not released.");
+            await Task.Delay(BetweenLooks);
+            try
             {
-                if (start.Elapsed > Patience * 10)
-                    throw new SoakFailure($"{PathOf(0, file)} is not released.");
-                await Task.Delay(1000, cancellationToken);
+                await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Anything, place))
+                {
+                    await foreach (var file in volume.GlanceAtFilesAsync(batch.Changes.Select(change => change.Ino)))
+                    {
+                        if (file.State is { OnlineBytes: 0, OfflineBytes: > 0 } && released.Add(file.State.Ino))
+                            sinceLast.Restart();
+                    }
+
+                    place = batch.Next;
+                    Volatile.Write(ref _done, released.Count);
+                }
             }
-
-            _ = Interlocked.Increment(ref _done);
-        });
-    }
-
-    private async Task<bool> IsReleasedAsync(ScoutFsVolume volume, int file, CancellationToken cancellationToken)
-    {
-        try
-        {
-            ulong ino = await volume.FindFileAsync(PathOf(0, file), cancellationToken);
-            return await volume.GetFileAsync(ino, cancellationToken) is { OnlineBytes: 0, OfflineBytes: > 0 };
-        }
-        catch (Exception exception) when (exception is ScoutFsException or ArgumentException)
-        {
-            // Its node died just now.
-            return false;
+            catch (ScoutFsException)
+            {
+                // Its node died just now.
+            }
         }
     }
 

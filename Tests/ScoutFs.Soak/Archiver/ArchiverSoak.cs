@@ -109,6 +109,49 @@ internal sealed class ArchiverSoak
         During("compared on a new volume", () => _files.Compare(turn: 0, isSaved: true), isKilling: false);
         StopArchivers();
         Unmount("new");
+        SetBack();
+    }
+
+    // A small volume goes back to a snapshot, and gives the same versions and seqs to other contents.
+    private void SetBack()
+    {
+        const int CountFiles = 100;
+        WriteAndArchive(turn: 1);
+        CopyImages("back", "snapshot");
+        WriteAndArchive(turn: 2);
+        CopyImages("snapshot", "back");
+        WriteAndArchive(turn: 3);
+
+        // No crash of the other volume was taken for it, either.
+        string[] notices = [.. Directory.GetFiles(_place, "*.log").SelectMany(File.ReadLines)
+            .Where(line => line.Contains("was set back", StringComparison.Ordinal))];
+        if (notices is not [var notice])
+            throw new SoakFailure($"One volume was set back once, and archivers said so {notices.Length} times.");
+        Mount("again", ["again"]);
+        Finish("rebuild", _mounts[0], "--from", notice.Split(' ')[^1].TrimEnd('.'));
+        Configure(startPercent: 100);
+        _files = FilesOf(turn: 3);
+        During("compared after a return to a snapshot", () => _files.Compare(turn: 0), isKilling: false);
+        StopArchivers();
+        Unmount("again");
+
+        ArchivedFiles FilesOf(uint turn) => new(_mounts, CountFiles, _options.Seed + turn);
+
+        void WriteAndArchive(uint turn)
+        {
+            Mount("back", ["back"]);
+            FilesOf(turn).Write();
+            _ = _programs.Run("sync", _mounts[0]);
+            Configure(startPercent: 100);
+            Finish("run", "--once");
+            Unmount("back");
+        }
+
+        void CopyImages(string from, string to)
+        {
+            foreach (string ending in new[] { ".meta.img", ".data.img" })
+                _ = _programs.Run("cp", Path.Combine(_place, from + ending), Path.Combine(_place, to + ending));
+        }
     }
 
     // However long it takes: it says what it does in its log.
@@ -130,12 +173,14 @@ internal sealed class ArchiverSoak
         _archivers = new Process?[mounts.Length];
         _files = new ArchivedFiles(_mounts, _options.CountFiles, _options.Seed);
         string[] arguments = ["up", Path.Combine(_place, name), "--nodes", $"{mounts.Length}", "--size", "32G"];
+        string log = Path.Combine(_place, name + ".log");
+        File.Delete(log);
         _nodes = Start(name, _scoutfs, arguments);
 
         // It says so when all nodes are there.
-        string log = Path.Combine(_place, name + ".log");
-        Await("The volume is not mounted", () =>
-            File.Exists(log) && File.ReadAllText(log).Contains("SIGTERM unmounts", StringComparison.Ordinal));
+        Await("The volume is not mounted", () => _nodes.HasExited
+            ? throw new SoakFailure($"The volume cannot be mounted: {File.ReadAllText(log)}")
+            : File.Exists(log) && File.ReadAllText(log).Contains("SIGTERM unmounts", StringComparison.Ordinal));
     }
 
     private void Unmount(string name)

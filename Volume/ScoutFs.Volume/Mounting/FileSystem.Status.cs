@@ -41,6 +41,16 @@ public readonly record struct VolumeSpace(
 /// <content>Space, and where files lie.</content>
 public sealed partial class FileSystem
 {
+    /// <summary>The number of this mount; any thread.</summary>
+    public ulong Rid
+    {
+        get
+        {
+            lock (_mount.Gate)
+                return _mount.Transaction.Rid;
+        }
+    }
+
     /// <summary>Free and total counts.</summary>
     public ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(CancellationToken cancellationToken)
     {
@@ -73,14 +83,11 @@ public sealed partial class FileSystem
         (error, var super) = await _mount.Weak.ReadSuperAsync(cancellationToken);
         if (error != FsError.None)
             return (error, default);
-        ulong rid;
-        lock (_mount.Gate)
-            rid = _mount.Transaction.Rid;
 
         // Only the leader knows of other mounts.
         return (FsError.None, new VolumeStatus(
             _runner.Volume.Fsid,
-            rid,
+            Rid,
             committed,
             super.TotalMetaBlocks,
             super.TotalDataBlocks,

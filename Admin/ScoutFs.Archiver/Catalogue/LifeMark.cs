@@ -1,0 +1,31 @@
+using System;
+using System.Globalization;
+
+namespace ScoutFs.Archiver.Catalogue;
+
+/// <summary>How far a volume had come when an archiver looked: the name of a hidden attribute of its root.</summary>
+/// <remarks>Of several the greatest counts, so that movers need not take turns.</remarks>
+/// <param name="Life">Counts the times that the volume was set back to a snapshot.</param>
+/// <param name="Seq">It had committed all changes up to here.</param>
+internal readonly record struct LifeMark(ulong Life, ulong Seq)
+{
+    private const string Prefix = "scoutfs.hide.archiver.reached.";
+
+    /// <summary>Whether an attribute is such a mark, for whichever archive.</summary>
+    public static bool IsAttribute(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <summary>Reads the name of an attribute; null: it is no mark for this archive.</summary>
+    public static LifeMark? TryParse(string name, string archive) =>
+        IsAttribute(name) && name[Prefix.Length..].Split('.') is [var id, var first, var second] && id == archive
+        && ulong.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out ulong life)
+        && ulong.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out ulong seq)
+            ? new LifeMark(life, seq)
+            : null;
+
+    /// <summary>Name of its attribute, for the archive with a <see cref="StoreMark.Id"/>.</summary>
+    public string ToAttribute(string archive) =>
+        string.Create(CultureInfo.InvariantCulture, $"{Prefix}{archive}.{Life}.{Seq}");
+
+    /// <summary>Whether another one counts instead.</summary>
+    public bool IsBefore(LifeMark other) => (Life, Seq).CompareTo((other.Life, other.Seq)) < 0;
+}

@@ -1,0 +1,192 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Moving;
+
+/// <summary>Whole movers, on volumes that crash and are set back to snapshots.</summary>
+internal sealed class MoverTests
+{
+    private const ulong Fsid = SimulatedVolume.Fsid;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    [Test]
+    public async Task Volume_SetBack_IsRecordedAnewAndLosesNoCopy([Values(0, 1000)] int commitsUntilArchiving)
+    {
+        var archive = await BeginAsync();
+        var goBack = archive.Volume.TakeSnapshot();
+        archive.Volume.Write(11, "abandoned", [2]);
+        archive.Volume.Rename(10, "renamed");
+        await RunOnceAsync(archive);
+        goBack();
+
+        // The same number, version and length.
+        archive.Volume.Write(11, "new", [3]);
+        for (int i = 0; i < commitsUntilArchiving; i++)
+            archive.Volume.Commit();
+        await RunOnceAsync(archive);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid + 1), Is.EqualTo(["old 01", "new 03"]));
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["renamed 01", "abandoned 02"]));
+        Assert.That(archive.Store.Objects.Keys, Has.Exactly(3).Contain("/contents/"));
+        Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None));
+        Assert.That(archive.Said, Has.One.Contain("set back"));
+    }
+
+    [Test]
+    public async Task Volume_SetBackTwiceAndThenForward_HasACatalogueForEachState()
+    {
+        var archive = await BeginAsync();
+        var goBack = archive.Volume.TakeSnapshot();
+        var states = new List<Action>();
+        for (byte life = 0; life < 3; life++)
+        {
+            goBack();
+            archive.Volume.Write(11, "file", [life]);
+            await RunOnceAsync(archive);
+            states.Add(archive.Volume.TakeSnapshot());
+        }
+
+        foreach (var (life, goThere) in states.Index())
+        {
+            goThere();
+            archive.Volume.Rename(11, "again");
+            await RunOnceAsync(archive);
+            Assert.That(await ListAsync(archive, Fsid + (ulong)life), Is.EqualTo(["old 01", $"again 0{life}"]));
+        }
+    }
+
+    [Test]
+    public async Task Volume_SetBackToWhenNothingHappened_HasNoChangeMissed()
+    {
+        var archive = await BeginAsync();
+        var goBack = archive.Volume.TakeSnapshot();
+        await RunOnceAsync(archive);
+        goBack();
+        archive.Volume.Write(11, "new", [3]);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "new 03"]));
+    }
+
+    [Test]
+    [CancelAfter(300_000)]
+    public async Task Volume_SetBackUnderARunningMover_IsRecordedAnew(CancellationToken cancellationToken)
+    {
+        var archive = await BeginAsync();
+        var goBack = archive.Volume.TakeSnapshot();
+        archive.Volume.Write(11, "abandoned", [2]);
+        archive.Volume.AfterDescription = () =>
+        {
+            goBack();
+            archive.Volume.Write(11, "new", [3]);
+        };
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var mover = MakeMover(archive);
+        var running = mover.RunAsync(ending.Token);
+        while (!running.IsCompleted && !(await ReadAsync(archive, Fsid + 1)).Any(record => record.Ino == 11))
+            await Task.Delay(10, cancellationToken);
+        await ending.CancelAsync();
+        await running;
+        Assert.That(await ListAsync(archive, Fsid + 1), Is.EqualTo(["old 01", "new 03"]));
+    }
+
+    [Test]
+    public async Task Mover_ThatDiesWithItsNodeAtEachCall_TellsCrashesFromSnapshots([Values] bool isSetBack)
+    {
+        bool hasDied = true;
+        for (int calls = 0; hasDied; calls++)
+        {
+            var archive = await BeginAsync();
+            var goBack = archive.Volume.TakeSnapshot();
+            archive.Volume.Write(11, "file", [2]);
+            await RunOnceAsync(archive);
+            if (isSetBack)
+                goBack();
+            archive.Volume.Write(11, "file", [3]);
+            archive.Store.CallsLeft = calls;
+            try
+            {
+                await RunOnceAsync(archive);
+                hasDied = false;
+            }
+            catch (StoreException)
+            {
+                archive.Volume.Crash();
+            }
+
+            archive.Store.CallsLeft = int.MaxValue;
+            await RunOnceAsync(archive);
+            Assert.That(await ListAsync(archive, isSetBack ? Fsid + 1 : Fsid), Is.EqualTo(["old 01", "file 03"]));
+            Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None), Is.EqualTo(isSetBack));
+        }
+    }
+
+    [Test]
+    public async Task Root_ChangedAlone_IsRecordedWithoutANewMark()
+    {
+        var archive = await BeginAsync();
+        var mark = await archive.Volume.FindMarkAsync(None);
+        archive.Volume.SetMode(SimulatedVolume.RootIno, 0x41c0);
+        await RunOnceAsync(archive);
+        Assert.That((await ReadAsync(archive, Fsid))[0].Mode, Is.EqualTo(0x41c0));
+        Assert.That(await archive.Volume.FindMarkAsync(None), Is.EqualTo(mark));
+        Assert.That(archive.Store.Objects.Keys, Has.One.Contain("/reached/"));
+    }
+
+    private static async Task<SimulatedArchive> BeginAsync()
+    {
+        var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
+        archive.Volume.Write(10, "old", [1]);
+        await RunOnceAsync(archive);
+        return archive;
+    }
+
+    private static async Task RunOnceAsync(SimulatedArchive archive)
+    {
+        using var mover = MakeMover(archive);
+        await mover.RunOnceAsync(None);
+    }
+
+    private static Mover MakeMover(SimulatedArchive archive)
+    {
+        var settings = new ArchiverSettings
+        {
+            Volume = "/mnt",
+            Name = "one",
+            Store = new StoreSettings("", null, "", ""),
+            Archive = archive.Archive,
+            Release = archive.Release with { StartPercent = 100 },
+            Recall = new RecallSettings(1, 1, [], []),
+            Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+        };
+        return new Mover(archive.Volume, archive.Store, settings, archive.Report, new ShortPauses());
+    }
+
+    // The records that hold.
+    private static async Task<List<InodeRecord>> ReadAsync(SimulatedArchive archive, ulong number)
+    {
+        var parts = await CatalogueReader.ListAsync(archive.Store, number, None);
+        return await CatalogueReader.ReadInodesAsync(archive.Store, parts, None).Select(all => all[^1]).ToListAsync();
+    }
+
+    // Names and contents of the files that a rebuilt volume would have.
+    private static async Task<IEnumerable<string>> ListAsync(SimulatedArchive archive, ulong number) =>
+        from record in await ReadAsync(archive, number)
+        where record.Copy is not null
+        select $"{record.Links[0].Name} {Convert.ToHexString(archive.Store.Objects[record.Copy!.Key])}";
+
+    private sealed class ShortPauses : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, dueTime / 1000, period);
+    }
+}
