@@ -7,6 +7,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Client;
+using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
@@ -58,7 +59,7 @@ internal static class ArchiveRates
             if (isOfTransfers)
                 await ArchiveTransfers.MeasureAsync(mount.Volume);
             else
-                await MeasureAsync(mount.Volume, files);
+                await MeasureAsync(mount, files);
         }
         finally
         {
@@ -86,8 +87,9 @@ internal static class ArchiveRates
         }
     }
 
-    private static async Task MeasureAsync(ScoutFsVolume volume, int files)
+    private static async Task MeasureAsync(MountedImages mount, int files)
     {
+        var volume = mount.Volume;
         ChangeCursor? last = null;
         double[] feeds = new double[Rounds], changes = new double[Rounds];
         double[] searches = new double[Rounds], totals = new double[Rounds];
@@ -110,6 +112,35 @@ internal static class ArchiveRates
         Print($"the whole feed: {files / Median(feeds):n0} files/s");
         Print($"search that finds all: {files / Median(searches):n0} files/s");
         Print($"totals: {Median(totals) * 1e3:f1} ms");
+        await mount.MountAnewAsync();
+        await CountItemsAsync(volume, last!);
+    }
+
+    // What an archiver does with each change: finds, describes, reads, tags and releases the file.
+    private static async Task CountItemsAsync(ScoutFsVolume volume, ChangeCursor after)
+    {
+        using var node = await NodeAdminClient.FindAsync(volume.MountPoint, None);
+        var before = await node!.ListCountersAsync(None);
+        int count = 0;
+        await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Contents, after))
+        {
+            var files = await volume.DescribeFilesAsync(batch.Changes.Select(change => change.Ino)).ToListAsync();
+            foreach (var version in files.Select(file => file.State.Version))
+            {
+                await using (var contents = volume.OpenContents(version))
+                    await contents.CopyToAsync(Stream.Null);
+                await volume.SetXattrAsync(version.Ino, "scoutfs.hide.srch.copied", new byte[1]);
+                await volume.ReleaseAsync(version);
+                count++;
+            }
+        }
+
+        Invariant.Require(count == ChangedFiles);
+        var now = await node.ListCountersAsync(None);
+        Print($"items read for a changed file: {Each("item_lookup") + Each("item_next"):f1}");
+        Print($"reads of the forest for a changed file: {Each("forest_read_items"):f2}");
+
+        double Each(string counter) => (double)(now[counter] - before[counter]) / count;
     }
 
     // The same number of files, all over the volume.

@@ -15,6 +15,9 @@ namespace ScoutFs.Benchmarks;
 /// <summary>A volume in image files that a node program has mounted; both are removed at the end.</summary>
 internal sealed class MountedImages : IAsyncDisposable
 {
+    private const string MetaName = "meta.img";
+    private const string DataName = "data.img";
+
     private readonly string _directory;
 
     private MountedImages(string directory, ScoutFsVolume volume)
@@ -40,8 +43,8 @@ internal sealed class MountedImages : IAsyncDisposable
     public static async Task<MountedImages> CreateAsync(string parent, Func<FileSystem, Task> fill)
     {
         string directory = Directory.CreateDirectory(Path.Combine(parent, "volume")).FullName;
-        string meta = Path.Combine(directory, "meta.img");
-        string data = Path.Combine(directory, "data.img");
+        string meta = Path.Combine(directory, MetaName);
+        string data = Path.Combine(directory, DataName);
         string mountPoint = Directory.CreateDirectory(Path.Combine(directory, "mnt")).FullName;
         await using (var metaDevice = ImageVolume.CreateDevice(meta, 64L << 30))
         await using (var dataDevice = ImageVolume.CreateDevice(data, 16L << 30))
@@ -54,6 +57,14 @@ internal sealed class MountedImages : IAsyncDisposable
 
         await ScoutFsProgram.RunAsync("mount", meta, data, mountPoint);
         return new MountedImages(directory, await ScoutFsVolume.OpenAsync(mountPoint));
+    }
+
+    /// <summary>Has it mounted by a new node, which has nothing cached.</summary>
+    public async Task MountAnewAsync()
+    {
+        await ScoutFsProgram.RunAsync("umount", Volume.MountPoint);
+        await ScoutFsProgram.RunAsync(
+            "mount", Path.Combine(_directory, MetaName), Path.Combine(_directory, DataName), Volume.MountPoint);
     }
 
     /// <inheritdoc/>
