@@ -36,6 +36,19 @@ internal sealed class ModuleTests
         Assert.That(_shell.Warnings, Is.Empty);
     }
 
+    [TestCase("scoutfs")]
+    [TestCase("/opt/scoutfs")]
+    [TestCase("'/opt/my tools/scoutfs'")]
+    [TestCase(@"C:\Tools\scoutfs.exe")]
+    [TestCase(@"""C:\Program Files\ScoutFs\scoutfs.exe""")]
+    public void Advice_WhereverTheProgramLies_NamesACmdlet(string program)
+    {
+        _shell.Set("advice", $"No \"disk\". \"{program} disks\" shows all.");
+        Assert.That(
+            _shell.Run("[ScoutFs.PowerShell.Shared.CommandWords]::Translate($advice)").Single().BaseObject,
+            Is.EqualTo("No \"disk\". Get-ScoutFsDisk shows all."));
+    }
+
     [Test]
     public void Help_EveryCmdlet_ExplainsAllOfIt()
     {

@@ -17,7 +17,8 @@ internal sealed class Shell : IDisposable
     /// <summary>Starts one.</summary>
     public Shell()
     {
-        Environment.SetEnvironmentVariable("SCOUTFS", Path.Combine(AppContext.BaseDirectory, "scoutfs"));
+        string program = OperatingSystem.IsWindows() ? "scoutfs.exe" : "scoutfs";
+        Environment.SetEnvironmentVariable("SCOUTFS", Path.Combine(ProgramFolder, program));
         var state = InitialSessionState.CreateDefault2();
         if (OperatingSystem.IsWindows())
             state.ExecutionPolicy = ExecutionPolicy.Bypass;
@@ -25,6 +26,10 @@ internal sealed class Shell : IDisposable
         _runspace.Open();
         _ = Run($"Import-Module '{Path.Combine(ModuleFolder, "ScoutFs.psd1")}'");
     }
+
+    /// <summary>Where the programs are: beside these tests, unless they were published for another system.</summary>
+    public static string ProgramFolder { get; } =
+        Environment.GetEnvironmentVariable("SCOUTFS_TEST_PROGRAMS") ?? AppContext.BaseDirectory;
 
     /// <summary>The built module: beside these tests, in the folder of its project.</summary>
     public static string ModuleFolder { get; } = Path.GetFullPath(Path.Combine(

@@ -48,6 +48,7 @@ internal sealed class TestVolume : IDisposable
 
     /// <summary>Text without what differs from run to run.</summary>
     public string Mask(string text) => text
+        .Replace(_folder + Path.DirectorySeparatorChar, "FOLDER/", StringComparison.Ordinal)
         .Replace(_folder, "FOLDER", StringComparison.Ordinal);
 
     /// <inheritdoc/>

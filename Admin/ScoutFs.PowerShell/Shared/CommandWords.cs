@@ -6,11 +6,15 @@ namespace ScoutFs.PowerShell.Shared;
 /// <summary>Sentences of the command line, in the words of cmdlets.</summary>
 public static class CommandWords
 {
+    // By its name or its path, which has quotes of its own where it has blanks.
+    private const string Program =
+        """(""[^"]*\\scoutfs\.exe"|"'[^']*/scoutfs'|"?(\S*[/\\])?scoutfs(\.exe)?)""";
+
     private static readonly List<KeyValuePair<Regex, string>> Words =
     [
-        Word("\"?(\\S*[/\\\\])?scoutfs status( [^\"\\s.]+)?\"?", "Get-ScoutFsVolume"),
-        Word("\"?(\\S*[/\\\\])?scoutfs disks\"?", "Get-ScoutFsDisk"),
-        Word("\"?(\\S*[/\\\\])?scoutfs up\"?", "Mount-ScoutFsVolume"),
+        Word(Program + " status( [^\"\\s.]+)?\"?", "Get-ScoutFsVolume"),
+        Word(Program + " disks\"?", "Get-ScoutFsDisk"),
+        Word(Program + " up\"?", "Mount-ScoutFsVolume"),
         Word("\"umount --force\"", "-Force"),
         Word("\"fence [^\"]*\"", "Get-ScoutFsFence"),
         Word("\"status\"", "Get-ScoutFsVolume"),
