@@ -18,7 +18,7 @@ internal readonly record struct StreamFacts(string Name, ulong SizeBytes, ulong 
 internal sealed partial class WinFspOperations
 {
     // Who writes into a stream reads it first; under another name of the file the system does not keep others away.
-    private readonly SemaphoreSlim _streamTurn = new(1);
+    private readonly Turns _streamTurn = new();
 
     /// <summary>Lists the streams of an open file.</summary>
     public async ValueTask<Answer<List<StreamFacts>>> ListStreamsAsync(
@@ -85,7 +85,9 @@ internal sealed partial class WinFspOperations
             error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
         return error != FsError.None
             ? StatusMap.Of(error)
-            : await OpenAsync(creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken);
+            : await OpenAsync(
+                creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken,
+                creation.Share);
     }
 
     // The attributes are those of the file, which may be a directory.
@@ -142,7 +144,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _ = _streamTurn.Release();
+            _streamTurn.Leave();
         }
 
         // Nobody else's turn waits for the disks.
@@ -161,7 +163,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _ = _streamTurn.Release();
+            _streamTurn.Leave();
         }
     }
 

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Reflection;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
@@ -155,6 +156,11 @@ internal sealed class VolumeNode : IAsyncDisposable
 
     /// <summary>Cuts off mounts of other nodes; null: the node has the volume alone, or has not begun.</summary>
     public NodeFences? Fences => _fences;
+
+    /// <summary>The node's part in its cluster, from memory; null: it has the volume alone.</summary>
+    public ClusterStatus? ClusterStatus => _fences is { } fences
+        ? ClusterStatusText.Of(Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint)
+        : null;
 
     /// <summary>Operations that wait for archived contents.</summary>
     public int CountWaiting => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
@@ -369,12 +375,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             status.FormatVersion = mount.FileSystem.FormatVersion;
         }
 
-        if (_fences is not null)
-        {
-            status.Cluster = ClusterStatusText.Of(
-                Volatile.Read(ref _node) as ClusterNode, _fences, _plan.MountPoint);
-        }
-
+        status.Cluster = ClusterStatus;
         (status.State, status.Message) = Condition;
         lock (_lock)
         {
@@ -418,6 +419,12 @@ internal sealed class VolumeNode : IAsyncDisposable
         {
             var stopping = Task.Run(async () => await _node.DisposeAsync());
             IsStuck = !await HasEndedAsync(stopping, ClosePatience, CancellationToken.None);
+            if (IsStuck)
+            {
+                // What a device that hangs was given may still be written: the mount is dead only with its process.
+                _ = GCHandle.Alloc(_record);
+                _record = null;
+            }
         }
 
         if (_fences is not null)

@@ -57,7 +57,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate };
         _mount = new Mount(
             new MountParts(
-                parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters),
+                parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
+            {
+                Shares = _channel.Shares,
+            },
             parts.Super,
             options)
         {
@@ -77,6 +80,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <inheritdoc/>
     public ulong Term => _channel.Term;
 
+    /// <summary>Share modes count between nodes: the leader that was greeted last keeps them.</summary>
+    public bool HasShareModes => _channel.HasShareModes;
+
+    /// <summary>The leader that was called last runs the Linux module.</summary>
+    public bool IsLedByLinux => _seeker.IsLinux;
+
     /// <summary>Number of the mount.</summary>
     public ulong Rid => _parts.Rid;
 
@@ -85,6 +94,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <summary>True while the node leads and serves the others.</summary>
     public bool IsLeading => _leadership.Status == LeaderServerStatus.Up;
+
+    /// <summary>Slot of the leader that the mount is connected with; null: with none.</summary>
+    public QuorumSlot? LeaderSlot => _seeker.Leader;
+
+    /// <summary>All mounts of the volume, from memory; null: the node does not lead.</summary>
+    public IReadOnlyList<ClusterMember>? LedMembers => IsLeading && _leadership.Term is { Leader: { } leader } term
+        ? MembersOf(leader.Commit.Stable.Clients.Select(static client => (client.Key, client.Value)), Rid, term)
+        : null;
 
     /// <summary>Why the node stopped leading the last time that nobody had asked it to; empty: it never did.</summary>
     public string LeaderFault { get; private set; } = "";
@@ -139,13 +156,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <returns>Null: they cannot be read at the moment.</returns>
     public async ValueTask<IReadOnlyList<ClusterMember>?> ListMembersAsync(CancellationToken cancellationToken)
     {
-        var term = IsLeading ? _leadership.Term : null;
-        var sessions = term?.Sessions;
+        if (LedMembers is { } members)
+            return members;
         List<(ulong Rid, MountedClient Client)>? clients = null;
 
         // Others may have to try again: a leader at work replaces what they read.
-        if (term?.Leader is { } leader)
-            clients = [.. leader.Commit.Stable.Clients.Select(static client => (client.Key, client.Value))];
         for (int attempt = 0; clients is null && attempt < MostReads; attempt++)
         {
             clients = await RecordedClients.ReadAsync(_meta, cancellationToken);
@@ -153,13 +168,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 return null;
         }
 
-        ulong leading = term is not null ? Rid : (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
-        return clients?.OrderBy(static client => client.Rid).Select(client => new ClusterMember(
-            client.Rid,
-            client.Client.Address,
-            (client.Client.Flags & MountedClient.FlagQuorum) != 0,
-            client.Rid == leading,
-            sessions?.IsConnected(client.Rid))).ToArray();
+        ulong leading = (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
+        return clients is null ? null : MembersOf(clients, leading, term: null);
     }
 
     /// <summary>Has another node lead, if this one does, and waits until one does.</summary>
@@ -212,6 +222,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             await _voting;
         }
 
+        // Others take a node that has ended for dead, and do not fence it.
+        _leadership.Stop();
+        await _leadership.Ended;
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
@@ -231,6 +244,16 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Admission.FindObstacleAsync(address, cancellationToken);
 
     IFrameEndpoint? INodeReceiver.Accept(InetAddress peer) => _leadership.Accept(peer);
+
+    private static ClusterMember[] MembersOf(
+        IEnumerable<(ulong Rid, MountedClient Client)> clients, ulong leading, LeaderTerm? term) =>
+        [.. clients.OrderBy(static client => client.Rid).Select(client => new ClusterMember(
+            client.Rid,
+            client.Client.Address,
+            (client.Client.Flags & MountedClient.FlagQuorum) != 0,
+            client.Rid == leading,
+            term?.Sessions?.IsConnected(client.Rid),
+            term?.AgeOf(client.Rid)))];
 
     // The last majority leaves together. If its leader ended half way, the rest needs this node's vote for another one.
     private async ValueTask StayForOthersAsync()
@@ -321,10 +344,21 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         _parts.Network.Open(this);
         if (_voter is not null)
-            _voting = GuardAsync(_voter.RunAsync(), "The voter");
+            _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_seeker.RunAsync(_stop.Token), "The way to the leader");
         var error = await _channel.GreetAsync(cancellationToken);
         return error == FsError.None ? await _mount.StartAsync(cancellationToken) : error;
+    }
+
+    // Others count on the vote of a member for as long as it is mounted, and would wait for it without a word (DEV-1).
+    private async Task VoteAsync(Voter voter)
+    {
+        await voter.RunAsync();
+        if (voter.Fault is not (FsError.None or FsError.Isolated) && !_stop.IsCancellationRequested)
+        {
+            Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
+                + " See to the metadata device and that no other node uses this slot, then mount again.");
+        }
     }
 
     // CancelAsync would wake whoever waits on threads of the pool.

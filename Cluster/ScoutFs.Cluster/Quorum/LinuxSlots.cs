@@ -14,8 +14,11 @@ namespace ScoutFs.Cluster.Quorum;
 /// </remarks>
 public sealed class LinuxSlots : IDisposable
 {
-    // Nodes of this product send datagrams, too. Nobody need read the disk for each.
+    // Nodes of this product send heartbeats so, too. Nobody need read the disk for each.
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+
+    // Whoever sends anything else may lead in a moment. A member is there for longer than this before it stands.
+    private static readonly TimeSpan ElectionLookInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly QuorumRecords _records;
     private readonly TimeProvider _time;
@@ -40,14 +43,13 @@ public sealed class LinuxSlots : IDisposable
     public ushort Members => (ushort)Volatile.Read(ref _members);
 
     /// <summary>Whether the member in a slot runs the Linux module, as far as is known.</summary>
-    /// <remarks>Looks again now and then, meanwhile: the next one there may be a node of this product.</remarks>
+    /// <remarks>Looks again now and then, meanwhile: the next one there may be of the other kind, and a follower
+    /// says nothing until it is elected.</remarks>
     public bool Has(int slot)
     {
-        if ((Members & (1 << slot)) == 0)
-            return false;
-        if (TryBeginLook(slot))
+        if (TryBeginLook(slot, LookInterval))
             _ = LookAsync(slot);
-        return true;
+        return (Members & (1 << slot)) != 0;
     }
 
     /// <summary>Takes what somebody has read.</summary>
@@ -64,9 +66,10 @@ public sealed class LinuxSlots : IDisposable
     /// </summary>
     public async ValueTask<bool> IsGenuineAsync(QuorumMessage message)
     {
-        if (Has(message.From))
-            return true;
-        if (!TryBeginLook(message.From))
+        if ((Members & (1 << message.From)) != 0)
+            return Has(message.From);
+        bool isHeartbeat = message.Kind == QuorumMessageKind.Heartbeat;
+        if (!TryBeginLook(message.From, isHeartbeat ? LookInterval : ElectionLookInterval))
             return false;
         await LookAsync(message.From);
         return (Members & (1 << message.From)) != 0;
@@ -85,11 +88,12 @@ public sealed class LinuxSlots : IDisposable
         _records.Dispose();
     }
 
-    private bool TryBeginLook(int slot)
+    private bool TryBeginLook(int slot, TimeSpan interval)
     {
         lock (_latch)
         {
-            if (_isClosed || (_looks[slot] is { } last && _time.GetElapsedTime(last) < LookInterval))
+            bool isKnown = _looks[slot] is { } last && _time.GetElapsedTime(last) < interval;
+            if (_isClosed || isKnown || _underWay >= FormatConstants.QuorumSlots)
                 return false;
             _looks[slot] = _time.GetTimestamp();
             _underWay++;

@@ -8,6 +8,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -197,6 +198,72 @@ internal sealed class ClusterNodeTests
             Assert.That(cluster.Fences.Select(static fence => fence.Rid), Is.All.EqualTo(leader.Node.Rid));
             leader.Kill();
             await cluster.UnmountAsync();
+        });
+    }
+
+    [Test]
+    public void Node_CutOffWhileItsLeaderWrites_EndsAfterThatWrite()
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var members = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(null));
+            _ = await members[1].CreateAsync("f");
+            long start = cluster.Time.GetTimestamp();
+            var stall = TimeSpan.FromSeconds(20);
+            members[0].Meta.Writing = (_, _) => cluster.Stall(members[0], stall);
+            _ = members[1].Node.Fs.SyncAsync(None).AsTask();
+            await Task.Delay(TimeSpan.FromMilliseconds(200), cluster.Time);
+            await members[0].Node.DisposeAsync();
+            Assert.That(cluster.Time.GetElapsedTime(start), Is.GreaterThanOrEqualTo(stall));
+        });
+    }
+
+    [Test]
+    public void Node_WhoseQuorumBlockAnotherOverwrites_SaysSoInsteadOfWaiting()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var mounting = cluster.TryMountAsync(0);
+            await Task.Delay(TimeSpan.FromMilliseconds(150), cluster.Time);
+            await LinuxRecords.WriteAsync(cluster.OpenMeta(), slot: 0, rid: 7, QuorumEventKind.Begin, term: 0);
+            Assert.That((await mounting).Message, Does.Contain("no other node uses this slot"));
+        });
+    }
+
+    // A lock that is being given up may want one.
+    [Test]
+    public void Commit_AfterTheLastOne_DoesNotWaitForTheLeader()
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var node = (await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(null)))[1].Node;
+            Assert.That(await node.UnmountAsync(), Is.EqualTo(FsError.None));
+            Assert.That(await node.Mount.Transaction.SyncAsync(None), Is.EqualTo(FsError.None));
+            await cluster.UnmountAsync();
+        });
+    }
+
+    // The module takes a call in another language for a lost node, should it come to lead (DEV-5).
+    [Test]
+    public void LinuxMember_ThatComesLaterAndSaysNothing_IsKnownByItsBlock()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var (_, super, _) = await SmallBlocks.ReadSuperAsync(cluster.OpenMeta(), None);
+            using var slots = new LinuxSlots(new QuorumRecords(cluster.OpenMeta(), super), cluster.Time);
+            slots.Learn(await cluster.ReadRecordsAsync());
+            await LinuxRecords.WriteAsync(cluster.OpenMeta(), slot: 2, rid: 7, QuorumEventKind.Begin, term: 0);
+            for (int heartbeat = 0; heartbeat < 20 && !slots.Has(2); heartbeat++)
+                await Task.Delay(QuorumMember.HeartbeatInterval, cluster.Time);
+            Assert.That(slots.Members, Is.EqualTo(1 << 2));
         });
     }
 

@@ -42,6 +42,7 @@ public sealed class ClusterWorld
     // The last super block that was written, and whether it may be gone again.
     private (ClusterMember? Writer, ulong Seq, bool IsUnsure) _lastSuper;
     private string? _violation;
+    private (int Writes, Action<ClusterMember>? Strike) _ambush;
 
     /// <summary>Creates a world without nodes.</summary>
     /// <param name="seed">Decides everything in it.</param>
@@ -140,6 +141,7 @@ public sealed class ClusterWorld
         {
             // As the node will draw it: it may be fenced before it has mounted.
             Rid = prng.Fork("rid").NextUInt64(),
+            Time = new SimTime(Scheduler, 1000 - SkewPerMille + prng.Fork("clock").NextInt32((2 * SkewPerMille) + 1)),
         };
         member.Meta.Writing = (offsetBytes, bytes) => OnWrite(member, offsetBytes, bytes);
         member.Meta.FlushFailed = () => _lastSuper.IsUnsure |= _lastSuper.Writer == member;
@@ -151,7 +153,7 @@ public sealed class ClusterWorld
             options,
             member.Network,
             new Fencing(this, member),
-            new SimTime(Scheduler, 1000 - SkewPerMille + prng.Fork("clock").NextInt32((2 * SkewPerMille) + 1)),
+            member.Time,
             prng,
             None);
         if (node is null)
@@ -223,6 +225,23 @@ public sealed class ClusterWorld
         member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks = Scheduler.NowTicks + length.Ticks;
     }
 
+    /// <summary>Lets a whole machine stand still for a while: disks, timers and network.</summary>
+    public async Task PauseAsync(ClusterMember member, TimeSpan length)
+    {
+        Stall(member, length);
+        Note($"{member.Name} stands still");
+        member.Time.PausedUntilTicks = Scheduler.NowTicks + length.Ticks;
+        Network.CutOff(member.Network);
+        await Task.Delay(length, Time);
+        Network.Heal();
+    }
+
+    /// <summary>Does something to the node that begins a later write of metadata, whichever that is: faults by the
+    /// clock seldom meet a node in the middle of its work.</summary>
+    /// <param name="writes">So many pass before.</param>
+    /// <param name="strike">What is done; null: nothing any more.</param>
+    public void Ambush(int writes, Action<ClusterMember>? strike) => _ambush = (writes, strike);
+
     /// <summary>Looks at the disks as they are now, whoever has them mounted.</summary>
     /// <returns>What the checker found wrong, or null; and what is on them.</returns>
     public (string? Damage, ModelState? State) Inspect()
@@ -273,12 +292,14 @@ public sealed class ClusterWorld
         if (leader.IsGone || _prng.NextInt32(1000) < FailFencePerMille)
             return false;
         CountFences++;
-        if (_members.Find(member => member.Rid == request.Rid) is { IsGone: false } member)
+        if (_members.Find(member => member.Rid == request.Rid) is { IsKilled: false } member)
         {
+            // Also one that has cut itself off: its last writes may still be on their way.
             Note($"{leader.Name} fences {member.Name}: {request.Reason}");
             member.Meta.Fence();
             member.Data.Fence();
-            member.EndGone($"fenced: {request.Reason}");
+            if (!member.IsGone)
+                member.EndGone($"fenced: {request.Reason}");
         }
 
         return true;
@@ -287,6 +308,8 @@ public sealed class ClusterWorld
     // Each leader goes on from the super block that the last one wrote: whoever writes an older one leads no more.
     private void OnWrite(ClusterMember member, long offsetBytes, ReadOnlyMemory<byte> bytes)
     {
+        if (member.IsUsable && _ambush.Strike is { } strike && _ambush.Writes-- == 0)
+            strike(member);
         if (offsetBytes != (long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes)
             return;
         ulong seq = Disk.Ref<SuperBlock>(bytes.Span).Header.Seq;
@@ -357,6 +380,8 @@ public sealed class ClusterMember
     internal bool Leads { get; set; }
 
     internal ulong Rid { get; init; }
+
+    internal SimTime Time { get; init; } = null!;
 
     internal SimDiskView Meta { get; }
 

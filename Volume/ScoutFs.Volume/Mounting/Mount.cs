@@ -34,6 +34,9 @@ public sealed record MountParts(
     Prng Prng,
     Counters Counters)
 {
+    /// <summary>Share modes between mounts; null: there are no others.</summary>
+    public IShareModes? Shares { get; init; }
+
     /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
     public DevicePair? WithLeader { get; init; }
 }
@@ -100,7 +103,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         OpenInodes = new OpenInodes(_gate);
         Deletion = new InodeDeletion(this, parts.Leader);
         Runner.Returns = Deletion;
-        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time);
+        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time) { Shares = parts.Shares };
     }
 
     /// <summary>The filesystem's operations.</summary>
@@ -250,14 +253,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(RunLoopAsync(loop));
 
     /// <summary>The leader wants this mount's transaction to end soon.</summary>
-    public void OnSyncLogTrees()
-    {
-        lock (_gate)
-        {
-            if (!_isUnmounted)
-                _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
-        }
-    }
+    public void OnSyncLogTrees() => _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
 
     /// <summary>Which inodes of a group are in use here.</summary>
     public void ReadOpenInodes(ulong group, Span<byte> bits) => OpenInodes.Read(group, bits);
