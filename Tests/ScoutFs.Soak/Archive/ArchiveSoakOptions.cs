@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archive;
 
@@ -30,15 +31,9 @@ internal sealed record ArchiveSoakOptions
     /// it meets buffered writes ("Direct I/O collision" in the kernel's log).</remarks>
     public static ArchiveSoakOptions? Parse(string[] arguments)
     {
-        var parsed = new ArchiveSoakOptions();
-        for (int i = 0; i < arguments.Length; i += 2)
-        {
-            if (i + 1 == arguments.Length || parsed.With(arguments[i], arguments[i + 1]) is not { } changed)
-                return null;
-            parsed = changed;
-        }
-
-        return parsed.On is null || new DriveInfo(parsed.On).DriveFormat == "tmpfs"
+        var parsed = OptionPairs.Parse<ArchiveSoakOptions>(
+            arguments, static (parsed, option, value) => parsed.With(option, value));
+        return parsed?.On is null || new DriveInfo(parsed.On).DriveFormat == "tmpfs"
             ? parsed
             : parsed with { Abilities = parsed.Abilities.And("direct") };
     }

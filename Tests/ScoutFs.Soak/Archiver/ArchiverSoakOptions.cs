@@ -1,6 +1,7 @@
 using System;
 using System.Globalization;
 using System.IO;
+using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archiver;
 
@@ -23,18 +24,8 @@ internal sealed record ArchiverSoakOptions
     public string Directory { get; private init; } = Path.GetTempPath();
 
     /// <summary>Reads a command line; null when it is wrong.</summary>
-    public static ArchiverSoakOptions? Parse(string[] arguments)
-    {
-        var parsed = new ArchiverSoakOptions();
-        for (int i = 0; i < arguments.Length; i += 2)
-        {
-            if (i + 1 == arguments.Length || parsed.With(arguments[i], arguments[i + 1]) is not { } changed)
-                return null;
-            parsed = changed;
-        }
-
-        return parsed;
-    }
+    public static ArchiverSoakOptions? Parse(string[] arguments) =>
+        OptionPairs.Parse<ArchiverSoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
 
     private ArchiverSoakOptions? With(string option, string value)
     {

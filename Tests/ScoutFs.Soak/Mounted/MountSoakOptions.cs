@@ -31,18 +31,8 @@ internal sealed record MountSoakOptions
     public string Directory { get; private init; } = Path.GetTempPath();
 
     /// <summary>Reads a command line; null when it is wrong.</summary>
-    public static MountSoakOptions? Parse(string[] arguments)
-    {
-        var parsed = new MountSoakOptions();
-        for (int i = 0; i < arguments.Length; i += 2)
-        {
-            if (i + 1 == arguments.Length || parsed.With(arguments[i], arguments[i + 1]) is not { } changed)
-                return null;
-            parsed = changed;
-        }
-
-        return parsed;
-    }
+    public static MountSoakOptions? Parse(string[] arguments) =>
+        OptionPairs.Parse<MountSoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
 
     private MountSoakOptions? With(string option, string value)
     {
