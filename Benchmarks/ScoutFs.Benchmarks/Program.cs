@@ -25,6 +25,7 @@ internal static class Program
             case EngineOnDisk.Verb: return await EngineOnDisk.RunAsync(args[1..]);
             case ArchiveRates.Verb: return await ArchiveRates.RunAsync(args[1..]);
             case ClusterRates.Verb: return await ClusterRates.RunAsync(args[1..]);
+            case CreateRates.Verb: return await CreateRates.RunAsync(args[1..]);
             case NodeRates.Verb: return await NodeRates.RunAsync(args[1..]);
             case LockRates.Verb: return await LockRates.RunAsync();
             case WindowsRates.Verb: return await WindowsRates.RunAsync(args[1..]);

@@ -163,8 +163,8 @@ internal static class NodeOptionTable
             "shared_mappings", 0, 1,
             (options, value) => options with { HasSharedMappings = value == 1 },
             options => options.HasSharedMappings ? 1UL : null,
-            "1 or 0: whether files may have shared mappings on Linux, with cluster; a changed page overwrites what other "
-            + "nodes write to it until msync"),
+            "1 or 0: whether files may have shared mappings on Linux, with cluster; a changed page overwrites what "
+            + "other nodes write to it until msync"),
         NodeOption.Number(
             "keep_awake", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },
