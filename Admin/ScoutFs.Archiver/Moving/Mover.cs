@@ -35,7 +35,6 @@ internal sealed class Mover : IDisposable
     private readonly ContentsArchive _contents;
     private readonly RecallServer _recalls;
 
-
     // Set by joining, before the work on a mount begins.
     private ChangePositions _positions = new();
     private VolumeLife? _life;
