@@ -22,8 +22,8 @@ internal sealed class ArchiverSoak
     private readonly ArchiverSoakOptions _options;
     private readonly string _place;
     private readonly string _archive;
-    private readonly string _scoutfs = ProgramOf("ScoutFs.Cli", "scoutfs");
-    private readonly string _archiver = ProgramOf("ScoutFs.Archiver", "scoutfs-archiver");
+    private readonly string _scoutfs = Programs.Find("ScoutFs.Cli", "scoutfs");
+    private readonly string _archiver = Programs.Find("ScoutFs.Archiver", "scoutfs-archiver");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly Programs _programs = new();
 
@@ -66,14 +66,6 @@ internal sealed class ArchiverSoak
         {
             soak.End();
         }
-    }
-
-    private static string ProgramOf(string project, string name)
-    {
-        string path = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, $"../../{project}/release/{name}"));
-        return File.Exists(path)
-            ? path
-            : throw new SoakFailure($"{path} is missing. \"dotnet run build.cs build\" makes it.");
     }
 
     private void Run()
