@@ -1,6 +1,5 @@
 using System.IO;
 using System.Linq;
-using System.Security.Cryptography;
 using NUnit.Framework;
 
 namespace ScoutFs.PowerShell.Tests;
@@ -162,7 +161,6 @@ internal sealed class OfflineTests
     [Test]
     public void Certificates_OfAVolume_AreMadeOnce()
     {
-        RequireEllipticCurves();
         _shell.Set("certificates", Path.Combine(Path.GetDirectoryName(_volume.Meta)!, "certificates"));
         _ = _shell.Run("New-ScoutFsAuthority $certificates $meta -WhatIf");
         Assert.That(_shell.Run("Test-Path $certificates").Single().BaseObject, Is.False);
@@ -177,18 +175,6 @@ internal sealed class OfflineTests
             _shell.RunFailing("New-ScoutFsCertificate $certificates node1 127.0.0.1").FullyQualifiedErrorId,
             Does.StartWith("ScoutFs.Exists,"));
         _ = _shell.Run("New-ScoutFsCertificate $certificates node1 127.0.0.1 -Force");
-    }
-
-    private static void RequireEllipticCurves()
-    {
-        try
-        {
-            ECDsa.Create(ECCurve.NamedCurves.nistP256).Dispose();
-        }
-        catch (CryptographicException) when (System.OperatingSystem.IsWindows())
-        {
-            Assert.Ignore("This system makes no keys of elliptic curves, as Wine 10.");
-        }
     }
 
     private byte[] Head()
