@@ -87,7 +87,8 @@ internal sealed class CliEmptyOperandTests
     [TestCaseSource(nameof(Operands))]
     public async Task Program_EmptyOperand_IsAUsageErrorThatNamesIt(string[] line, string operand)
     {
-        string command = line[0] is "volume" or "cert" or "cluster" ? $"{line[0]} {line[1]}" : line[0];
+        bool isGroup = line[0] is "volume" or "cert" or "cluster" or "reservation";
+        string command = isGroup ? $"{line[0]} {line[1]}" : line[0];
         string[] args = [.. line.Select(word => word == operand ? string.Empty : word)];
         (await CliRun.RunAsync(args)).ExpectUsageError(command, $"{operand} is empty");
     }
