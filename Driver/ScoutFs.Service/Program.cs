@@ -165,9 +165,12 @@ internal static class Program
     private static RawBlockDevice Open(string path, NodeOptions options)
     {
         bool isShared = options is { IsCluster: true, Fence: not FenceKind.Scsi };
-        var opened = BlockDevices.Open(
-            path,
-            DeviceOpenOptions.ForWriting with { Exclusive = !isShared, Discards = options.Discards });
+        var opened = BlockDevices.Open(path, DeviceOpenOptions.ForWriting with
+        {
+            Exclusive = !isShared,
+            HasOtherWriters = options.IsCluster,
+            Discards = options.Discards,
+        });
         return opened.Device ?? throw new NodeException(opened.Message);
     }
 

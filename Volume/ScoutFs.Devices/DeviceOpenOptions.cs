@@ -33,6 +33,12 @@ public sealed record DeviceOpenOptions
     public bool Exclusive { get; init; }
 
     /// <summary>
+    /// Other machines write to the device, too. A disk then gets every write past its cache: a flush of theirs that
+    /// fails may lose what anybody has there, and only they would hear of it. On Windows all devices are written so.
+    /// </summary>
+    public bool HasOtherWriters { get; init; }
+
+    /// <summary>
     /// Give blocks that nobody needs any more back: holes in an image file, discards to a disk. Null does so for image
     /// files alone.
     /// </summary>

@@ -32,6 +32,7 @@ internal static unsafe partial class LinuxNative
     public const int OpenReadOnly = 0;
     public const int OpenReadWrite = 2;
     public const int OpenExclusive = 0x80;
+    public const int OpenWriteThrough = 0x1000;
     public const int OpenCloseOnExec = 0x80000;
 
     public const int LockExclusiveNow = 2 | 4; // LOCK_EX | LOCK_NB

@@ -42,6 +42,10 @@ public sealed partial class RawBlockDevice
         flags |= options.Access == DeviceAccess.ReadWrite ? LinuxNative.OpenReadWrite : LinuxNative.OpenReadOnly;
         if (options.Exclusive && status.IsBlockDevice)
             flags |= LinuxNative.OpenExclusive;
+
+        // Of what an image file has lost the kernel tells everybody who has it open.
+        if (options.HasOtherWriters && status.IsBlockDevice)
+            flags |= LinuxNative.OpenWriteThrough;
         var handle = LinuxNative.Open(path, flags | LinuxNative.OpenDirect);
         if (handle.IsInvalid && Marshal.GetLastPInvokeError() == LinuxNative.Einval)
         {

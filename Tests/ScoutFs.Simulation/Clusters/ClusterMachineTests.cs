@@ -1,3 +1,4 @@
+using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -41,6 +42,30 @@ public sealed class ClusterMachineTests
         var options = new ClusterOptions { HasLinux = true, CountOperations = 10, CountRounds = 2 };
 
         Assert.That(new ClusterMachine(options with { HasFaults = seed % 2 != 0 }).Run((ulong)seed).Failure, Is.Null);
+    }
+
+    [Test]
+    public void Clusters_ThatFailedOnce_AnswerAsTheModel(
+        [Values(8907, 61889)] int seed, [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
+    {
+        var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1, Cache = cache };
+
+        Assert.That(new ClusterMachine(options).Run((ulong)seed).Failure, Is.Null);
+    }
+
+    // Why nodes write past the cache of a shared disk.
+    [Test]
+    public void FailedFlushes_OfACacheThatAllNodesWriteTo_LoseWhatIsKeptWithout()
+    {
+        var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1 };
+        var cached = new ClusterMachine(options with { Cache = SimCache.Shared });
+        var direct = new ClusterMachine(options with { Cache = SimCache.WrittenThrough });
+
+        // One of some hundred seeds does; the first of these, as long as the nodes take the same steps.
+        int lost = Enumerable.Range(526, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
+
+        Assert.That(lost, Is.Not.Zero);
+        Assert.That(direct.Run((ulong)lost).Failure, Is.Null);
     }
 
     [Test]

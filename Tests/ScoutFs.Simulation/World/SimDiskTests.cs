@@ -241,6 +241,28 @@ public sealed class SimDiskTests
     }
 
     [Test]
+    public void FailAt_FlushOfAnotherView_HarmsNobodyWhoSharesNoCacheWithIt(
+        [Values(SimCache.OfEachView, SimCache.WrittenThrough)] SimCache cache)
+    {
+        for (ulong seed = 1; seed <= 60; seed++)
+        {
+            var scheduler = new SimScheduler();
+            var faults = new SimFaults(seed);
+            var disk = new SimDisk("disk", Size, faults, scheduler, SimLatency.Usual, seed) { Cache = cache };
+            scheduler.Run(async () =>
+            {
+                var view = disk.Open("a");
+                await WriteAsync(view, 0, 1);
+                faults.FailAt(SimIoKinds.Flush, 1);
+                var failing = disk.Open("b").FlushAsync(CancellationToken.None).AsTask();
+                Assert.That(await view.FlushAsync(CancellationToken.None), Is.EqualTo(FsError.None));
+                Assert.That((await failing, disk.CountVolatile), Is.EqualTo((FsError.Io, 0)));
+                Assert.That(await ReadAsync(view, 0), Is.EqualTo(1));
+            });
+        }
+    }
+
+    [Test]
     public async Task Discard_WrittenPage_HoldsAnythingUntilItIsWrittenAgain()
     {
         var read = new HashSet<byte>();

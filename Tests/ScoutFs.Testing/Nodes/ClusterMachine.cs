@@ -32,6 +32,10 @@ public sealed record ClusterOptions
     /// <summary>Speed of the disks.</summary>
     public SimLatency Latency { get; init; } = SimLatency.Usual;
 
+    /// <summary>What the disks hold until it is flushed; null: by turns as nodes have shared disks and image files.
+    /// </summary>
+    public SimCache? Cache { get; init; }
+
     /// <summary>Some nodes are, to the others, such with the Linux module; which ones changes with mounts.</summary>
     public bool HasLinux { get; init; }
 
@@ -119,7 +123,9 @@ public sealed class ClusterMachine(ClusterOptions options)
 
             // Files that were open on a node that dies may go at once, or later.
             var profile = options.HasFaults ? options.Profile with { Open = 0, Tmpfile = 0 } : options.Profile;
-            World = new ClusterWorld(seed, slots, options.Latency, node)
+            var cache = options.Cache
+                ?? (_prng.Fork("cache").NextInt32(2) == 0 ? SimCache.WrittenThrough : SimCache.OfEachView);
+            World = new ClusterWorld(seed, slots, options.Latency, node, cache)
             {
                 SkewPerMille = options.HasFaults ? 100 : 0,
             };

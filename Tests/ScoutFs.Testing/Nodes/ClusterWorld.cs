@@ -49,7 +49,9 @@ public sealed class ClusterWorld
     /// <param name="slots">Quorum slots of the volume.</param>
     /// <param name="latency">Speed of the disks.</param>
     /// <param name="options">How nodes take part; the slot does not count.</param>
-    public ClusterWorld(ulong seed, int slots, SimLatency latency, ClusterNodeOptions options)
+    /// <param name="cache">What the disks hold until it is flushed.</param>
+    public ClusterWorld(
+        ulong seed, int slots, SimLatency latency, ClusterNodeOptions options, SimCache cache = SimCache.OfEachView)
     {
         _prng = new Prng(seed);
         _options = options;
@@ -63,12 +65,12 @@ public sealed class ClusterWorld
         _meta = new SimDisk(
             "meta", MetaBlocks * FormatConstants.LargeBlockBytes, Faults, Scheduler, latency, seed)
         {
-            HasPaths = true,
+            Cache = cache,
         };
         _data = new SimDisk(
             "data", DataBlocks * FormatConstants.SmallBlockBytes, Faults, Scheduler, latency, seed)
         {
-            HasPaths = true,
+            Cache = cache,
         };
         Network = new SimNetwork(Scheduler, _prng.Fork("network"));
         _slots = [.. Enumerable.Range(0, slots).Select(nr => new QuorumSlot(nr, 0x0a000001 + (uint)nr, 5000))];
@@ -222,7 +224,10 @@ public sealed class ClusterWorld
     public void Stall(ClusterMember member, TimeSpan length)
     {
         Note($"disks of {member.Name} hang for {length}");
-        member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks = Scheduler.NowTicks + length.Ticks;
+
+        // What began in a longer one hangs on, and the next node in its slot waits for that.
+        member.Meta.StalledUntilTicks = member.Data.StalledUntilTicks =
+            Math.Max(member.Meta.StalledUntilTicks, Scheduler.NowTicks + length.Ticks);
     }
 
     /// <summary>Lets a whole machine stand still for a while: disks, timers and network.</summary>

@@ -19,6 +19,19 @@ public readonly record struct SimLatency(long MinTicks, long MaxTicks, int SlowP
     public static SimLatency Slow => new(50_000, 2_000_000, 5);
 }
 
+/// <summary>Where writes to a simulated disk are until they are flushed.</summary>
+public enum SimCache
+{
+    /// <summary>In one cache for all views.</summary>
+    Shared,
+
+    /// <summary>In a cache of each view: what happens to its flushes is nothing to the others.</summary>
+    OfEachView,
+
+    /// <summary>Nowhere: the disk has one cache for all, and everybody writes past it.</summary>
+    WrittenThrough,
+}
+
 /// <summary>A disk in memory that loses, tears, delays and refuses as real disks do, as a seed decides.</summary>
 /// <remarks>
 /// <para>Fault model, which is a contract in both directions: what is not listed does not happen.</para>
@@ -35,7 +48,7 @@ public readonly record struct SimLatency(long MinTicks, long MaxTicks, int SlowP
 /// <para>5. A flush that fails makes nothing durable and may lose, wholly or in pieces, any completed write that is not
 /// durable, whichever view it came from. Reads then see what is left, which is volatile still. Only the caller of that
 /// flush is told; the next one succeeds as if nothing were missing. A flush that succeeds while another is under way
-/// that will fail makes nothing durable either.</para>
+/// that will fail makes nothing durable either. Both hold for the views that share a <see cref="Cache"/>.</para>
 /// <para>6. A fenced view completes everything with an error; a view whose node died completes nothing. Its writes
 /// under way have reached the disk, or never will: nothing of it changes the disk after the call.</para>
 /// <para>7. With a latency, operations complete in any order; a write takes effect when it completes, a read sees the
@@ -119,9 +132,8 @@ public sealed class SimDisk
     /// <summary>Number of a page that is never torn; null: none.</summary>
     public long? WholePage { get; set; }
 
-    /// <summary>A flush that fails loses writes of its own view alone: not the disk is at fault but the way to it, and
-    /// each node has its own.</summary>
-    public bool HasPaths { get; set; }
+    /// <summary>Whose writes a flush that fails may lose.</summary>
+    public SimCache Cache { get; init; }
 
     /// <summary>Writes and flushes give <see cref="FsError.ReadOnly"/>.</summary>
     public bool IsReadOnly { get; set; }
@@ -330,12 +342,12 @@ public sealed class SimDisk
         if (fails)
         {
             _ = _failing.Remove(view);
-            LoseCompleted(HasPaths ? view : null);
+            LoseCompleted(Cache == SimCache.OfEachView ? view : null);
             view.FlushFailed?.Invoke();
             return FsError.Io;
         }
 
-        if (_failing.Count > 0)
+        if (Cache == SimCache.OfEachView ? _failing.Contains(view) : _failing.Count > 0)
             return FsError.None;
         _pending.Sort(SimWrite.ByCompletion);
         int count = 0;
@@ -349,6 +361,8 @@ public sealed class SimDisk
     {
         write.Completion = ++_completions;
         write.Apply(_current);
+        if (Cache == SimCache.WrittenThrough && _pending.Remove(write))
+            write.Apply(_durable);
     }
 
     // In order of completion: what is left looks as if the rest had never been written.

@@ -17,7 +17,8 @@ namespace ScoutFs.Volume.Blocks;
 /// lost: its user writes all of it again, or gives it up with nothing referring to it.</para>
 /// <para>A flush that succeeds waits for others that were under way beside it: one of them may be the one that is told
 /// of the loss. That aside nothing waits here, and no flush is added. Nothing is allocated unless flushes meet.</para>
-/// <para>Other processes and machines are out of sight.</para>
+/// <para>Other processes and machines are out of sight: beside them the device must hold nothing that their flushes
+/// could lose unnoticed.</para>
 /// </remarks>
 public sealed class SharedDevice
 {

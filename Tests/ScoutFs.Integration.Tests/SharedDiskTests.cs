@@ -1,0 +1,50 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Text.Json.Nodes;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cli.Mounts;
+using ScoutFs.Integration.Tests.Devices;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary>Nodes on disks, which other machines could have as well.</summary>
+[Platform("Linux")]
+internal sealed class SharedDiskTests
+{
+    // O_DSYNC.
+    private const int WriteThrough = 0x1000;
+
+    [TestCase("cluster", WriteThrough)]
+    [TestCase("rw", 0)]
+    public async Task Disks_BesideOtherNodes_AreWrittenPastTheirCache(string options, int flag)
+    {
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        await using var meta = TestDisk.Create(DiskKind.Loop, 24L << 30);
+        await using var data = TestDisk.Create(DiskKind.Loop, 24L << 30);
+        string slot = $"0,127.0.0.1,{ClusterMountTests.FreePorts()[0]}";
+        _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", slot, meta.Path, data.Path)).Expect(0);
+        string directory = Directory.CreateDirectory(meta.ImagePath + ".mount").FullName;
+        _ = (await CliRun.RunAsync("mount", "-o", options, meta.Path, data.Path, directory)).Expect(0);
+        try
+        {
+            await File.WriteAllTextAsync(Path.Combine(directory, "file"), "contents");
+            var status = JsonNode.Parse((await CliRun.RunAsync("status", "--json", directory)).Expect(0).Output)![0]!;
+            string process = $"/proc/{(int)status["process_id"]!}";
+            var flags = new DirectoryInfo(process + "/fd").EnumerateFileSystemInfos()
+                .Where(handle => handle.LinkTarget == meta.Path || handle.LinkTarget == data.Path)
+                .Select(handle => File.ReadAllLines($"{process}/fdinfo/{handle.Name}")[1].Split('\t')[1]);
+
+            Assert.That(flags.Select(octal => Convert.ToInt32(octal, 8) & WriteThrough), Is.EqualTo([flag, flag]));
+        }
+        finally
+        {
+            _ = (await CliRun.RunAsync("umount", directory)).Expect(0);
+            CliSession.DeleteLog(directory);
+        }
+
+        _ = (await CliRun.RunAsync("check", meta.Path, data.Path)).Expect(0);
+    }
+}
