@@ -33,6 +33,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly NetworkJournal _journal;
     private readonly NodeDialer _dialer;
     private readonly VoterDatagrams _datagrams;
+    private readonly HeartbeatTokens _tokens;
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
@@ -74,6 +75,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _journal = new NetworkJournal(log);
         _dialer = new NodeDialer(own, credentials);
         _datagrams = new VoterDatagrams(log);
+        _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
     }
 
     /// <summary>What is wrong with messages between voters that are not valid.</summary>
@@ -88,6 +90,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <inheritdoc/>
     public bool HearsLinux { get; private set; } = true;
+
+    /// <inheritdoc/>
+    public IVoterThread VoterThread { get; } = new VoterThread();
 
     /// <summary>Listens at the address of the slot; without one there is nothing to do.</summary>
     /// <remarks>Other nodes are refused until there is a node that has opened the network.</remarks>
@@ -123,8 +128,6 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         if (_isClosed || !_dialer.MayReach(to))
             return;
-        if (message.Kind == QuorumMessageKind.Heartbeat)
-            _datagrams.Send(to, message, _fsid);
         VoterLine? line;
         lock (_latch)
         {
@@ -138,6 +141,8 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         }
 
         line.Send(message);
+        if (message.Kind == QuorumMessageKind.Heartbeat)
+            _datagrams.Send(to, message, _fsid, line.Token);
     }
 
     /// <inheritdoc/>
@@ -288,7 +293,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return true;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
             return false;
-        receiver.OnMessage(message);
+        _tokens.Hear(message, QuorumMessage.TokenOf(datagram));
         return true;
     }
 
@@ -306,16 +311,14 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             _ = _links.Remove(link);
     }
 
-    // Nodes of this product send heartbeats so, too, which tell this one nothing new.
     private void HearDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
     {
         if (_isClosed || _receiver is not { } receiver)
             return;
-        bool isValid = QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message);
-        if (isValid)
-            receiver.OnUnprotectedMessage(message);
-        else
+        if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
             _journal.Refuse(from.ToString(), DamagedMessage, Counter.QuorumRecvInvalid);
+        else if (!_tokens.TryHearDatagram(message, QuorumMessage.TokenOf(datagram)))
+            receiver.OnUnprotectedMessage(message);
     }
 
     private async ValueTask<bool> TryGreetAsync(

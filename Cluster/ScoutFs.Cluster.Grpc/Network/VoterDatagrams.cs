@@ -2,22 +2,22 @@ using System;
 using System.Net;
 using System.Net.Sockets;
 using System.Threading;
-using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 
-/// <summary>Speaks with members that run the Linux module in their own words: datagrams of 32 bytes (cluster §2.3).
-/// </summary>
-/// <remarks>Who does not get one gets the next. Any thread.</remarks>
+/// <summary>Speaks with voters in the words of the Linux module: datagrams of 32 bytes (cluster §2.3).</summary>
+/// <remarks>Who does not get one gets the next. Neither way needs the thread pool. Any thread.</remarks>
 public sealed class VoterDatagrams : IDisposable
 {
     // A socket that gives an error each time must not keep a processor busy.
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly CancellationTokenSource _stop = new();
+    // Closing a socket does not wake whoever waits for it on every system.
+    private static readonly TimeSpan ClosingLook = TimeSpan.FromMilliseconds(200);
+
     private readonly ILogger _log;
     private readonly Func<Socket> _open;
     private readonly Lock _latch = new();
@@ -41,12 +41,12 @@ public sealed class VoterDatagrams : IDisposable
     }
 
     /// <summary>Sends a message, at once or not at all.</summary>
-    public void Send(in QuorumSlot to, in QuorumMessage message, ulong fsid)
+    public void Send(in QuorumSlot to, in QuorumMessage message, ulong fsid, ulong token = 0)
     {
         if (Find() is not { } socket)
             return;
         Span<byte> datagram = stackalloc byte[QuorumMessage.WireBytes];
-        message.Write(datagram, fsid);
+        message.Write(datagram, fsid, token);
         try
         {
             _ = socket.SendTo(datagram, SocketFlags.None, PeerAddresses.EndPointOf(to));
@@ -76,21 +76,18 @@ public sealed class VoterDatagrams : IDisposable
             return false;
         }
 
-        _ = ReceiveAsync(socket, hear, _stop.Token);
+        UrgentThreads.Start("voter datagrams", () => Receive(socket, hear));
         return true;
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _stop.Cancel();
         lock (_latch)
         {
             _isClosed = true;
             _socket?.Dispose();
         }
-
-        _stop.Dispose();
     }
 
     // A machine without IPv4 cannot have one: it is asked for once.
@@ -115,17 +112,19 @@ public sealed class VoterDatagrams : IDisposable
         }
     }
 
-    private static async Task ReceiveAsync(Socket socket, DatagramReceiver hear, CancellationToken stopping)
+    private static void Receive(Socket socket, DatagramReceiver hear)
     {
         // One byte more, so that a datagram that is too long does not look like a good one.
         byte[] buffer = new byte[QuorumMessage.WireBytes + 1];
-        var anybody = new IPEndPoint(IPAddress.Any, 0);
-        while (!stopping.IsCancellationRequested)
+        EndPoint from = new IPEndPoint(IPAddress.Any, 0);
+        while (true)
         {
             try
             {
-                var received = await socket.ReceiveFromAsync(buffer, SocketFlags.None, anybody, stopping);
-                hear(buffer.AsSpan(0, received.ReceivedBytes), ((IPEndPoint)received.RemoteEndPoint).Address);
+                if (!socket.Poll(ClosingLook, SelectMode.SelectRead))
+                    continue;
+                int bytes = socket.ReceiveFrom(buffer, ref from);
+                hear(buffer.AsSpan(0, bytes), ((IPEndPoint)from).Address);
             }
             catch (SocketException exception) when (exception.SocketErrorCode == SocketError.MessageSize)
             {
@@ -138,9 +137,9 @@ public sealed class VoterDatagrams : IDisposable
             }
             catch (SocketException)
             {
-                await Task.Delay(ErrorPause, CancellationToken.None);
+                Thread.Sleep(ErrorPause);
             }
-            catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
+            catch (ObjectDisposedException)
             {
                 return;
             }

@@ -1,5 +1,6 @@
 using System;
 using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
@@ -19,6 +20,7 @@ internal sealed class VoterLine : IDisposable
     private readonly Peers.PeersClient _calls;
     private readonly ulong _fsid;
     private readonly NetworkJournal _journal;
+    private readonly ulong _token = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
@@ -27,8 +29,8 @@ internal sealed class VoterLine : IDisposable
     private TaskCompletionSource? _sending;
     private bool _isClosed;
 
-    // Of whoever sends.
-    private bool _hasAnswered;
+    // Written by whoever sends.
+    private volatile bool _hasAnswered;
 
     /// <summary>Creates the line; it connects with the first message.</summary>
     public VoterLine(GrpcChannel channel, ulong fsid, NetworkJournal journal)
@@ -38,6 +40,9 @@ internal sealed class VoterLine : IDisposable
         _fsid = fsid;
         _journal = journal;
     }
+
+    /// <summary>Number by which the voter knows datagrams of this node; 0: it has not been told.</summary>
+    public ulong Token => _hasAnswered ? _token : 0;
 
     /// <summary>Sends a message as soon as the last one has arrived, in place of any that still waits.</summary>
     public void Send(in QuorumMessage message)
@@ -54,7 +59,8 @@ internal sealed class VoterLine : IDisposable
             _sending = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        _ = SendAllAsync();
+        // Not on the thread of the voter.
+        _ = Task.Run(SendAllAsync);
     }
 
     /// <summary>Completes when all messages so far have arrived, or are too old.</summary>
@@ -100,7 +106,7 @@ internal sealed class VoterLine : IDisposable
     private QuorumDatagram ToWire(in QuorumMessage message)
     {
         Span<byte> datagram = stackalloc byte[QuorumMessage.WireBytes];
-        message.Write(datagram, _fsid);
+        message.Write(datagram, _fsid, _token);
         return new QuorumDatagram { Datagram = ByteString.CopyFrom(datagram) };
     }
 

@@ -16,6 +16,10 @@ namespace ScoutFs.Cluster.Nodes;
 /// </remarks>
 public interface INodeNetwork : IAsyncDisposable
 {
+    /// <summary>A thread from which heartbeats leave and at which they arrive, however busy the node is; null: there is
+    /// none.</summary>
+    IVoterThread? VoterThread => null;
+
     /// <summary>Hands everything that comes in to a node from now on; once.</summary>
     void Open(INodeReceiver receiver);
 

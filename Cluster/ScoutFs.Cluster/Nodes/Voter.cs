@@ -31,6 +31,7 @@ internal sealed class Voter : IDisposable
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
 
     private readonly NodeParts _parts;
+    private readonly IVoterThread _thread;
     private readonly QuorumRecords _records;
     private readonly LinuxSlots _linux;
     private readonly Leadership _leadership;
@@ -56,6 +57,7 @@ internal sealed class Voter : IDisposable
     public Voter(NodeParts parts, Leadership leadership, QuorumSlot slot)
     {
         _parts = parts;
+        _thread = parts.Network.VoterThread ?? new SharedVoterThread(parts.Time);
         _leadership = leadership;
         _slot = slot;
         _records = parts.OpenRecords();
@@ -65,7 +67,7 @@ internal sealed class Voter : IDisposable
             _slots[other.Nr] = other;
         _member = new QuorumMember(
             slot.Nr, parts.Slots, parts.Timing.Heartbeat, parts.Prng.Fork("votes"), parts.Counters);
-        _timer = parts.Time.CreateTimer(
+        _timer = _thread.Time.CreateTimer(
             static voter => ((Voter)voter!).Wake(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         Array.Fill(_heard, parts.Time.GetTimestamp());
         leadership.Changed = Wake;
@@ -79,38 +81,7 @@ internal sealed class Voter : IDisposable
     public FsError Fault { get; private set; }
 
     /// <summary>Votes and leads until the node leaves.</summary>
-    public async Task RunAsync()
-    {
-        var (_, snapshot) = await _records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
-        _linux.Learn(snapshot);
-        _member.Start(snapshot, Now, _effects);
-        await CarryOutAsync();
-        while (!_member.IsEnded)
-        {
-            var message = TakeMessage();
-            if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
-            {
-                if (await LookAtRecordsAsync() is not null)
-                    _member.Yield(Now);
-                message = TakeMessage();
-            }
-
-            bool isLeaving;
-            int? successor;
-            lock (_latch)
-                (isLeaving, successor, _successor) = (_isLeaving, _successor, null);
-            _member.Unwanted = await FindUnwantedAsync(message);
-            if (successor is { } next)
-                _member.HandOver(next, _leadership.Status, _effects);
-            if (isLeaving)
-                _member.Leave(_leadership.Status, _effects);
-            else
-                _member.Step(message, _leadership.Status, Now, _effects);
-            await CarryOutAsync();
-            if (!_member.IsEnded)
-                await SleepAsync();
-        }
-    }
+    public Task RunAsync() => _thread.RunAsync(VoteAsync);
 
     /// <summary>A message has arrived.</summary>
     public void Hear(in QuorumMessage message)
@@ -176,6 +147,39 @@ internal sealed class Voter : IDisposable
     }
 
     private TimeSpan Now => _parts.Time.GetElapsedTime(0);
+
+    private async Task VoteAsync()
+    {
+        var (_, snapshot) = await _records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
+        _linux.Learn(snapshot);
+        _member.Start(snapshot, Now, _effects);
+        await CarryOutAsync();
+        while (!_member.IsEnded)
+        {
+            var message = TakeMessage();
+            if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
+            {
+                if (await LookAtRecordsAsync() is not null)
+                    _member.Yield(Now);
+                message = TakeMessage();
+            }
+
+            bool isLeaving;
+            int? successor;
+            lock (_latch)
+                (isLeaving, successor, _successor) = (_isLeaving, _successor, null);
+            _member.Unwanted = await FindUnwantedAsync(message);
+            if (successor is { } next)
+                _member.HandOver(next, _leadership.Status, _effects);
+            if (isLeaving)
+                _member.Leave(_leadership.Status, _effects);
+            else
+                _member.Step(message, _leadership.Status, Now, _effects);
+            await CarryOutAsync();
+            if (!_member.IsEnded)
+                await SleepAsync();
+        }
+    }
 
     private async Task HearIfGenuineAsync(QuorumMessage message)
     {
@@ -286,10 +290,10 @@ internal sealed class Voter : IDisposable
                         _parts.Network.Send(_slots[effect.To], message);
                     break;
                 case QuorumEffectKind.StartServer:
-                    _leadership.Start(effect.Term);
+                    StartLeading(effect.Term);
                     break;
                 case QuorumEffectKind.StopServer:
-                    _leadership.Stop();
+                    _thread.RunBeside(_leadership.Stop);
                     break;
             }
         }
@@ -298,6 +302,8 @@ internal sealed class Voter : IDisposable
         if (IsIsolated())
             _member.Isolate();
     }
+
+    private void StartLeading(ulong term) => _thread.RunBeside(() => _leadership.Start(term));
 
     // Who sends all the time looks at the slots meanwhile, and is not held up by a disk that hangs.
     private async ValueTask PrepareSendingAsync()
@@ -326,7 +332,7 @@ internal sealed class Voter : IDisposable
             var error = await _records.WriteAsync(_slot.Nr, _parts.Rid, kind, term, Now);
             if (error is FsError.None or FsError.Isolated || attempt == MostAttempts || IsIsolated())
                 return error;
-            await Task.Delay(_parts.Timing.Connect, _parts.Time, CancellationToken.None);
+            await Task.Delay(_parts.Timing.Connect, _thread.Time, CancellationToken.None);
         }
     }
 

@@ -29,22 +29,31 @@ public readonly record struct QuorumMessage(QuorumMessageKind Kind, int From, ul
     /// <summary>Size on the wire in bytes.</summary>
     public const int WireBytes = 32;
 
+    private const int TokenAt = 8;
     private const int TermAt = 16;
     private const int KindAt = 24;
     private const int FromAt = 25;
     private const int CrcAt = 28;
 
     /// <summary>Writes the 32 bytes of a datagram.</summary>
-    public void Write(Span<byte> into, ulong fsid)
+    /// <param name="into">Receives them.</param>
+    /// <param name="fsid">Volume.</param>
+    /// <param name="token">Number by which the receiver knows the sender, in a field that Linux ignores; 0: none.
+    /// </param>
+    public void Write(Span<byte> into, ulong fsid, ulong token = 0)
     {
         into = into[..WireBytes];
         into.Clear();
         BinaryPrimitives.WriteUInt64LittleEndian(into, fsid);
+        BinaryPrimitives.WriteUInt64LittleEndian(into[TokenAt..], token);
         BinaryPrimitives.WriteUInt64LittleEndian(into[TermAt..], Term);
         into[KindAt] = (byte)Kind;
         into[FromAt] = (byte)From;
         BinaryPrimitives.WriteUInt32LittleEndian(into[CrcAt..], Crc32C.Compute(into[..CrcAt]));
     }
+
+    /// <summary>The token of a valid datagram.</summary>
+    public static ulong TokenOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes[TokenAt..]);
 
     /// <summary>Reads a datagram.</summary>
     /// <param name="bytes">What arrived.</param>

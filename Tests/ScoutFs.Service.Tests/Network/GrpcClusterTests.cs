@@ -1,6 +1,7 @@
 using System;
 using System.Diagnostics;
 using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Quorum;
@@ -53,6 +54,41 @@ internal sealed class GrpcClusterTests
         ino = await others[0].CreateAsync("after");
         Assert.That(await others[1].LookUpAsync("after"), Is.EqualTo(ino));
         Assert.That(others.Count(node => node.Node.IsLeading), Is.EqualTo(1));
+        await cluster.UnmountAsync();
+    }
+
+    [Test]
+    public async Task Heartbeats_WhileAllThreadsOfThePoolAreTaken_GoOn()
+    {
+        await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
+        for (int nr = 0; nr < 3; nr++)
+            cluster.Slots.Free(nr);
+        var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
+        await Task.Delay(TimeSpan.FromSeconds(1));
+        var follower = nodes.First(static node => !node.Node.IsLeading).Node;
+        ulong term = follower.Term;
+        long heard = 0;
+
+        // Longer than a silent leader is trusted. The pool adds threads far more slowly than they are taken here.
+        await Task.Factory.StartNew(
+            () =>
+            {
+                var freed = new TaskCompletionSource();
+                for (int i = 0; i < 200; i++)
+                    _ = ThreadPool.QueueUserWorkItem(_ => SpinWait.SpinUntil(() => freed.Task.IsCompleted));
+                Thread.Sleep(500);
+                heard -= follower.Mount.Counters[Counter.QuorumRecvHeartbeat];
+                Thread.Sleep(2100);
+                heard += follower.Mount.Counters[Counter.QuorumRecvHeartbeat];
+                freed.SetResult();
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+
+        Assert.That(heard, Is.GreaterThan(5));
+        ulong ino = await nodes[0].CreateAsync("after");
+        Assert.That((await nodes[1].LookUpAsync("after"), follower.Term), Is.EqualTo((ino, term)));
         await cluster.UnmountAsync();
     }
 

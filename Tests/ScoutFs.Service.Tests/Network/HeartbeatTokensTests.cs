@@ -1,0 +1,77 @@
+using System;
+using System.Collections.Generic;
+using NUnit.Framework;
+using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Quorum;
+
+namespace ScoutFs.Service.Tests.Network;
+
+internal sealed class HeartbeatTokensTests
+{
+    private const ulong Token = 0x1234567;
+
+    private static readonly QuorumMessage Beat = new(QuorumMessageKind.Heartbeat, From: 1, Term: 7);
+
+    private List<QuorumMessage> _heard = null!;
+    private Clock _clock = null!;
+    private HeartbeatTokens _tokens = null!;
+
+    [SetUp]
+    public void HearOne()
+    {
+        (_heard, _clock) = ([], new Clock());
+        _tokens = new HeartbeatTokens(_clock, _heard.Add);
+        _tokens.Hear(Beat, Token);
+        _heard.Clear();
+    }
+
+    [TestCase(100, 0)]
+    [TestCase(300, 1)]
+    [TestCase(19_000, 1)]
+    [TestCase(20_000, 0)]
+    public void Datagram_WithTheToken_CountsWhileProtectedHeartbeatsAreLate(int afterMs, int heard)
+    {
+        _clock.Now = TimeSpan.FromMilliseconds(afterMs);
+
+        Assert.That((_tokens.TryHearDatagram(Beat, Token), _heard.Count), Is.EqualTo((true, heard)));
+    }
+
+    [Test]
+    public void Datagram_WithoutTheTokenOfItsSlot_IsNobodys()
+    {
+        _clock.Now = TimeSpan.FromSeconds(1);
+
+        Assert.That(_tokens.TryHearDatagram(Beat, Token + 1), Is.False);
+        Assert.That(_tokens.TryHearDatagram(Beat, 0), Is.False);
+        Assert.That(_tokens.TryHearDatagram(Beat with { From = 2 }, Token), Is.False);
+        Assert.That(_tokens.TryHearDatagram(Beat with { From = 2 }, 0), Is.False);
+        Assert.That(_heard, Is.Empty);
+    }
+
+    // Whoever has seen a datagram knows its token.
+    [Test]
+    public void Datagram_ThatSaysAnythingNew_DoesNotCount()
+    {
+        var resignation = Beat with { Kind = QuorumMessageKind.Resignation };
+        _clock.Now = TimeSpan.FromSeconds(1);
+        _ = _tokens.TryHearDatagram(Beat with { Term = 8 }, Token);
+        _ = _tokens.TryHearDatagram(resignation, Token);
+        Assert.That(_heard, Is.Empty);
+
+        _tokens.Hear(resignation, Token);
+        _clock.Now = TimeSpan.FromSeconds(2);
+        _ = _tokens.TryHearDatagram(Beat, Token);
+        _ = _tokens.TryHearDatagram(resignation, Token);
+
+        Assert.That(_heard, Is.EqualTo(new[] { resignation }));
+    }
+
+    private sealed class Clock : TimeProvider
+    {
+        public TimeSpan Now { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Now.Ticks;
+    }
+}
