@@ -101,6 +101,27 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.ListenAsync(time: new HastyTime());
+        var device = new SilentDevice(service.Data);
+        await service.MountAsync(device);
+        var fs = service.Node.Mount!.FileSystem;
+        ulong rid = (await service.Client.GetStatusAsync(cancellationToken)).Rid;
+        var (_, ino, _) = await fs.CreateAsync(
+            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
+        device.IsSilent = true;
+        _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
+        _ = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.UnmountAsync(isForced: true, cancellationToken));
+
+        await service.Node.DisposeAsync();
+
+        Assert.That(service.Node.IsStuck, Is.True);
+        Assert.That((service.Records.IsHere(rid), service.Records.IsDead(rid, true)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
     public async Task Unmount_StillMountedInAContainer_SaysWhoseAndWaits(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

@@ -46,6 +46,8 @@ internal sealed class TestService : IAsyncDisposable
 
     public VolumeNode Node { get; }
 
+    public MountRecords Records => _records;
+
     public TestFrontEnd FrontEnd { get; } = new();
 
     public NodeAdminClient Client { get; }
