@@ -13,7 +13,8 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 /// <param name="sharesHandles">False: the threads have open files of their own, and none in the beginning; a system
 /// that cannot do that leaves them the process's.</param>
-internal sealed class BlockingThreads(bool sharesHandles = true)
+/// <param name="kept">One that they have all the same; 0: none.</param>
+internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
 {
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
@@ -78,7 +79,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true)
     private void Work(Worker worker)
     {
         if (!sharesHandles)
-            _ = FuseNative.LeaveHandles(CodeHandle);
+            _ = FuseNative.LeaveHandles([CodeHandle, kept]);
         using (worker.Wake)
         {
             do

@@ -52,6 +52,9 @@ internal sealed class FuseFileCaches : IFileCaches
         _notifier = notifier;
     }
 
+    /// <summary>Pages that the kernel has under locks; null: no other node has the volume.</summary>
+    public SharedPages? Pages { get; init; }
+
     /// <inheritdoc/>
     public void DropAttributes(ulong ino) => _ = _notifier.DropAttributes(ino);
 
@@ -102,7 +105,8 @@ internal sealed class FuseFileCaches : IFileCaches
         _ = await RunHeldAsync(ino, new FileHold(async () =>
         {
             await SettleParkedAsync(ino);
-            isSuperfluous = await step() && !WasWrittenBackSince(ino, Environment.TickCount64 - AtWorkMs);
+            isSuperfluous = await (Pages is null ? step() : Pages.ReleaseAsync(ino, step))
+                && !WasWrittenBackSince(ino, Environment.TickCount64 - AtWorkMs);
         })
         {
             After = handle =>

@@ -18,12 +18,16 @@ public sealed partial class FuseMount : IAsyncDisposable
     private readonly FuseConnection _connection;
     private readonly FuseDeviceTransport _device;
     private readonly UmountNote? _umountNote;
+    private readonly AbortWatch? _abortWatch;
     private FuseRingTransport? _ring;
 
     private FuseMount(FuseMountPoint point, FuseOptions options, FileSystem fs, SafeFileHandle device, ILogger log)
     {
         MountPoint = options.MountPoint;
         _point = point;
+        _abortWatch = options.IsShared ? AbortWatch.TryStart(point.FindAbortPath()) : null;
+        if (options.IsShared && _abortWatch is null)
+            LogUnwatched(log);
         _operations = new FuseOperations(fs, options, new FuseNotifier(device), point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
@@ -155,6 +159,7 @@ public sealed partial class FuseMount : IAsyncDisposable
 
     private void DisposeParts()
     {
+        _abortWatch?.Dispose();
         _ring?.Dispose();
         _device.Dispose();
         _connection.Dispose();
@@ -166,4 +171,10 @@ public sealed partial class FuseMount : IAsyncDisposable
         + "archive get \"Interrupted system call\". To let them wait, set fs.fuse.max_request_timeout to 0 and mount "
         + "again.")]
     private static partial void LogLimit(ILogger log, int seconds);
+
+    [LoggerMessage(11, LogLevel.Warning,
+        "If this node is killed, programs that map files may hang until \"umount -f\". To prevent that it needs "
+        + "/bin/sh and the kernel's list of connections: mount -t fusectl fusectl /sys/fs/fuse/connections, and mount "
+        + "again.")]
+    private static partial void LogUnwatched(ILogger log);
 }

@@ -83,6 +83,18 @@ internal sealed class FuseMountPoint
             : $"{Directory} cannot be unmounted: {failure}.");
     }
 
+    /// <summary>The kernel's file that ends the connection; it may not be there.</summary>
+    public string FindAbortPath()
+    {
+        const string connections = "/sys/fs/fuse/connections";
+        string folder = $"{connections}/{Device[(Device.IndexOf(':', StringComparison.Ordinal) + 1)..]}";
+
+        // Systems without systemd may not have it there.
+        if (IsRoot && !System.IO.Directory.Exists(folder))
+            _ = FuseNative.Mount("fusectl", connections, "fusectl", 0, "");
+        return folder + "/abort";
+    }
+
     /// <summary>Says in a sentence what keeps the filesystem alive after it was taken off its directory.</summary>
     public string ExplainRemaining()
     {
@@ -249,14 +261,9 @@ internal sealed class FuseMountPoint
         // The number of one that has ended may be another's by now.
         if (Device.Length == 0 || _connection is null || FuseNative.HasEnded(_connection))
             return;
-        const string connections = "/sys/fs/fuse/connections";
-        string number = Device[(Device.IndexOf(':', StringComparison.Ordinal) + 1)..];
         try
         {
-            // Systems without systemd may not have it there.
-            if (IsRoot && !System.IO.Directory.Exists($"{connections}/{number}"))
-                _ = FuseNative.Mount("fusectl", connections, "fusectl", 0, "");
-            File.WriteAllText($"{connections}/{number}/abort", "1");
+            File.WriteAllText(FindAbortPath(), "1");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {

@@ -1,9 +1,11 @@
 using System;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
+using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
@@ -46,16 +48,23 @@ internal static unsafe partial class FuseNative
     /// ones.</summary>
     /// <remarks>A thread that waits inside the system for requests to a mount would otherwise keep the mount's
     /// connection open after its process was killed, so that nobody ever ended the wait.</remarks>
-    /// <param name="kept">One that stays; 0: none.</param>
-    public static bool LeaveHandles(int kept)
+    /// <param name="kept">Those that stay; 0: none.</param>
+    public static bool LeaveHandles(int[] kept)
     {
         const nint closeRange = 436;
         const nuint ownTable = 2;
-        const nuint first = 3;
-        return kept < (int)first
-            ? SystemCall(closeRange, first, uint.MaxValue, ownTable) == 0
-            : SystemCall(closeRange, (nuint)kept + 1, uint.MaxValue, ownTable) == 0
-                && (kept == (int)first || SystemCall(closeRange, first, (nuint)kept - 1, 0) == 0);
+        const int lastStandard = 2;
+
+        // From the top: the kernel copies only what lies below the first range.
+        nuint last = uint.MaxValue;
+        foreach (int handle in kept.Where(static one => one > lastStandard).OrderDescending().Append(lastStandard))
+        {
+            if ((nuint)handle < last && SystemCall(closeRange, (nuint)handle + 1, last, ownTable) != 0)
+                return false;
+            last = (nuint)handle - 1;
+        }
+
+        return true;
     }
 
     /// <summary>Finds the memory file through which .NET writes the code that it compiles, on whichever thread; 0: it
@@ -154,6 +163,28 @@ internal static unsafe partial class FuseNative
         }
     }
 
+    /// <summary>Writes a message in one call, perhaps with an end that the kernel cannot read.</summary>
+    public static nint Write(SafeFileHandle handle, byte* message, int bytes, int unreadableBytes)
+    {
+        nint* parts = stackalloc nint[] { (nint)message, bytes, Unreadable, unreadableBytes };
+        return WriteParts(handle, parts, unreadableBytes == 0 ? 1 : 2);
+    }
+
+    /// <summary>Whether a thread of this process sleeps as one does that waits for a page; where the system does not
+    /// tell, it may.</summary>
+    public static bool IsWaitingForPage(int thread)
+    {
+        try
+        {
+            string status = File.ReadAllText($"/proc/self/task/{thread.ToString(CultureInfo.InvariantCulture)}/stat");
+            return status[status.LastIndexOf(')')..].StartsWith(") D", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
+
     /// <summary>Whether the kernel has any page of a range cached; where it does not tell, it may have.</summary>
     /// <param name="handle">The file.</param>
     /// <param name="offset">First byte.</param>
@@ -190,6 +221,9 @@ internal static unsafe partial class FuseNative
 
     [LibraryImport("libc", EntryPoint = "mmap")]
     private static partial nint Map(nint address, nuint bytes, int protection, int flags, int handle, long offset);
+
+    [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
+    private static partial nint WriteParts(SafeFileHandle handle, nint* parts, int count);
 
     [LibraryImport("libc", EntryPoint = "pwrite")]
     private static partial nint WriteAt(int handle, nint buffer, nuint bytes, long offset);

@@ -1,33 +1,75 @@
 using System;
+using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Threading;
+using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
 /// <summary>Tells the kernel which inodes changed other than through its own requests.</summary>
-/// <remarks>Of attributes alone: that never waits for requests, as long as the inode is in use. To be told of contents
-/// the kernel would wait for each page that is being read or written out, on a thread that has the connection open;
-/// after a kill both would wait for ever.</remarks>
+/// <remarks>The kernel refuses what it does not know, and everything once the connection has ended. Any thread.
+/// </remarks>
 /// <param name="device">The connection; stays its owner's. Null: there is no kernel to tell.</param>
 internal sealed class FuseNotifier(SafeFileHandle? device)
 {
-    /// <summary>Attributes of an inode have changed.</summary>
-    /// <remarks>The kernel refuses what it does not know, and everything once the connection has ended.</remarks>
+    private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
+
+    /// <summary>Attributes of an inode have changed. Never waits for requests, as long as the inode is in use.
+    /// </summary>
     /// <returns>False when the kernel does not know the inode: not yet, or not any more.</returns>
-    public unsafe bool DropAttributes(ulong ino)
+    public bool DropAttributes(ulong ino) =>
+        Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = ino, Offset = -1 });
+
+    /// <summary>A file is at least so long; returns when the kernel knows it.</summary>
+    /// <remarks>It is offered the last byte for its cache, in memory that cannot be read. It notes the size first, and
+    /// then waits for that page, as in <see cref="DropPagesAsync"/>: perhaps for an answer that the caller owes.
+    /// </remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="sizeBytes">At least 1.</param>
+    public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
+    {
+        int thread = 0;
+        var told = _threads.RunAsync(() =>
+        {
+            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            return Tell(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
+        });
+        while (await Task.WhenAny(told, Task.Delay(1)) != told)
+        {
+            if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
+                return;
+        }
+    }
+
+    /// <summary>Has the kernel write out and drop pages of a file.</summary>
+    /// <remarks>It waits for each page that is being read or written out, on a thread that has the connection open.
+    /// After a kill both would wait for ever without an <see cref="AbortWatch"/>.</remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="ranges">Whole pages, none empty.</param>
+    public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(
+        () => ranges.TrueForAll(range => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode
+        {
+            Node = ino,
+            Offset = (long)range.From,
+            Length = (long)(range.To - range.From),
+        })));
+
+    private unsafe bool Tell<T>(int kind, in T body, int unreadableBytes = 0)
+        where T : unmanaged
     {
         if (device is null)
             return true;
         int headerBytes = Unsafe.SizeOf<FuseOutHeader>();
-        int bytes = headerBytes + Unsafe.SizeOf<FuseInvalidateInode>();
+        int bytes = headerBytes + sizeof(T);
         byte* message = stackalloc byte[bytes];
         var target = new Span<byte>(message, bytes);
-        MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)bytes, Error = FuseInvalidateInode.Kind });
-        MemoryMarshal.Write(target[headerBytes..], new FuseInvalidateInode { Node = ino, Offset = -1 });
+        MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)(bytes + unreadableBytes), Error = kind });
+        MemoryMarshal.Write(target[headerBytes..], in body);
         try
         {
-            return FuseNative.Write(device, message, bytes) >= 0
+            return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0
                 || Marshal.GetLastPInvokeError() != ErrnoMap.NoEntry;
         }
         catch (ObjectDisposedException)

@@ -27,6 +27,8 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Header.Node;
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
+        if (_pages is not null)
+            await _pages.SettleSizeAsync(ino, request.Interrupted);
         if (error != FsError.None || !IsHole(item) || _options.IsShared || _caches.IsOwn(request.Header.Pid))
             return (error, item);
 

@@ -27,7 +27,9 @@ internal sealed partial class FuseOperations
         var wanted = request.Arguments<FuseReadIn>();
         var (ino, thread) = (request.Header.Node, request.Header.Pid);
         var target = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
-        bool isDirect = IsDirect(wanted.FileFlags);
+        bool isDirect = _options.IsShared
+            ? (wanted.ReadFlags & FuseReadIn.HasOwner) != 0
+            : IsDirect(wanted.FileFlags);
         bool isAccess = (wanted.FileFlags & FuseReadIn.NoAccessTime) == 0;
         bool isAhead = wanted.Length > FormatConstants.SmallBlockBytes && !isDirect;
         bool isLast = (!isAhead && _refusedReads.Forget(thread)) || isDirect;
@@ -37,8 +39,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        if ((wanted.ReadFlags & FuseReadIn.HasOwner) == 0)
-            _pages?.OnRead(ino);
+        var pages = isDirect ? null : _pages;
         bool waits = !isAhead && _recalls.IsForAll;
         FsError error;
         int read;
@@ -46,15 +47,11 @@ internal sealed partial class FuseOperations
         do
         {
             untaken = _untaken.Find(ino);
-            (error, read) = await _fs.ReadAsync(
-                ino, wanted.Offset, target, waits, request.Interrupted, isAccess);
+            (error, read) = await FetchAsync(waits);
             bool isWanted = error == FsError.Offline
                 && (!isAhead || _refusedReads.IsWanted(thread, ino, wanted.Offset, wanted.Length));
             if (isWanted && MayRecall(thread, ino))
-            {
-                (error, read) = await _fs.ReadAsync(
-                    ino, wanted.Offset, target, waitsForStaging: true, request.Interrupted, isAccess);
-            }
+                (error, read) = await FetchAsync(waitsForStaging: true);
         }
         while (error == FsError.None && !_untaken.TryShow(ino, untaken, wanted.Offset, target.Span, ref read));
 
@@ -68,6 +65,10 @@ internal sealed partial class FuseOperations
 
         _ = Interlocked.Add(ref _readBytes, (ulong)read);
         request.ReplyRoom(read);
+
+        ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
+            ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess)
+            : pages.ReadAsync(ino, wanted.Offset, target, waitsForStaging, isAccess, request.Interrupted);
     }
 
     private async ValueTask WriteAsync(FuseRequest request)
@@ -120,7 +121,9 @@ internal sealed partial class FuseOperations
 
         // The kernel does not know where the file ends now.
         bool isAppend = _options.IsShared && (wanted.FileFlags & FuseReadIn.Append) != 0;
-        var writing = _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend, clearsSetId, request.Interrupted);
+        var writing = _pages is null
+            ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend, clearsSetId, request.Interrupted)
+            : _pages.WriteAsync(ino, wanted.Offset, bytes, isAppend, clearsSetId, request.Interrupted);
 
         // Direct writes are in nobody's cache.
         bool isDirect = IsDirect(wanted.FileFlags);
@@ -172,6 +175,10 @@ internal sealed partial class FuseOperations
         ulong ino, ulong offset, Memory<byte> bytes, CancellationToken interrupted)
     {
         _caches.OnWriteBack(ino);
+        if (_pages is not null)
+            bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
+        if (bytes.IsEmpty)
+            return FsError.None;
         var traits = _keptTimes.AreOlder(ino) ? WriteTraits.KeepsTime : WriteTraits.None;
         var error = _parked.Has(ino)
             ? FsError.Offline
@@ -280,6 +287,14 @@ internal sealed partial class FuseOperations
         var error = await _parked.DrainAsync(ino, isAlone: true, request.Interrupted);
         if (error == FsError.None)
             error = _parked.TakeLoss(ino);
+
+        // Another node that has changed it commits before it lets this one look.
+        if (error == FsError.None && _options.IsShared
+            && await _fs.GetAttributesAsync(ino, request.Interrupted) is (not FsError.NotFound and var unseen, _))
+        {
+            error = unseen;
+        }
+
         if (error != FsError.None)
         {
             request.Reply(error);

@@ -120,7 +120,8 @@ internal sealed partial class FuseOperations
     {
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
-        var opened = new FuseOpenOut { OpenFlags = _options.IsShared ? FuseOpenOut.DirectIo : 0 };
+        var opened = _pages is null ? default : SharedFile(IsWriter(request));
+        _ = _pages?.Files.Open(request.EntryNode, opened.Handle == WriterHandle);
         System.Runtime.InteropServices.MemoryMarshal.Write(request.RoomFor(bytes).Span[entryBytes..bytes], opened);
         request.ReplyRoom(bytes);
     }

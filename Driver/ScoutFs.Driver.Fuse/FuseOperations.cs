@@ -14,13 +14,16 @@ namespace ScoutFs.Driver.Fuse;
 /// is answered with "not implemented" once, and files cost no request to open and close again.</para>
 /// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
 /// <para>What the kernel caches stays valid for as long as this mount is the only one to change the volume. Of a volume
-/// that other nodes change as well it keeps attributes alone, and those until we tell it (<see cref="SharedInodes"/>).
-/// </para>
+/// that other nodes change as well it keeps attributes and mapped pages alone, and those until we tell it
+/// (<see cref="SharedInodes"/>, <see cref="SharedPages"/>).</para>
 /// <para>Any number of requests may be handled at a time. A request that finds everything in memory completes at once.
 /// </para>
 /// </remarks>
 internal sealed partial class FuseOperations
 {
+    // What the kernel tells when it closes a file of a shared volume whose pages could be changed.
+    private const ulong WriterHandle = 1;
+
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
     private readonly bool _syncsNames;
@@ -55,11 +58,11 @@ internal sealed partial class FuseOperations
         _attributesValidSec = _entryValidSec;
         _callerFiles = new CallerFiles(device);
         var files = new OwnFiles(fs, options.MountPoint, device);
-        _pages = options is { IsShared: true, HasSharedMappings: true } ? new SharedPages(fs, files) : null;
-        if (options.IsShared)
+        _pages = options.IsShared ? new SharedPages(fs, notifier) : null;
+        if (_pages is not null)
             fs.SetCaches(new SharedInodes(fs, notifier, _pages));
         _parked = new ParkedWrites(fs, files, _untaken);
-        _caches = new FuseFileCaches(fs, files, _parked, notifier);
+        _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
         _keptTimes = new KeptTimes(files);
         UnseenReads = new UnseenReads(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
@@ -199,13 +202,19 @@ internal sealed partial class FuseOperations
                 return IoctlAsync(request);
             case FuseOpcode.StatFs:
                 return StatFsAsync(request);
+            case FuseOpcode.Open when _pages is not null:
+                return OpenSharedAsync(request, _pages);
             case FuseOpcode.Open:
                 Open(request, FuseFlags.NoOpenSupport);
                 return default;
             case FuseOpcode.OpenDir:
                 Open(request, FuseFlags.NoOpenDirSupport);
                 return default;
-            case FuseOpcode.Release or FuseOpcode.ReleaseDir or FuseOpcode.Destroy:
+            case FuseOpcode.Release:
+                _pages?.Files.Close(request.Header.Node, request.Arguments<ulong>() == WriterHandle);
+                request.Reply(FsError.None);
+                return default;
+            case FuseOpcode.ReleaseDir or FuseOpcode.Destroy:
                 request.Reply(FsError.None);
                 return default;
             case FuseOpcode.Interrupt:
@@ -258,7 +267,7 @@ internal sealed partial class FuseOperations
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
 
-        // Files are opened so that the kernel hears to keep nothing of them. Shared mappings would keep pages.
+        // Files are opened so that the kernel hears to keep nothing of them but what programs map.
         if (_options.IsShared)
         {
             // Older kernels take an answer for new although they have forgotten its inode meanwhile, and what they were
@@ -269,12 +278,8 @@ internal sealed partial class FuseOperations
                 _attributesValidSec = sharedSec;
             wanted &= ~(FuseFlags.NoOpenSupport | FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks
                 | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto);
-            if (_pages is null)
+            if (!_options.HasSharedMappings)
                 wanted &= ~FuseFlags.DirectIoAllowMmap;
-
-            // Pages it has nevertheless of what programs map privately, or have it copy. It drops them when it learns
-            // that the file has another time or size.
-            wanted = (wanted & ~FuseFlags.ExplicitInvalidation) | FuseFlags.AutoInvalidation;
         }
 
         if (OffersIoUring)
@@ -306,15 +311,33 @@ internal sealed partial class FuseOperations
 
     private void Open(FuseRequest request, FuseFlags unneeded)
     {
-        const uint keepCache = 1 << 1;
         const uint cacheDirectory = 1 << 3;
         if ((_flags & unneeded) != 0)
             request.Fail(ErrnoMap.NotImplemented);
         else if (_options.IsShared)
             request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.DirectIo });
         else
-            request.Reply(new FuseOpenOut { OpenFlags = keepCache | cacheDirectory });
+            request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.KeepCache | cacheDirectory });
     }
+
+    private async ValueTask OpenSharedAsync(FuseRequest request, SharedPages pages)
+    {
+        bool isWriter = IsWriter(request);
+        var error = await pages.OpenAsync(request.Header.Node, isWriter, request.Interrupted);
+        if (error == FsError.None)
+            request.Reply(SharedFile(isWriter));
+        else
+            request.Reply(error);
+    }
+
+    // Only what is open for both (O_RDWR) can be mapped for changing. Arguments of all that opens begin with the flags.
+    private bool IsWriter(FuseRequest request) => _options.HasSharedMappings
+        && (request.Arguments<uint>() & 3) == FuseNative.ReadWrite && !_caches.IsOwn(request.Header.Pid);
+
+    // The kernel must not drop pages by itself: it would wait for those that wait for the archive, and keep whoever
+    // brings them from opening the file.
+    private static FuseOpenOut SharedFile(bool isWriter) =>
+        new() { Handle = isWriter ? WriterHandle : 0, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
 
     private void OnInterrupt(FuseRequest request)
     {

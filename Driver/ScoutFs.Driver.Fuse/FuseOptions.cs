@@ -29,9 +29,8 @@ public sealed record FuseOptions
     /// nothing.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>Files of a shared volume may have shared mappings, whose pages follow other nodes a moment late.
-    /// </summary>
-    public bool HasSharedMappings { get; init; }
+    /// <summary>Files of a shared volume may have shared mappings.</summary>
+    public bool HasSharedMappings { get; init; } = true;
 
     /// <summary>Who brings contents from the archive; may change later.</summary>
     public RecallRules Recalls { get; init; } = RecallRules.Open;

@@ -56,7 +56,6 @@ internal enum FuseFlags : ulong
     ExportSupport = 1UL << 4,
     BigWrites = 1UL << 5,
     DontMask = 1UL << 6,
-    AutoInvalidation = 1UL << 12,
     DoReadDirPlus = 1UL << 13,
     ReadDirPlusAuto = 1UL << 14,
     AsyncDirectIo = 1UL << 15,
@@ -212,8 +211,11 @@ internal struct FuseCreateIn
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseOpenOut
 {
-    /// <summary>The kernel keeps nothing of the file's contents.</summary>
+    /// <summary>The kernel keeps nothing of the file's contents but what programs map, or have it copy.</summary>
     public const uint DirectIo = 1 << 0;
+
+    /// <summary>What it has of them stays.</summary>
+    public const uint KeepCache = 1 << 1;
 
     public ulong Handle;
     public uint OpenFlags;
@@ -426,6 +428,18 @@ internal struct FuseInvalidateInode
 
     /// <summary>Bytes; 0: up to the end.</summary>
     public long Length;
+}
+
+/// <summary>Contents for the kernel's cache follow; the file reaches at least to their end.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct FuseStore
+{
+    public const int Kind = 4;
+
+    public ulong Node;
+    public ulong Offset;
+    public uint Length;
+    public uint Padding;
 }
 
 /// <summary>A directory entry; the name follows, padded to a multiple of 8 bytes.</summary>

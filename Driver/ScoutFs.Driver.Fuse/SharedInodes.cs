@@ -17,8 +17,8 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Way to the kernel.</param>
-/// <param name="pages">Pages of mapped files; null: there are no shared mappings.</param>
-internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedPages? pages) : IInodeCaches
+/// <param name="pages">Pages of mapped files.</param>
+internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedPages pages) : IInodeCaches
 {
     private const int PatienceMs = 1000;
 
@@ -29,7 +29,11 @@ internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedP
     {
         if (inos.Length == 0)
             return;
-        pages?.Drop(inos);
+        pages.Sizes.Doubt(inos);
+
+        // Otherwise they have gone before.
+        if (fs.IsIsolated)
+            _ = pages.GiveBackAsync(inos);
 
         // Where one waits, another goes on with the rest.
         int next = -1;

@@ -1,59 +1,221 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Has the kernel write out and drop the pages of mapped files once another node may change them.</summary>
-/// <remarks>That happens a moment after the lock has gone, not before: the kernel waits for pages that are being read
-/// or written, and those wait for the lock. Any thread.</remarks>
+/// <summary>Lends the kernel pages of files under their lock, and has it write out and drop them before the lock goes
+/// (DESIGN.md, "Pages are lent").</summary>
+/// <remarks>Any thread.</remarks>
 /// <param name="fs">The filesystem.</param>
-/// <param name="files">Its files, through the kernel.</param>
-internal sealed class SharedPages(FileSystem fs, OwnFiles files)
+/// <param name="notifier">Way to the kernel.</param>
+internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockBorrower
 {
-    private const int FewFiles = 1024;
-    private const int MostAttempts = 3;
+    private const int LookMs = 1;
 
-    // Files of which the kernel has asked for pages since they were dropped last; locked by itself, as is the limit.
-    private readonly HashSet<ulong> _paged = [];
-    private int _limit = FewFiles;
+    // Changes of a file that is partly archived would have to wait here, while other nodes make theirs. So pages that
+    // can be changed are given only of a file that is all there.
+    private const WriteTraits UntilAllIsThere = WriteTraits.IsWriteBack | WriteTraits.OnlyWaits;
 
-    /// <summary>The kernel wants pages of a file. Before they are read: whoever drops them meanwhile waits for them.
+    /// <summary>Files that are open or have pages.</summary>
+    public PagedFiles Files { get; } = new(fs);
+
+    /// <summary>What the kernel knows of the sizes of files.</summary>
+    public KernelSizes Sizes { get; } = new(fs, notifier);
+
+    /// <summary>A file is being opened: its mappings may be used from the answer on.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="isWriter">Pages can be changed through it, of which nobody would tell us.</param>
+    /// <param name="interrupted">Ends a wait.</param>
+    /// <returns>None; Cancelled, and it is not open.</returns>
+    public async ValueTask<FsError> OpenAsync(ulong ino, bool isWriter, CancellationToken interrupted)
+    {
+        var file = Files.Open(ino, isWriter);
+        await Sizes.SettleAsync(file, interrupted);
+        if (!isWriter)
+            return FsError.None;
+        if (await file.Turns.EnterAsync(interrupted) != FsError.None)
+        {
+            Files.Close(ino, isWriter);
+            return FsError.Cancelled;
+        }
+
+        if (file.Lent == LockMode.Read)
+            await DropAllAsync(file);
+        file.Turns.Leave();
+        return FsError.None;
+    }
+
+    /// <summary>A program learns the size of a file: it may use mappings up to there.</summary>
+    public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) =>
+        Files.FindOpen(ino) is { } file ? Sizes.SettleAsync(file, interrupted) : default;
+
+    /// <summary>Reads pages for the kernel; parameters and outcome are those of any read.</summary>
+    public async ValueTask<(FsError Error, int Read)> ReadAsync(
+        ulong ino, ulong offset, Memory<byte> target, bool waits, bool isAccess, CancellationToken interrupted)
+    {
+        var file = Files.FindOpen(ino)!;
+        var pages = PagedFile.PagesOf(offset, (ulong)target.Length);
+        file.OnAsked(pages);
+        while (true)
+        {
+            var (error, read) = await FetchAsync(file, offset, target, isAccess, interrupted);
+            if (error == FsError.None)
+                return (error, read);
+
+            // Without a loan: whoever brings the contents needs the lock.
+            if (error == FsError.Offline && waits)
+            {
+                (error, _) = file.CountWriters > 0
+                    ? await fs.WriteAsync(ino, offset, target, false, false, UntilAllIsThere, interrupted)
+                    : await fs.ReadStagedAsync(ino, offset, target, interrupted);
+            }
+
+            if (error == FsError.None)
+                continue;
+            file.OnAnswered(pages);
+            return (error, 0);
+        }
+    }
+
+    /// <summary>Writes for a program, while the kernel has none of the pages. It has dropped them itself, but may have
+    /// read one again since, and would write that over the program's bytes.</summary>
+    /// <remarks>Parameters and outcome are those of any write.</remarks>
+    public async ValueTask<(FsError Error, int Written)> WriteAsync(
+        ulong ino, ulong offset, Memory<byte> bytes, bool isAppend, bool clearsSetId, CancellationToken interrupted)
+    {
+        var file = Files.FindOpen(ino)!;
+        while (await file.Turns.EnterAsync(interrupted) == FsError.None)
+        {
+            try
+            {
+                if (file.HasPages && await fs.GetAttributesAsync(ino, default) is (FsError.None, var item))
+                    await DropAsync(file, PagedFile.PagesOf(isAppend ? item.Size : offset, (ulong)bytes.Length));
+                var outcome = await PutAsync(WriteTraits.NeverWaits);
+                if (isAppend)
+                    Sizes.Doubt(ino);
+                if (outcome.Error != FsError.Offline)
+                    return outcome;
+            }
+            finally
+            {
+                file.Turns.Leave();
+            }
+
+            // Without the turn: whoever brings the contents opens the file.
+            if (await PutAsync(WriteTraits.OnlyWaits) is (not FsError.None and var error, _))
+                return (error, 0);
+        }
+
+        return (FsError.Cancelled, 0);
+
+        ValueTask<(FsError Error, int Written)> PutAsync(WriteTraits traits) =>
+            fs.WriteAsync(ino, offset, bytes, isAppend, clearsSetId, traits, interrupted);
+    }
+
+    /// <summary>Releases contents of a file to the archive, while the kernel has no pages of it that can be changed.
     /// </summary>
-    public void OnRead(ulong ino)
+    /// <returns>What the step does.</returns>
+    public async ValueTask<bool> ReleaseAsync(ulong ino, Func<ValueTask<bool>> step)
     {
-        lock (_paged)
+        var file = Files.Open(ino, isWriter: false);
+        _ = await file.Turns.EnterAsync(CancellationToken.None);
+        try
         {
-            if (!_paged.Add(ino) || _paged.Count < _limit)
-                return;
-            _ = _paged.RemoveWhere(other => !fs.IsInUse(other));
-            _limit = Math.Max(FewFiles, 2 * _paged.Count);
+            if (file.Lent == LockMode.Write)
+                await DropAllAsync(file);
+            return await step();
+        }
+        finally
+        {
+            file.Turns.Leave();
+            Files.Close(ino, isWriter: false);
         }
     }
 
-    /// <summary>The lock over some inodes goes.</summary>
-    public void Drop(ulong[] inos)
+    /// <summary>How many bytes of pages that the kernel writes out belong to the file: it may not know yet that another
+    /// node has made it shorter.</summary>
+    public async ValueTask<int> CountWithinAsync(ulong ino, ulong offset, int bytes)
     {
-        lock (_paged)
-            inos = Array.FindAll(inos, _paged.Remove);
-
-        // Opening a file is enough, as the kernel is never told to keep its pages. Each by itself: one may have to wait
-        // for the archive.
-        foreach (ulong ino in inos)
-            _ = DropAsync(ino);
+        var (error, item) = await fs.GetAttributesAsync(ino, CancellationToken.None);
+        return error == FsError.None ? (int)Math.Min((ulong)bytes, item.Size - Math.Min(item.Size, offset)) : bytes;
     }
 
-    // Others than root open by a path, which another node may just be changing.
-    private async Task DropAsync(ulong ino)
+    /// <inheritdoc/>
+    public Task GiveBackAsync(LockRange range) => GiveBackAsync(
+        Enumerable.Range(0, (int)FormatConstants.LockGroupSize).Select(nr => range.Start.First + (ulong)nr));
+
+    /// <summary>Has the kernel write out and drop all that it has of some files.</summary>
+    public async Task GiveBackAsync(IEnumerable<ulong> inos)
     {
-        for (int attempt = 0; attempt < MostAttempts; attempt++)
+        try
         {
-            if (!fs.IsInUse(ino) || await files.UseAsync(ino, static _ => { }))
-                return;
+            foreach (var file in Files.ListWithPages(inos))
+                await DropAllAsync(file);
+        }
+        catch (Exception failure)
+        {
+            fs.Isolate($"Pages of mapped files cannot be taken back from the kernel: {failure.Message}");
+        }
+    }
+
+    private async ValueTask<(FsError Error, int Read)> FetchAsync(
+        PagedFile file, ulong offset, Memory<byte> target, bool isAccess, CancellationToken interrupted)
+    {
+        if (await file.Turns.EnterAsync(interrupted) != FsError.None)
+            return (FsError.Cancelled, 0);
+        var mode = file.CountWriters > 0 ? LockMode.Write : LockMode.Read;
+        var (error, loan) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
+        int read = 0;
+        try
+        {
+            const WriteTraits isAllThere = UntilAllIsThere | WriteTraits.NeverWaits;
+            if (error == FsError.None && mode == LockMode.Write)
+                (error, _) = await fs.WriteAsync(file.Ino, offset, target, false, false, isAllThere, interrupted);
+            if (error == FsError.None)
+                (error, read) = await fs.ReadAsync(file.Ino, offset, target, false, interrupted, isAccess);
+            if (error != FsError.None)
+                return (error, 0);
+            await Sizes.SettleAsync(file, CancellationToken.None);
+            file.Lent = file.Lent == LockMode.Read ? LockMode.Read : mode;
+            file.OnAnswered(PagedFile.PagesOf(offset, (ulong)target.Length));
+            return (error, read);
+        }
+        finally
+        {
+            if (loan is not null)
+                fs.EndFetch(loan);
+            file.Turns.Leave();
+        }
+    }
+
+    private async Task DropAllAsync(PagedFile file)
+    {
+        await DropAsync(file, (0, PagedFile.End));
+        file.Lent = LockMode.Null;
+    }
+
+    // While no read of the file's pages can succeed. The kernel would wait for a page that it is asking for, so those
+    // are left out. Where it has begun to ask for another one it may be waiting already: a new thread goes round that.
+    private async Task DropAsync(PagedFile file, (ulong From, ulong To) pages)
+    {
+        int asked = file.CountAsked;
+        var dropped = DropAnsweredAsync();
+        while (await Task.WhenAny(dropped, Task.Delay(LookMs)) != dropped)
+        {
+            if (asked == file.CountAsked)
+                continue;
+            asked = file.CountAsked;
+            dropped = DropAnsweredAsync();
         }
 
-        // With the next lock that goes.
-        OnRead(ino);
+        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListAnswered(pages));
     }
 }

@@ -162,9 +162,8 @@ internal static class NodeOptionTable
         NodeOption.Number(
             "shared_mappings", 0, 1,
             (options, value) => options with { HasSharedMappings = value == 1 },
-            options => options.HasSharedMappings ? 1UL : null,
-            "1 or 0: whether files may have shared mappings on Linux, with cluster; a changed page overwrites what "
-            + "other nodes write to it until msync"),
+            options => options.IsCluster ? (options.HasSharedMappings ? 1UL : 0) : null,
+            "1 or 0: whether files may have shared mappings on Linux, with cluster"),
         NodeOption.Number(
             "keep_awake", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },

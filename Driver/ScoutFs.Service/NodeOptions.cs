@@ -40,7 +40,7 @@ internal sealed record NodeOptions
     public bool IsCluster { get; init; }
 
     /// <summary>Files may have shared mappings all the same.</summary>
-    public bool HasSharedMappings { get; init; }
+    public bool HasSharedMappings { get; init; } = true;
 
     /// <summary>Certificate of the volume's authority; null: all nodes are on this machine.</summary>
     public string? AuthorityPath { get; init; }

@@ -1,52 +1,34 @@
 using System;
 using System.Linq;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Posix.Tests.Kernel;
+using ScoutFs.Volume.Primitives;
 using static ScoutFs.Posix.Tests.Kernel.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
 
-/// <summary>Shared mappings of one file on several nodes, which are mounted with shared_mappings=1.</summary>
+/// <summary>Shared mappings of one file on several nodes: what a store or a call on one has done, the next on another
+/// finds, without msync.</summary>
 [OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
-public sealed class CrossMappingTests
+public sealed class CrossMappingTests : ClusterFixture
 {
     private const int Page = 4096;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
-
-    private TestCluster _cluster = null!;
-    private Folder[] _roots = [];
-
-    [OneTimeSetUp]
-    public async Task MountAsync()
-    {
-        _cluster = await TestCluster.MountAsync(",shared_mappings=1");
-        _roots = [.. Enumerable.Range(0, TestCluster.Nodes).Select(node => Folder.At(_cluster.PlaceOf(node)))];
-    }
-
-    [OneTimeTearDown]
-    public async Task UnmountAsync()
-    {
-        foreach (Folder root in _roots)
-            root.Dispose();
-        await using (_cluster)
-            await _cluster.CheckAsync();
-    }
 
     [Test]
     public void Mapping_OfAFileThatAnotherNodeWrites_FollowsWithoutACall()
     {
-        _roots[0].Write("followed", new string('.', 2 * Page));
-        using OpenFile writer = _roots[0].Open("followed", O_RDWR);
-        using OpenFile reader = _roots[1].Open("followed");
+        Roots[0].Write("followed", new string('.', 2 * Page));
+        using OpenFile writer = Roots[0].Open("followed", O_RDWR);
+        using OpenFile reader = Roots[1].Open("followed");
         using Mapping mapping = Mapping.Of(reader, 2 * Page, isWritable: false);
         for (int round = 0; round < 30; round++)
         {
             string text = $"round {round}";
             writer.WriteAt(Page, text).Ok();
-            Assert.That(SpinWait.SpinUntil(() => mapping.TextAt(Page, text.Length) == text, Patience), Is.True, text);
+            Assert.That(mapping.TextAt(Page, text.Length), Is.EqualTo(text));
         }
     }
 
@@ -55,16 +37,16 @@ public sealed class CrossMappingTests
     {
         const string all = "abcdefghijkl";
         string name = $"turns{sizeBytes}";
-        _roots[0].Write(name, new string('.', sizeBytes));
+        Roots[0].Write(name, new string('.', sizeBytes));
         int start = sizeBytes - all.Length;
         for (int turn = 0; turn < all.Length; turn++)
         {
-            using OpenFile file = _roots[turn % _roots.Length].Open(name, O_RDWR);
+            using OpenFile file = Roots[turn % Roots.Length].Open(name, O_RDWR);
             using Mapping mapping = Mapping.Of(file, sizeBytes);
             mapping.Write(start + turn, all[turn..(turn + 1)]).Ok();
         }
 
-        Assert.That(_roots.Select(root => root.Read(name)), Is.All.EqualTo(all.PadLeft(sizeBytes, '.')));
+        Assert.That(Roots.Select(root => root.Read(name)), Is.All.EqualTo(all.PadLeft(sizeBytes, '.')));
     }
 
     /// <summary>Row mmap.</summary>
@@ -72,16 +54,15 @@ public sealed class CrossMappingTests
     public async Task Pages_ThatThreadsOfTwoNodesChangeAtOnce_KeepWhatEachHasStored()
     {
         const int threads = 5, rounds = 100;
-        _roots[0].Write("busy", new string('.', threads * Page));
-        await Task.WhenAll(Enumerable.Range(0, threads).Select(thread => Task.Factory.StartNew(
-            () => Work(thread), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+        Roots[0].Write("busy", new string('.', threads * Page));
+        await RunTogetherAsync(threads, Work);
         string page = new string('x', rounds).PadRight(Page, '.');
-        Assert.That(_roots[2].Read("busy"), Is.EqualTo(string.Concat(Enumerable.Repeat(page, threads))));
+        Assert.That(Roots[2].Read("busy"), Is.EqualTo(string.Concat(Enumerable.Repeat(page, threads))));
 
         void Work(int thread)
         {
-            using OpenFile file = _roots[thread % 2].Open("busy", O_RDWR);
-            using OpenFile elsewhere = _roots[2].Open("busy");
+            using OpenFile file = Roots[thread % 2].Open("busy", O_RDWR);
+            using OpenFile elsewhere = Roots[2].Open("busy");
             using Mapping mapping = Mapping.Of(file, threads * Page);
             for (int round = 0; round < rounds; round++)
             {
@@ -95,4 +76,225 @@ public sealed class CrossMappingTests
             }
         }
     }
+
+    [Test]
+    public void Store_ThatWasNotSynced_IsSeenByCallsAndMappingsOfOthers()
+    {
+        Roots[0].Write("stored", new string('.', Page));
+        using OpenFile here = Roots[0].Open("stored", O_RDWR), there = Roots[1].Open("stored", O_RDWR);
+        using OpenFile reader = Roots[2].Open("stored");
+        using Mapping first = Mapping.Of(here, Page), second = Mapping.Of(there, Page);
+        for (int round = 0; round < 20; round++)
+        {
+            string text = $"round {round}";
+            (Mapping storing, Mapping loading) = round % 2 == 0 ? (first, second) : (second, first);
+            storing.Write(round, text).Ok();
+            Assert.That(round % 3 == 0 ? reader.TextAt(round, text.Length) : text, Is.EqualTo(text));
+            Assert.That(loading.TextAt(round, text.Length), Is.EqualTo(text));
+        }
+    }
+
+    [Test]
+    public void Page_ThatAReaderHadBefore_IsNotChangedUnseen()
+    {
+        Roots[0].Write("upgraded", "....");
+        using OpenFile reader = Roots[0].Open("upgraded"), other = Roots[1].Open("upgraded");
+        using Mapping before = Mapping.Of(reader, Page, isWritable: false);
+        Assert.That((other.TextAt(0, 4), before.TextAt(0, 4)), Is.EqualTo(("....", "....")));
+
+        using OpenFile writer = Roots[0].Open("upgraded", O_RDWR);
+        using Mapping mapping = Mapping.Of(writer, Page);
+        Assert.That(before.TextAt(0, 4), Is.EqualTo("...."));
+        mapping.Write(0, "mine").Ok();
+
+        Assert.That(other.TextAt(0, 4), Is.EqualTo("mine"));
+    }
+
+    [Test]
+    public void LastPage_ThatIsChanged_KeepsWhatAnotherNodeHasAppended()
+    {
+        Roots[0].Write("grown", "head");
+        using OpenFile file = Roots[0].Open("grown", O_RDWR), appender = Roots[1].Open("grown", O_WRONLY | O_APPEND);
+        using Mapping mapping = Mapping.Of(file, Page);
+        mapping.Write(0, "H").Ok();
+        appender.WriteAt(0, " tail").Ok();
+        mapping.Write(1, "E").Ok();
+        mapping.Sync().Ok();
+        mapping.Write(2, "A").Ok();
+
+        Assert.That(file.Stat().Size, Is.EqualTo(9));
+        Assert.That(Roots[2].Read("grown"), Is.EqualTo("HEAd tail"));
+    }
+
+    [Test]
+    public void LastPage_ThatIsChanged_DoesNotUndoATruncationByAnotherNode()
+    {
+        Roots[0].Write("cut", "head and tail");
+        using OpenFile file = Roots[0].Open("cut", O_RDWR), cutter = Roots[1].Open("cut", O_RDWR);
+        using Mapping mapping = Mapping.Of(file, Page);
+        mapping.Write(0, "H").Ok();
+        cutter.Truncate(4).Ok();
+        mapping.Write(1, "E").Ok();
+
+        Assert.That(Roots[2].Read("cut"), Is.EqualTo("HEad"));
+    }
+
+    [Test]
+    public void Release_OnAnotherNode_MeetsAStoreThatWasNotSynced()
+    {
+        Roots[0].Write("copied", "archived");
+        using OpenFile agent = Roots[0].Open("copied", O_RDWR), file = Roots[1].Open("copied", O_RDWR);
+        using Mapping mapping = Mapping.Of(file, Page);
+        long version = agent.StatMore().Version;
+        mapping.Write(0, "A").Ok();
+
+        agent.Release(0, Page, version).Is(Errno.ESTALE);
+
+        Assert.That(agent.TextAt(0, 8), Is.EqualTo("Archived"));
+    }
+
+    /// <summary>Node 0 has the page from before the release, node 1 wants it afterwards.</summary>
+    [Test]
+    public async Task Stores_IntoAFileThatIsPartlyArchived_WaitForTheRestAndAreAllKept([Values(0, 2)] int agentNode)
+    {
+        string name = $"partly{agentNode}";
+        Roots[0].Write(name, new string('.', 2 * Page));
+        using OpenFile first = Roots[0].Open(name, O_RDWR), second = Roots[1].Open(name, O_RDWR);
+        using Mapping before = Mapping.Of(first, Page), after = Mapping.Of(second, Page);
+        Assert.That(before.TextAt(0, 1), Is.EqualTo("."));
+        using (OpenFile agent = Roots[agentNode].Open(name, O_RDWR))
+            agent.Release(Page, Page, agent.StatMore().Version).Ok();
+
+        Task stores = RunTogetherAsync(2, thread => (thread == 0 ? before : after).Write(thread, "x").Ok());
+        ulong ino = first.Stat().Ino;
+        SpinWait.SpinUntil(() => first.Waiting(ino).Count > 0 && second.Waiting(ino).Count > 0, 10_000);
+        bool hasWaited = !stores.IsCompleted;
+        using (OpenFile agent = Roots[agentNode].Open(name, O_RDWR))
+            agent.Stage(Page, new byte[Page], agent.StatMore().Version).Ok();
+        await stores;
+
+        Assert.That((hasWaited, Roots[2].Read(name)[..3]), Is.EqualTo((true, "xx.")));
+    }
+
+    [Test]
+    public async Task Agent_BesideAMappingThatWaitsForIt_OpensTheFileAndBringsIt([Values(0, 1)] int agentNode)
+    {
+        string name = $"wanted{agentNode}";
+        Roots[0].Write(name, new string('.', Page));
+        using (OpenFile agent = Roots[agentNode].Open(name, O_RDWR))
+            agent.Release(0, Page, agent.StatMore().Version).Ok();
+        using OpenFile reader = Roots[0].Open(name);
+        ulong ino = reader.Stat().Ino;
+        using Mapping mapping = Mapping.Of(reader, Page, isWritable: false, isShared: false);
+        Task read = RunTogetherAsync(1, _ => Assert.That(mapping.TextAt(0, 4), Is.EqualTo("back")));
+        Assert.That(SpinWait.SpinUntil(() => reader.Waiting(ino).Count > 0, 10_000), Is.True);
+
+        Task staged = RunTogetherAsync(1, _ =>
+        {
+            using OpenFile agent = Roots[agentNode].Open(name, O_RDWR);
+            agent.Stage(0, Encoding.ASCII.GetBytes("back".PadRight(Page)), agent.StatMore().Version).Ok();
+        });
+
+        // Whoever hangs is freed, so that the test can fail.
+        while (await Task.WhenAny(read, Task.Delay(TimeSpan.FromSeconds(10))) != read)
+            _ = reader.FailWaits(ino, Errno.EIO);
+        await Task.WhenAll(read, staged);
+    }
+
+    /// <summary>The kernel drops answers about a file that have crossed a word to forget it.</summary>
+    [Test]
+    public async Task Mapping_OfAFileThatAnotherNodeLengthensAllTheTime_ReachesAsFarAsStatSays()
+    {
+        const int pages = 300;
+        Roots[0].Write("longer", "x");
+        await RunTogetherAsync(3, thread =>
+        {
+            using OpenFile file = Roots[Math.Min(thread, 1)].Open("longer", thread == 0 ? O_RDWR : O_RDONLY);
+            using Mapping mapping = Mapping.Of(file, pages * Page, isWritable: false);
+            for (long last = 0; last < (pages - 1) * Page;)
+            {
+                if (thread == 0)
+                    file.WriteAt(last += Page, "x").Ok();
+                else
+                    Assert.That(mapping.TextAt(last = file.Stat().Size - 1, 1), Is.EqualTo("x"));
+            }
+        });
+    }
+
+    /// <summary>Each thread counts in words of its own, which lie in the same pages as those of all others.</summary>
+    [Test]
+    public async Task Counters_OfAllNodesInTheSamePages_LoseNoStore([Values(1, 300)] int pages)
+    {
+        const int threads = 9;
+        string name = $"counters{pages}";
+        Roots[0].Write(name, new string('\0', pages * Page));
+        long end = Environment.TickCount64 + 4000;
+        int[][] counts = [.. Enumerable.Range(0, threads).Select(_ => new int[pages])];
+
+        await RunTogetherAsync(threads, thread =>
+        {
+            using OpenFile file = Roots[thread % Roots.Length].Open(name, O_RDWR);
+            using Mapping mapping = Mapping.Of(file, pages * Page);
+            var prng = new Prng((ulong)thread + 1);
+            byte[] word = new byte[sizeof(int)];
+            for (int round = 0; round < 20 || Environment.TickCount64 < end; round++)
+            {
+                int page = prng.NextInt32(pages);
+                mapping.Read(PlaceOf(thread, page), word).Ok();
+                Assert.That(BitConverter.ToInt32(word), Is.EqualTo(counts[thread][page]), $"thread {thread}");
+                byte[] next = BitConverter.GetBytes(++counts[thread][page]);
+                (thread < Roots.Length
+                    ? file.WriteAt(PlaceOf(thread, page), next)
+                    : mapping.Write(PlaceOf(thread, page), next)).Ok();
+            }
+        });
+
+        using OpenFile result = Roots[1].Open(name);
+        byte[] all = new byte[pages * Page];
+        result.ReadAt(0, all).Ok();
+        Assert.That(
+            counts.Select((_, thread) => Enumerable.Range(0, pages)
+                .Select(page => BitConverter.ToInt32(all, PlaceOf(thread, page)))),
+            Is.EqualTo(counts));
+
+        static int PlaceOf(int thread, int page) => (page * Page) + (thread * sizeof(int));
+    }
+
+    /// <summary>The node has the kernel write out a page, and is killed before it has answered.</summary>
+    [Test]
+    public async Task Node_KilledWhileItTakesPagesBack_EndsAndLeavesNobodyWaiting()
+    {
+        const int bytes = 64 << 20, victim = 2;
+        Roots[0].Write("killed", "");
+        OpenFile file = Roots[victim].Open("killed", O_RDWR);
+        file.Truncate(bytes).Ok();
+        using (Mapping mapping = Mapping.Of(file, bytes))
+        {
+            for (int at = 0; at < bytes; at += Page)
+                mapping.Write(at, "x").Ok();
+            Task<long> size = Task.Run(() => Roots[1].Stat("killed").Size);
+            await Task.Delay(100);
+
+            await Cluster.CrashAsync(victim).WaitAsync(TimeSpan.FromSeconds(20));
+
+            Assert.That(await size, Is.Zero.Or.EqualTo(bytes));
+        }
+
+        _ = file.Close();
+        await RestartAsync(victim, static _ => Task.CompletedTask);
+    }
+
+    [Test]
+    public async Task Mapping_OnANodeThatWasToldToRefuseThem_IsRefused()
+    {
+        const int node = 1;
+        await RestartAsync(node, Cluster.EndAsync, ",shared_mappings=0");
+        using (OpenFile file = Roots[node].Open("refused", O_CREAT | O_RDWR))
+            Mapping.Try(file, Page).Is(Errno.ENODEV);
+        await RestartAsync(node, Cluster.EndAsync);
+    }
+
+    private static Task RunTogetherAsync(int threads, Action<int> work) =>
+        Task.WhenAll(Enumerable.Range(0, threads).Select(thread => Task.Factory.StartNew(
+            () => work(thread), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
 }

@@ -16,29 +16,11 @@ namespace ScoutFs.Posix.Tests;
 /// one of them has looked at or open before makes no difference.
 /// </summary>
 [OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
-public sealed class CrossMountTests
+public sealed class CrossMountTests : ClusterFixture
 {
     private const int Page = 4096, Mib = 1 << 20;
 
-    private TestCluster _cluster = null!;
-    private Folder[] _roots = [];
     private int _countFolders;
-
-    [OneTimeSetUp]
-    public async Task MountAsync()
-    {
-        _cluster = await TestCluster.MountAsync();
-        _roots = [.. Enumerable.Range(0, TestCluster.Nodes).Select(node => Folder.At(_cluster.PlaceOf(node)))];
-    }
-
-    [OneTimeTearDown]
-    public async Task UnmountAsync()
-    {
-        foreach (Folder root in _roots)
-            root.Dispose();
-        await using (_cluster)
-            await _cluster.CheckAsync();
-    }
 
     [Test]
     public void Names_MadeMovedAndRemoved_AreSoOnAllNodes() => ForAllPairs((here, there) =>
@@ -210,10 +192,24 @@ public sealed class CrossMountTests
         using OpenFile second = there.Open("file");
         using Mapping after = Mapping.Of(second, 2 * Page, isWritable: false, isShared: false);
         Assert.That(after.TextAt(Page, 3), Is.EqualTo("new"));
-
-        // Pages are written out as a whole, with what was in them before others have changed it.
-        Mapping.Try(writer, Page).Is(ENODEV);
+        writer.WriteAt(Page, "end").Ok();
+        Assert.That(after.TextAt(Page, 3), Is.EqualTo("end"));
     });
+
+    [Test]
+    public async Task Sync_OfAFileThatAnotherNodeHasWritten_MakesThatDurable()
+    {
+        const int victim = 2;
+        Roots[0].Write("synced elsewhere", "old");
+        using OpenFile syncer = Roots[0].Open("synced elsewhere");
+        using (OpenFile writer = Roots[victim].Open("synced elsewhere", O_WRONLY))
+            writer.WriteAt(3, " and new").Ok();
+
+        syncer.Sync().Ok();
+        await RestartAsync(victim, Cluster.CrashAsync);
+
+        Assert.That(Roots[1].Read("synced elsewhere"), Is.EqualTo("old and new"));
+    }
 
     /// <summary>The kernel copies through pages of its own, also where it may keep none.</summary>
     [Test]
@@ -432,7 +428,7 @@ public sealed class CrossMountTests
         const int Leaving = 2;
         Folder[] dirs = MakeFolder();
         bool isDone = false;
-        string name = dirs[0].FullPathOf("").TrimEnd('/')[_cluster.PlaceOf(0).Length..];
+        string name = dirs[0].FullPathOf("").TrimEnd('/')[Cluster.PlaceOf(0).Length..];
         var work = Task.WhenAll(Enumerable.Range(0, Leaving).Select(node => Task.Run(() =>
         {
             int i = 0;
@@ -441,11 +437,11 @@ public sealed class CrossMountTests
             return i - 1;
         })));
         dirs[Leaving].Dispose();
-        _roots[Leaving].Dispose();
-        await _cluster.EndAsync(Leaving);
-        await _cluster.StartAsync(Leaving);
-        _roots[Leaving] = Folder.At(_cluster.PlaceOf(Leaving));
-        dirs[Leaving] = Folder.At(_cluster.PlaceOf(Leaving) + name);
+        Roots[Leaving].Dispose();
+        await Cluster.EndAsync(Leaving);
+        await Cluster.StartAsync(Leaving);
+        Roots[Leaving] = Folder.At(Cluster.PlaceOf(Leaving));
+        dirs[Leaving] = Folder.At(Cluster.PlaceOf(Leaving) + name);
         Volatile.Write(ref isDone, true);
         int[] last = await work;
         Assert.That(last.Select((_, node) => dirs[Leaving].Read($"{node}")), Is.EqualTo(last.Select(i => $"{i}")));
@@ -458,9 +454,9 @@ public sealed class CrossMountTests
     // In a directory of their own, which the first has made.
     private void ForAllPairs(Action<Folder, Folder> test)
     {
-        for (int here = 0; here < _roots.Length; here++)
+        for (int here = 0; here < Roots.Length; here++)
         {
-            for (int there = 0; there < _roots.Length; there++)
+            for (int there = 0; there < Roots.Length; there++)
             {
                 if (here == there)
                     continue;
@@ -475,8 +471,8 @@ public sealed class CrossMountTests
     private Folder[] MakeFolder(int maker = 0)
     {
         string name = $"{++_countFolders}";
-        _roots[maker].Make(name).Dispose();
-        return [.. _roots.Select(root => root.Enter(name))];
+        Roots[maker].Make(name).Dispose();
+        return [.. Roots.Select(root => root.Enter(name))];
     }
 
     private static void Close(Folder[] dirs)

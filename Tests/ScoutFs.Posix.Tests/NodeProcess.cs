@@ -61,7 +61,7 @@ internal sealed class NodeProcess : IDisposable
         if (report is { Error: null })
             return node;
         node.Dispose();
-        throw new InvalidOperationException(report?.Error ?? $"scoutfsd has crashed:\n{node.ReadLog()}");
+        throw new InvalidOperationException(report?.Error ?? $"scoutfsd has crashed:\n{ReadLog(folder)}");
     }
 
     /// <summary>Kills it, as a crash would, and takes its dead mount from the directory.</summary>
@@ -90,11 +90,11 @@ internal sealed class NodeProcess : IDisposable
             // This ends all waits in the kernel, too.
             _process.Kill();
             await _process.WaitForExitAsync();
-            throw new InvalidOperationException($"scoutfsd did not end:\n{ReadLog()}");
+            throw new InvalidOperationException($"scoutfsd did not end:\n{ReadLog(_folder)}");
         }
 
         if (mustBeClean && _process.ExitCode != 0)
-            throw new InvalidOperationException($"scoutfsd ended with exit code {_process.ExitCode}:\n{ReadLog()}");
+            throw new InvalidOperationException($"scoutfsd ended with code {_process.ExitCode}:\n{ReadLog(_folder)}");
     }
 
     /// <summary>Looks at what was left in a folder's volume.</summary>
@@ -111,10 +111,11 @@ internal sealed class NodeProcess : IDisposable
 
     public void Dispose() => _process.Dispose();
 
-    private string ReadLog()
+    /// <summary>What each of a folder's nodes has logged last.</summary>
+    public static string ReadLog(string folder)
     {
-        string log = Path.Combine(_folder, "log");
+        string log = Path.Combine(folder, "log");
         return !Directory.Exists(log) ? "" : string.Join(
-            '\n', Directory.GetFiles(log).SelectMany(File.ReadAllLines).TakeLast(20));
+            '\n', Directory.GetFiles(log).SelectMany(static file => File.ReadAllLines(file).TakeLast(20)));
     }
 }

@@ -24,19 +24,14 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("scoutfs-cluster-").FullName;
     private readonly NodeProcess?[] _nodes = new NodeProcess?[Nodes];
 
-    private readonly string _options;
-
-    private TestCluster(string options) => _options = options;
-
     /// <summary>Makes a volume and mounts it on all nodes.</summary>
-    /// <param name="options">Further mount options, each with a comma before it.</param>
-    public static async Task<TestCluster> MountAsync(string options = "")
+    public static async Task<TestCluster> MountAsync()
     {
-        var cluster = new TestCluster(options);
+        var cluster = new TestCluster();
         try
         {
             await cluster.FormatAsync();
-            await Task.WhenAll(Enumerable.Range(0, Nodes).Select(cluster.StartAsync));
+            await Task.WhenAll(Enumerable.Range(0, Nodes).Select(node => cluster.StartAsync(node)));
             return cluster;
         }
         catch
@@ -50,11 +45,24 @@ internal sealed class TestCluster : IAsyncDisposable
     public string PlaceOf(int node) => Path.Combine(_folder, $"node{node}");
 
     /// <summary>Starts a node that has ended.</summary>
-    public async Task StartAsync(int node) => _nodes[node] = await NodeProcess.StartAsync(
+    /// <param name="node">Its number.</param>
+    /// <param name="options">Further mount options, each with a comma before it.</param>
+    public async Task StartAsync(int node, string options = "") => _nodes[node] = await NodeProcess.StartAsync(
         // Longer than a busy machine keeps a program from running: others would take it for dead, and end it.
         _folder,
         PlaceOf(node),
-        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000{_options}");
+        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000{options}");
+
+    /// <summary>What the nodes have logged last.</summary>
+    public string ReadLog() => NodeProcess.ReadLog(_folder);
+
+    /// <summary>Kills a node.</summary>
+    public async Task CrashAsync(int node)
+    {
+        using NodeProcess process = _nodes[node]!;
+        _nodes[node] = null;
+        await process.CrashAsync();
+    }
 
     /// <summary>Unmounts on a node.</summary>
     public async Task EndAsync(int node)

@@ -70,7 +70,8 @@ internal static class Program
           --seeds      seed of the first crash: when it comes, and what the loads do
           --dir        where everything is kept; needs 20 GB for a scale of 1; default: the temporary directory
 
-        soak archive [--minutes N] [--kills N] [--seeds FIRST] [--dir DIR] [--without PART,...] [--on DIR]
+        soak archive [--minutes N] [--kills N] [--seeds FIRST] [--dir DIR] [--nodes 1|2] [--without PART,...]
+                     [--on DIR]
 
           Programs write and read files of a mounted volume in every way there is, while an archive agent copies,
           releases and recalls them, and the node is killed. Linux with FUSE, as root.
@@ -79,9 +80,10 @@ internal static class Program
           --kills      end after so many kills
           --seeds      seed of the first round: what the programs do, and when the node is killed
           --dir        where everything is kept; default: the temporary directory
+          --nodes      2: a cluster; programs work and the agent recalls on both nodes, and kills hit both
           --without    leave out what shows a known fault, to look for others: direct, mapped, stores, holes, append,
                        extend, truncate, replace, ranges, allocate, release, behind (releases go beyond the
-                       end of the file), refuse, move, audit, kills
+                       end of the file), unasked (mappings are used without stat), refuse, move, audit, kills
           --on         use a directory of another filesystem, without agent and kills, which must find nothing
 
         soak archiver [--files N] [--nodes N] [--kill-every S] [--seeds SEED] [--dir DIR]

@@ -119,6 +119,103 @@ internal sealed class LockClientTests
         Assert.That(time.GetElapsedTime(start), Is.EqualTo(TimeSpan.Zero));
     });
 
+    [TestCase(LockMode.Read, LockMode.Null)]
+    [TestCase(LockMode.Write, LockMode.Null)]
+    [TestCase(LockMode.Write, LockMode.Read)]
+    public void Lock_ThatIsLent_StaysUsableUntilAllIsBack(LockMode lent, LockMode left) =>
+        RunWithWriteLock(async (gate, leader, locks, time) =>
+        {
+            leader.Carried.SetResult();
+            var borrower = new Borrower();
+            var (_, loan) = await locks.LendAsync(Range, lent, borrower, CancellationToken.None);
+            lock (gate)
+                locks.OnInvalidate(requestId: 1, Message(LockMode.Write, left));
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+            Assert.That(borrower.IsAsked, Is.False, "it is still fetching");
+            locks.EndFetch(loan!);
+            await Task.Delay(TimeSpan.FromMilliseconds(3), time);
+            Assert.That(borrower.IsAsked, Is.False, "it has had no time to use it");
+            await Task.Delay(TimeSpan.FromMilliseconds(5), time);
+            Assert.That(borrower.IsAsked, Is.True);
+
+            var next = locks.LendAsync(Range, LockMode.Write, borrower, CancellationToken.None).AsTask();
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+            lock (gate)
+                Assert.That(locks.TryFind(Range, LockMode.Write, out _), Is.True, "to write out what was changed");
+            Assert.That(leader.Answers, Is.Empty);
+            borrower.Back.SetResult();
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+
+            Assert.That(leader.Answers, Is.EqualTo(new[] { left }));
+            Assert.That(next.IsCompleted, Is.False, "it needs another grant");
+            lock (gate)
+                locks.OnGrant(Message(left, LockMode.Write));
+            Assert.That((await next).Loan, Is.Not.Null.And.Not.SameAs(loan));
+        });
+
+    [Test]
+    public void Waiter_ThatCameJustBeforeALoan_GoesOnWithIt() => RunWithWriteLock(async (gate, leader, locks, time) =>
+    {
+        leader.Carried.SetResult();
+        lock (gate)
+            locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Null));
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
+        var lending = locks.LendAsync(Range, LockMode.Write, new Borrower(), CancellationToken.None).AsTask();
+        Task<(FsError Error, ClusterLock? Lock)> late;
+        lock (gate)
+        {
+            locks.OnGrant(Message(LockMode.Null, LockMode.Write));
+            locks.OnInvalidate(requestId: 2, Message(LockMode.Write, LockMode.Null));
+            late = locks.WaitAsync(Range, LockMode.Read, CancellationToken.None).AsTask();
+        }
+
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
+
+        Assert.That((lending.IsCompleted, late.IsCompleted), Is.EqualTo((true, true)));
+    });
+
+    [Test]
+    public void Lock_LentForReading_IsLoweredToThatAtOnce() => RunWithWriteLock(async (gate, leader, locks, time) =>
+    {
+        leader.Carried.SetResult();
+        var borrower = new Borrower();
+        locks.EndFetch((await locks.LendAsync(Range, LockMode.Read, borrower, CancellationToken.None)).Loan!);
+        lock (gate)
+            locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Read));
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
+        Assert.That((leader.Answers.Count, borrower.IsAsked), Is.EqualTo((1, false)));
+
+        lock (gate)
+            locks.OnInvalidate(requestId: 2, Message(LockMode.Read, LockMode.Null));
+        await Task.Delay(TimeSpan.FromSeconds(1), time);
+
+        Assert.That((leader.Answers.Count, borrower.IsAsked), Is.EqualTo((1, true)));
+    });
+
+    [Test]
+    public void Lock_ThatIsBorrowedAllTheTime_GoesAllTheSame() => RunWithWriteLock(async (gate, leader, locks, time) =>
+    {
+        leader.Carried.SetResult();
+        var borrower = new Borrower();
+        borrower.Back.SetResult();
+        _ = BorrowAsync();
+        _ = BorrowAsync();
+        lock (gate)
+            locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Null));
+        await Task.Delay(TimeSpan.FromMilliseconds(20), time);
+
+        Assert.That(leader.Answers, Is.EqualTo(new[] { LockMode.Null }));
+
+        async Task BorrowAsync()
+        {
+            while (await locks.LendAsync(Range, LockMode.Write, borrower, CancellationToken.None) is (_, { } loan))
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(2), time);
+                locks.EndFetch(loan);
+            }
+        }
+    });
+
     // A lock that an operation came for while it was given up, that was granted again, used, and is wanted once more.
     private static void RunMissed(Func<Lock, SilentLeader, LockClient, SimTime, Task> test) =>
         RunWithWriteLock(async (gate, leader, locks, time) =>
@@ -167,6 +264,19 @@ internal sealed class LockClientTests
 
     private static WireLock Message(LockMode from, LockMode to) =>
         new() { Key = Range.Start, OldMode = (byte)from, NewMode = (byte)to };
+
+    private sealed class Borrower : ILockBorrower
+    {
+        public bool IsAsked { get; private set; }
+
+        public TaskCompletionSource Back { get; } = new();
+
+        public Task GiveBackAsync(LockRange range)
+        {
+            IsAsked = true;
+            return Back.Task;
+        }
+    }
 
     private sealed class SilentLeader : ILockTransport, ILockInvalidation
     {

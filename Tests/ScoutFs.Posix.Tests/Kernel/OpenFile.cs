@@ -44,11 +44,15 @@ public sealed unsafe class OpenFile : IDisposable
     /// <summary>Closes it; an error of close(2) is one of the test.</summary>
     public void Dispose()
     {
-        if (_number < 0)
-            return;
-        int number = _number;
+        if (_number >= 0)
+            Close().Ok("close");
+    }
+
+    public Result Close()
+    {
+        int number = Number;
         _number = -1;
-        Result.Of(Libc.Close(number)).Ok("close");
+        return Result.Of(Libc.Close(number));
     }
 
     public Result Read(Span<byte> bytes)

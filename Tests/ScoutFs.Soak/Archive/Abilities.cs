@@ -12,6 +12,7 @@ internal sealed class Abilities
         ["direct"] = [Act.ReadDirect, Act.WriteDirect],
         ["mapped"] = [Act.ReadMapped, Act.Store],
         ["stores"] = [Act.Store],
+        ["unasked"] = [Act.MapUnasked],
         ["holes"] = [Act.Seek],
         ["append"] = [Act.Append],
         ["extend"] = [Act.Extend],

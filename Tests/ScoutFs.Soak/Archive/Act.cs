@@ -24,6 +24,7 @@ internal enum Act
     SyncData,
     SyncMapped,
     Map,
+    MapUnasked,
     Unmap,
     Unlink,
     StatFsMore,

@@ -7,8 +7,8 @@ namespace ScoutFs.Soak.Archive;
 
 /// <summary>An archive agent as the specification describes it: it learns of changes by the feed alone, copies contents
 /// under the version that stood before and after, releases what it has copies of, and brings back what somebody waits
-/// for.</summary>
-internal sealed class ArchiveAgent(Board board, string directory, string archive, ulong seed, Abilities abilities)
+/// for. It works on the first of the nodes, and looks for those who wait on all: a node knows only its own.</summary>
+internal sealed class ArchiveAgent(Board board, string[] directories, string archive, ulong seed, Abilities abilities)
 {
     private const int CountServers = 2;
     private const int WalksPerPrune = 500;
@@ -24,12 +24,12 @@ internal sealed class ArchiveAgent(Board board, string directory, string archive
         // Those who bring data back end last: the others may wait for it.
         bool isOver = false;
         var servers = new List<Thread>();
-        for (int i = 0; i < CountServers; i++)
-            servers.Add(Start(Serve, i, () => !Volatile.Read(ref isOver)));
+        for (int i = 0; i < CountServers * directories.Length; i++)
+            servers.Add(Start(Serve, directories[i / CountServers], i, () => !Volatile.Read(ref isOver)));
         var others = new List<Thread>();
         bool MayGoOn() => board.AgentPhase is Phase.Working or Phase.Dying && board.IsWatched;
         foreach (var duty in new Action<AgentThread>[] { Follow, Release, Audit })
-            others.Add(Start(duty, CountServers + others.Count, MayGoOn));
+            others.Add(Start(duty, directories[0], servers.Count + others.Count, MayGoOn));
         foreach (var thread in others)
             thread.Join();
         Volatile.Write(ref isOver, true);
@@ -37,7 +37,7 @@ internal sealed class ArchiveAgent(Board board, string directory, string archive
             thread.Join();
     }
 
-    private Thread Start(Action<AgentThread> duty, int index, Func<bool> mayGoOn)
+    private Thread Start(Action<AgentThread> duty, string directory, int index, Func<bool> mayGoOn)
     {
         var thread = new Thread(() =>
         {

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.Globalization;
+using System.IO;
 using System.Threading;
 
 namespace ScoutFs.Soak.Archive;
@@ -15,7 +16,8 @@ internal static class ArchiveProcess
         [Verb, kind, place, directory, seed.ToString(CultureInfo.InvariantCulture), abilities.Without];
 
     /// <summary>Works until the board says otherwise.</summary>
-    /// <param name="arguments">Kind, directory of the board, directory of the files, seed, what to leave out.</param>
+    /// <param name="arguments">Kind, directory of the board, directory of the files (for the agent a list, as in
+    /// PATH), seed, what to leave out.</param>
     /// <returns>The exit code.</returns>
     public static int Run(string[] arguments)
     {
@@ -26,7 +28,8 @@ internal static class ArchiveProcess
         var abilities = Abilities.But(arguments[4])!;
         if (arguments[0] == "agent")
         {
-            new ArchiveAgent(board, directory, $"{arguments[1]}/archive", seed, abilities).Run();
+            string[] directories = directory.Split(Path.PathSeparator);
+            new ArchiveAgent(board, directories, $"{arguments[1]}/archive", seed, abilities).Run();
             return 0;
         }
 

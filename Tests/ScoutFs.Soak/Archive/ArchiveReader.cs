@@ -4,7 +4,7 @@ namespace ScoutFs.Soak.Archive;
 
 /// <summary>Reads files in every way there is, and judges what it sees.</summary>
 internal sealed class ArchiveReader(Board board, string directory, ulong seed, Abilities abilities)
-    : Worker(board, directory, seed)
+    : Worker(board, directory, seed, abilities)
 {
     private static readonly Act[] Acts = [Act.Read, Act.Read, Act.ReadDirect, Act.ReadMapped, Act.Seek];
 
@@ -16,7 +16,7 @@ internal sealed class ArchiveReader(Board board, string directory, ulong seed, A
     {
         const int Block = 4096;
         var act = Acts[Prng.NextInt32(Acts.Length)];
-        if (!abilities.Has(act))
+        if (!Abilities.Has(act))
             act = Act.Read;
         long offset = 0;
         long length = model.CapacityBytes;

@@ -36,6 +36,9 @@ internal sealed class ArchiveSoak
     private readonly string _place;
     private readonly string _files;
     private readonly SoakVolume? _volume;
+
+    // The same volume on a second node, which has every other program.
+    private readonly SoakVolume? _other;
     private readonly Programs _programs = new();
     private readonly List<Step> _workers = [];
     private readonly Board _board;
@@ -51,11 +54,21 @@ internal sealed class ArchiveSoak
         _options = options;
         string name = $"scoutfs-archive-{Environment.ProcessId}";
         _place = Path.Combine(options.Directory, name);
-        _volume = options.On is null ? new SoakVolume(_place) : null;
+        if (options.On is null && options.CountNodes == 2)
+        {
+            _volume = new SoakVolume(_place) { Options = "cluster,quorum_slot_nr=0" };
+            _other = new SoakVolume(_place, "other") { Options = "cluster,quorum_slot_nr=1" };
+            _ = Directory.CreateDirectory(_other.MountPoint);
+        }
+
+        _volume ??= options.On is null ? new SoakVolume(_place) : null;
         _files = Path.Combine(_volume?.MountPoint ?? options.On!, _volume is null ? $"{name}-files" : "files");
         _ = Directory.CreateDirectory(_place);
         _board = new Board(_place);
     }
+
+    // The directory of the files on each node.
+    private string[] Ways => _other is null ? [_files] : [_files, Path.Combine(_other.MountPoint, "files")];
 
     /// <summary>Runs it.</summary>
     /// <returns>The exit code.</returns>
@@ -110,13 +123,14 @@ internal sealed class ArchiveSoak
             Report();
             Console.Error.WriteLine($"WRONG, seed {_seed}: {what}");
             string without = _options.Abilities.Without is "-" ? "" : $" --without {_options.Abilities.Without}";
-            string where = _options.On is null ? "" : $" --on {_options.On}";
+            string where = _options.On is null ? $" --nodes {_options.CountNodes}" : $" --on {_options.On}";
             Console.Error.WriteLine($"Again: dotnet run build.cs soak archive --seeds {_seed}{without}{where}");
             KeepLogs();
             Console.Error.WriteLine(
                 $"Images, logs, copies and the board stay in {_place}; crashed-*.img are as the last kill left them.");
             (_board.Phase, _board.AgentPhase) = (Phase.Dead, Phase.Dead);
             _programs.KillAll();
+            _other?.GiveUp();
             _volume?.GiveUp();
             return 1;
         }
@@ -139,8 +153,8 @@ internal sealed class ArchiveSoak
 
     private void Prepare()
     {
-        _volume?.Create();
-        _volume?.Mount();
+        _volume?.Create(_other is null ? [] : ["0,127.0.0.1,5000", "1,127.0.0.1,5001"]);
+        Mount();
         _ = Directory.CreateDirectory(_files);
         foreach (var file in _board.Files)
             File.WriteAllBytes(Path.Combine(_files, file.Name), []);
@@ -152,7 +166,7 @@ internal sealed class ArchiveSoak
     {
         _board.Phase = Phase.Working;
         for (int i = 0; i < CountWriters + CountReaders; i++)
-            _workers.Add(Start(i < CountWriters ? "writer" : "reader", prng.NextUInt64() >> 8));
+            _workers.Add(Start(i < CountWriters ? "writer" : "reader", Ways[i % Ways.Length], prng.NextUInt64() >> 8));
         var end = _watch.Elapsed + TimeSpan.FromMilliseconds(LeastWorkMs + prng.NextInt32(MostWorkMs - LeastWorkMs));
         var latest = end + HangWatch.Patience;
         long least = _board.Get(Count.Writes) + LeastWrites;
@@ -183,6 +197,7 @@ internal sealed class ArchiveSoak
     private void Kill(SoakVolume volume, Prng prng)
     {
         (_board.Phase, _board.AgentPhase) = (Phase.Dying, Phase.Dying);
+        _other?.KillNode();
         volume.Crash(CrashKind.Node, _programs);
         (_board.Phase, _board.AgentPhase) = (Phase.Dead, Phase.Dead);
         Await([.. _workers, _agent!], "A program still waits for a dead node");
@@ -193,7 +208,7 @@ internal sealed class ArchiveSoak
         _countKills++;
         if (prng.NextInt32(4) == 0)
             volume.MountAndKill(TimeSpan.FromMilliseconds(prng.NextInt32(1500)));
-        volume.Mount();
+        Mount();
         _board.Calm++;
         StartAgent();
         Verify(isAfterKill: true);
@@ -207,7 +222,7 @@ internal sealed class ArchiveSoak
         foreach (var file in _board.Files)
             file.SetAllSynced();
         volume.Check();
-        volume.Mount();
+        Mount();
         _countUnmounts++;
         StartAgent();
         Verify(isAfterKill: false);
@@ -226,9 +241,19 @@ internal sealed class ArchiveSoak
         _volume.Check();
     }
 
-    private static void Unmount(SoakVolume volume)
+    private void Mount()
     {
-        var unmount = new Step(volume.Unmount);
+        _volume?.Mount();
+        _other?.Mount();
+    }
+
+    private void Unmount(SoakVolume volume)
+    {
+        var unmount = new Step(() =>
+        {
+            _other?.Unmount();
+            volume.Unmount();
+        });
         if (!unmount.HasEnded(HangWatch.Patience))
             throw new SoakFailure($"Unmounting takes longer than {HangWatch.Patience.TotalSeconds} s.");
         if (unmount.Failure is { } failure)
@@ -254,7 +279,7 @@ internal sealed class ArchiveSoak
         if (_volume is null)
             return;
         _board.AgentPhase = Phase.Working;
-        _agent = Start("agent", _options.Seed + (ulong)_countRounds);
+        _agent = Start("agent", string.Join(Path.PathSeparator, Ways), _options.Seed + (ulong)_countRounds);
     }
 
     private void StopAgent()
@@ -264,9 +289,9 @@ internal sealed class ArchiveSoak
         _board.Clear(withAgent: true);
     }
 
-    private Step Start(string kind, ulong seed)
+    private Step Start(string kind, string files, ulong seed)
     {
-        string[] arguments = ArchiveProcess.Arguments(kind, _place, _files, seed, _options.Abilities);
+        string[] arguments = ArchiveProcess.Arguments(kind, _place, files, seed, _options.Abilities);
         return new Step(() => _ = _programs.Run(Environment.ProcessPath!, arguments));
     }
 

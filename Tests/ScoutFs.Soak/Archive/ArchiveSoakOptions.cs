@@ -23,16 +23,22 @@ internal sealed record ArchiveSoakOptions
     /// <summary>Directory of another filesystem, for the programs without agent and kills; null: a volume.</summary>
     public string? On { get; private init; }
 
+    /// <summary>Nodes that have the volume, 1 or 2.</summary>
+    public int CountNodes { get; private init; } = 1;
+
     /// <summary>What programs and agent do.</summary>
     public Abilities Abilities { get; private init; } = Abilities.But("-")!;
 
     /// <summary>Reads a command line; null when it is wrong.</summary>
     /// <remarks>On other filesystems than tmpfs O_DIRECT is left out: on ext4 and xfs it ends in EIO now and then when
-    /// it meets buffered writes ("Direct I/O collision" in the kernel's log).</remarks>
+    /// it meets buffered writes ("Direct I/O collision" in the kernel's log). In a cluster a mapping reaches as far as
+    /// its node has last told a program, so programs ask.</remarks>
     public static ArchiveSoakOptions? Parse(string[] arguments)
     {
         var parsed = OptionPairs.Parse<ArchiveSoakOptions>(
             arguments, static (parsed, option, value) => parsed.With(option, value));
+        if (parsed is { CountNodes: > 1 })
+            parsed = parsed with { Abilities = parsed.Abilities.And("unasked") };
         return parsed?.On is null || new DriveInfo(parsed.On).DriveFormat == "tmpfs"
             ? parsed
             : parsed with { Abilities = parsed.Abilities.And("direct") };
@@ -56,6 +62,7 @@ internal sealed record ArchiveSoakOptions
         {
             "--minutes" when number > 0 => this with { Limit = TimeSpan.FromMinutes(number) },
             "--kills" when number > 0 => this with { CountKills = number },
+            "--nodes" when number is 1 or 2 => this with { CountNodes = number },
             "--seeds" => this with { Seed = (ulong)number },
             _ => null,
         };

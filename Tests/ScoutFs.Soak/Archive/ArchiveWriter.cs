@@ -7,7 +7,7 @@ namespace ScoutFs.Soak.Archive;
 /// <summary>Changes files in every way there is. Each change is known by its number, which stands in every word that it
 /// writes.</summary>
 internal sealed class ArchiveWriter(Board board, string directory, ulong seed, Abilities abilities)
-    : Worker(board, directory, seed)
+    : Worker(board, directory, seed, abilities)
 {
     private const int Word = sizeof(long);
     private const int Block = 4096;
@@ -28,7 +28,7 @@ internal sealed class ArchiveWriter(Board board, string directory, ulong seed, A
     protected override void Work(FileModel model, OpenFile file)
     {
         var act = Acts[Prng.NextInt32(Acts.Length)];
-        if (!abilities.Has(act))
+        if (!Abilities.Has(act))
             act = Act.Write;
         switch (act)
         {

@@ -39,6 +39,8 @@ internal sealed class OpenFile(Caller caller, Worker worker, string directory, F
             _mapping = mapping;
         }
 
+        if (!worker.Abilities.Has(Act.MapUnasked))
+            worker.Require(model, Act.Stat, caller.Stat(Plain(), model.Index, out _, out _));
         return _mapping;
     }
 

@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Soak.Archive;
 
 /// <summary>A thread that uses the files, and knows which answers are right.</summary>
-internal abstract unsafe class Worker(Board board, string directory, ulong seed)
+internal abstract unsafe class Worker(Board board, string directory, ulong seed, Abilities abilities)
 {
     private Caller? _caller;
     private OpenFile[] _files = [];
@@ -16,6 +16,9 @@ internal abstract unsafe class Worker(Board board, string directory, ulong seed)
     protected Board Board { get; } = board;
 
     protected string Directory { get; } = directory;
+
+    /// <summary>What it may do.</summary>
+    public Abilities Abilities { get; } = abilities;
 
     protected Prng Prng { get; } = new(seed);
 

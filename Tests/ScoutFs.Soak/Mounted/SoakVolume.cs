@@ -32,14 +32,19 @@ internal sealed class SoakVolume
     private int _node;
 
     /// <summary>A volume in a directory of its own; <see cref="Create"/> makes it.</summary>
-    public SoakVolume(string directory)
+    /// <param name="directory">The directory.</param>
+    /// <param name="mountName">Name of the mount point in it.</param>
+    public SoakVolume(string directory, string mountName = "mnt")
     {
         _directory = directory;
-        MountPoint = Path.Combine(directory, "mnt");
+        MountPoint = Path.Combine(directory, mountName);
     }
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint { get; }
+
+    /// <summary>Mount options.</summary>
+    public string Options { get; init; } = "rw";
 
     /// <summary>Its metadata image.</summary>
     public string Meta => Path.Combine(_directory, "meta.img");
@@ -65,7 +70,7 @@ internal sealed class SoakVolume
     /// <summary>Mounts it as after a start of the machine: nobody says that the last mount is dead.</summary>
     public void Mount()
     {
-        _ = _programs.Run(_scoutfs, "mount", Meta, Data, MountPoint);
+        _ = _programs.Run(_scoutfs, "mount", "-o", Options, Meta, Data, MountPoint);
         _node = FindNode();
     }
 
@@ -76,7 +81,7 @@ internal sealed class SoakVolume
         {
             try
             {
-                _ = _programs.Run(_scoutfs, "mount", Meta, Data, MountPoint);
+                _ = _programs.Run(_scoutfs, "mount", "-o", Options, Meta, Data, MountPoint);
             }
             catch (ProgramFailure)
             {
@@ -118,6 +123,13 @@ internal sealed class SoakVolume
             File.Move(path, Path.Combine(_directory, "crashed-" + Path.GetFileName(path)), overwrite: true);
             File.Move(path + ".copy", path);
         }
+    }
+
+    /// <summary>Kills the node, and waits until it is dead.</summary>
+    public void KillNode()
+    {
+        _ = Programs.Kill(_node, SigKill);
+        WaitUntil(() => !IsNode(_node), "the node is not dead");
     }
 
     /// <summary>Unmounts it.</summary>
@@ -183,12 +195,6 @@ internal sealed class SoakVolume
                 throw new SoakFailure($"After {Patience.TotalSeconds} s {otherwise}.");
             Thread.Sleep(5);
         }
-    }
-
-    private void KillNode()
-    {
-        _ = Programs.Kill(_node, SigKill);
-        WaitUntil(() => !IsNode(_node), "the node is not dead");
     }
 
     private int FindNode() =>

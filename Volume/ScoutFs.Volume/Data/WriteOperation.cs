@@ -29,6 +29,9 @@ public enum WriteTraits
 
     /// <summary>The change was made before the file got the time that it has.</summary>
     KeepsTime = 1 << 2,
+
+    /// <summary>Waits for the archive as the write would, and writes nothing.</summary>
+    OnlyWaits = 1 << 3,
 }
 
 /// <summary>Writes a piece of a file into buffers (engine §8.5).</summary>
@@ -138,6 +141,8 @@ public struct WriteOperation : IOperation
             }
         }
 
+        if (Has(WriteTraits.OnlyWaits))
+            return true;
         if (!_data.DropOfflinePastEnd(context, inode))
             return false;
 
@@ -210,6 +215,8 @@ public struct WriteOperation : IOperation
     {
         if (_stagedVersion is { } version)
             return CheckStage(item, Offset, Offset + (ulong)_bytes.Length, version);
+        if (Has(WriteTraits.OnlyWaits))
+            return InodeAccess.CheckRegular(item);
         if (InodeAccess.CheckChangeable(item) is var error and not FsError.None)
             return error;
         return Offset > long.MaxValue - (ulong)_bytes.Length ? FsError.FileTooLarge : FsError.None;

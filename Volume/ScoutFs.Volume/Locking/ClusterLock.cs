@@ -52,6 +52,9 @@ public sealed class ClusterLock
     /// <summary>Blocks of files that may still be moved under this grant to spare a commit.</summary>
     internal int MovableBlocks;
 
+    /// <summary>What somebody outside the engine has under it; null: nothing.</summary>
+    internal LockLoan? Loan;
+
     /// <summary>Neighbours in the list of idle locks, least recently used first; null outside the list.</summary>
     internal LinkedListNode<ClusterLock>? IdleNode;
 

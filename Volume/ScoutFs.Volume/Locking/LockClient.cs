@@ -14,7 +14,8 @@ namespace ScoutFs.Volume.Locking;
 /// <see cref="WaitAsync"/>, which takes the gate itself and is awaited without it.</para>
 /// <para><b>Invariants.</b> 1. A mode with users is never lowered below what they need. 2. At most one request of ours
 /// per lock is with the leader. 3. Invalidations of a lock are carried out and answered one by one, in order of
-/// arrival. 4. While one is carried out new users of the new mode may enter, others wait.</para>
+/// arrival. 4. While one is carried out new users of the new mode may enter, others wait. 5. None begins before what
+/// was lent under the old mode is back.</para>
 /// </remarks>
 public sealed partial class LockClient : ILockMessages
 {
@@ -266,7 +267,7 @@ public sealed partial class LockClient : ILockMessages
         }
 
         clusterLock.IsBusy = true;
-        return clusterLock.IsKept;
+        return clusterLock.IsKept || IsLoanInTheWay(clusterLock);
     }
 
     private static bool Covers(LockMode granted, LockMode wanted) =>
@@ -344,6 +345,12 @@ public sealed partial class LockClient : ILockMessages
         if (clusterLock.IsInvalidating || clusterLock.IsKept || clusterLock.CountInvalidations == 0
             || clusterLock.CountPromised > 0)
         {
+            return;
+        }
+
+        if (IsLoanInTheWay(clusterLock))
+        {
+            clusterLock.Loan!.Ended ??= TakeBackAsync(clusterLock, clusterLock.Loan);
             return;
         }
 

@@ -113,6 +113,21 @@ public sealed partial class FileSystem
     /// <summary>Has the system's knowledge of inodes follow the locks from now on; before the first call.</summary>
     public void SetCaches(IInodeCaches caches) => _mount.InodeCaches = caches;
 
+    /// <summary>Keeps other nodes from changing a file, or from using it at all, until a borrower has given back what
+    /// it reads now.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="mode">Read; Write where what is read may be changed without a word.</param>
+    /// <param name="borrower">The same for all loans of the mount.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>None with the loan: read without waiting for the archive, then <see cref="EndFetch"/>. Isolated or
+    /// Cancelled.</returns>
+    public ValueTask<(FsError Error, LockLoan? Loan)> BorrowAsync(
+        ulong ino, LockMode mode, ILockBorrower borrower, CancellationToken cancellationToken) =>
+        _mount.Locks.LendAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
+
+    /// <summary>The borrower has read what it came for, or goes without.</summary>
+    public void EndFetch(LockLoan loan) => _mount.Locks.EndFetch(loan);
+
     private InodeNumbers NumbersFor(uint mode) =>
         (mode & FileMode.TypeMask) == FileMode.Directory ? _mount.DirectoryNumbers : _mount.FileNumbers;
 }

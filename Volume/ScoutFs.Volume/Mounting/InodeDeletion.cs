@@ -36,6 +36,8 @@ public sealed class InodeDeletion : ISpaceReturns
     // So long a worker lets numbers gather, unless somebody waits for it.
     private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(50);
 
+    private static readonly TimeSpan CirclePatience = TimeSpan.FromSeconds(10);
+
     private readonly Mount _mount;
     private readonly ILeader _leader;
 
@@ -148,7 +150,19 @@ public sealed class InodeDeletion : ISpaceReturns
             ended = _batchEnded.Task;
         }
 
-        return await ended.OrCancelledAsync(cancellationToken) == FsError.None;
+        // Pages that are being given back may want the space, and the deletion a lock of the node that waits for them.
+        var outcome = ended.OrCancelledAsync(cancellationToken).AsTask();
+        while (_mount.InodeCaches is not null
+            && await Task.WhenAny(outcome, Task.Delay(CirclePatience, _mount.Time, CancellationToken.None)) != outcome)
+        {
+            lock (_mount.Gate)
+            {
+                if (_mount.Locks.CountTakingBack > 0)
+                    return false;
+            }
+        }
+
+        return await outcome == FsError.None;
     }
 
     /// <summary>Ends deletions with the inode that they are at, and starts nothing more: the next mount goes on with
