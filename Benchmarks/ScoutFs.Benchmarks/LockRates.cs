@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.Linq;
 using System.Threading;
@@ -24,6 +25,7 @@ internal static class LockRates
 
     // Over the network: no more than a mount keeps.
     private const int KeptLocks = 100_000;
+    private const int NetworkRounds = 5;
     private const int OneByOne = 1000;
     private const int AtOnce = 1000;
 
@@ -90,17 +92,27 @@ internal static class LockRates
         Print($"{ManyMounts} mounts tell a new leader of {ManyLocks:n0} locks: {Median(times):n0} ms of a processor");
     }
 
+    // The first round is for the compiler.
     private static async Task MeasureNetworkAsync(bool isProtected)
     {
+        var rounds = new List<NetworkRound>();
+        for (int round = -1; round < NetworkRounds; round++)
+            rounds.Add(await RunNetworkAsync(isProtected));
+        string how = isProtected ? "TLS" : "plain text";
+        Print($"one lock after another, {how}: p50 {Of(r => r.P50):n0} µs, p99 {Of(r => r.P99):n0} µs");
+        Print($"{AtOnce} at a time, {how}: {Of(r => r.Rate):n0} locks/s, {Of(r => r.RateOfOne):n0} of one processor");
+
+        double Of(Func<NetworkRound, double> figure) => Median([.. rounds.Skip(1).Select(figure)]);
+    }
+
+    private static async Task<NetworkRound> RunNetworkAsync(bool isProtected)
+    {
+        // What earlier measurements have left is not this one's to collect.
+        GC.Collect();
         await using var cluster = await ClusterInProcess.StartAsync(
             2, isProtected, new MountOptions { LockIdleCount = KeptLocks });
         var locks = cluster.Nodes[1].Mount.Locks;
-        string how = isProtected ? "TLS" : "plain text";
-
-        // The first are for the compiler.
         int taken = 0;
-        for (; taken < OneByOne; taken++)
-            await TakeAsync(locks, taken);
         double[] times = new double[OneByOne];
         for (int i = 0; i < times.Length; i++, taken++)
         {
@@ -110,7 +122,6 @@ internal static class LockRates
         }
 
         Array.Sort(times);
-        Print($"one lock after another, {how}: p50 {Median(times):n0} µs, p99 {times[times.Length * 99 / 100]:n0} µs");
         int count = KeptLocks - taken - AtOnce;
         int next = taken - 1;
         var processors = Process.GetCurrentProcess().TotalProcessorTime;
@@ -122,7 +133,7 @@ internal static class LockRates
         })));
         double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         double used = (Process.GetCurrentProcess().TotalProcessorTime - processors).TotalSeconds;
-        Print($"{AtOnce} at a time, {how}: {count / seconds:n0} locks/s, {count / used:n0} a second of one processor");
+        return new NetworkRound(Median(times), times[times.Length * 99 / 100], count / seconds, count / used);
     }
 
     private static async ValueTask TakeAsync(LockClient locks, int index)
@@ -132,4 +143,7 @@ internal static class LockRates
             LockRange.InodeGroup(((ulong)index + (1 << 30)) * 1024), LockMode.Read, CancellationToken.None);
         Invariant.Require(error == FsError.None);
     }
+
+    // Microseconds of one lock; locks a second, and a second of one processor.
+    private readonly record struct NetworkRound(double P50, double P99, double Rate, double RateOfOne);
 }

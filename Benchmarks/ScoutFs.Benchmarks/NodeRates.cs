@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
 using System.Linq;
@@ -20,8 +21,9 @@ internal static class NodeRates
     /// <summary>First argument that chooses this program.</summary>
     public const string Verb = "nodes";
 
-    private const int DefaultFiles = 40_000;
+    private const int DefaultFiles = 200_000;
     private const int DefaultTurns = 2000;
+    private const int Rounds = 5;
 
     private static readonly int[] Counts = [1, 2, 4, 8];
     private static readonly CancellationToken None = CancellationToken.None;
@@ -30,29 +32,53 @@ internal static class NodeRates
     public static async Task<int> RunAsync(string[] args)
     {
         int files = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : DefaultFiles;
+        files -= files % Counts[^1];
         int turns = args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : DefaultTurns;
 
-        // The first run is for the compiler.
-        await CreateAsync(2, files / 4, isShared: false, isMeasured: false);
-        foreach (bool isShared in new[] { false, true })
+        if (files > 0)
         {
-            foreach (int nodes in files > 0 ? Counts : [])
-                await CreateAsync(nodes, isShared ? files / 8 : files, isShared, isMeasured: true);
+            await CompareAsync(files, isShared: false);
+            await CompareAsync(files / 8, isShared: true);
         }
 
         await HandOverAsync(turns);
         return 0;
     }
 
-    private static async Task CreateAsync(int nodes, int files, bool isShared, bool isMeasured)
+    // By turns, so that noise hits all alike. The first round is for the compiler.
+    private static async Task CompareAsync(int files, bool isShared)
+    {
+        var runs = new List<(int Nodes, double Rate, double Each)>();
+        for (int round = -1; round < Rounds; round++)
+        {
+            foreach (int nodes in Counts)
+            {
+                var (rate, each) = await CreateAsync(nodes, files, isShared);
+                if (round >= 0)
+                    runs.Add((nodes, rate, each));
+            }
+        }
+
+        foreach (var alike in runs.GroupBy(static run => run.Nodes))
+        {
+            string where = isShared ? "one directory" : "own directories";
+            double rate = Median([.. alike.Select(static run => run.Rate)]);
+            double each = Median([.. alike.Select(static run => run.Each)]);
+            Print($"{alike.Key} nodes, {where}: {rate:n0} files/s, {each:n1} µs of processors each");
+        }
+    }
+
+    // Files a second, and microseconds of processors for each.
+    private static async Task<(double Rate, double Each)> CreateAsync(int nodes, int files, bool isShared)
     {
         await using var cluster = await ClusterInProcess.StartAsync(nodes);
-        var directories = new ulong[nodes];
-        for (int i = 0; i < nodes; i++)
+
+        // Directories are equally large, however many nodes share the work.
+        ulong[] directories = new ulong[isShared ? 1 : Counts[^1]];
+        for (int i = 0; i < directories.Length; i++)
         {
-            directories[i] = isShared && i > 0
-                ? directories[0]
-                : await MakeAsync(cluster.Nodes[i], FormatConstants.RootIno, $"d{i}", FileMode.Directory | 0x1ed);
+            directories[i] = await MakeAsync(
+                cluster.Nodes[i % nodes], FormatConstants.RootIno, $"d{i}", FileMode.Directory | 0x1ed);
         }
 
         var processors = Process.GetCurrentProcess().TotalProcessorTime;
@@ -60,16 +86,14 @@ internal static class NodeRates
         await Task.WhenAll(Enumerable.Range(0, nodes).Select(node => Task.Run(async () =>
         {
             for (int i = 0; i < files / nodes; i++)
-                _ = await MakeAsync(cluster.Nodes[node], directories[node], $"{node}-{i}", FileMode.Regular | 0x1a4);
+            {
+                ulong directory = directories[isShared ? 0 : node + (i / (files / directories.Length) * nodes)];
+                _ = await MakeAsync(cluster.Nodes[node], directory, $"{node}-{i}", FileMode.Regular | 0x1a4);
+            }
         })));
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
         var used = Process.GetCurrentProcess().TotalProcessorTime - processors;
-        if (isMeasured)
-        {
-            string where = isShared ? "one directory" : "own directories";
-            double each = used.TotalMicroseconds / files;
-            Print($"{nodes} nodes, {where}: {files / seconds:n0} files/s, {each:n1} µs of processors each");
-        }
+        return (files / seconds, used.TotalMicroseconds / files);
     }
 
     // Each finds what the other has written.
