@@ -7,6 +7,7 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Items;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Offline;
@@ -96,6 +97,11 @@ public sealed class TestNode : IAsyncDisposable
     public async Task PutItemAsync(ulong ino, ItemKey key, byte[] value) =>
         _ = await _node.Mount.Runner.RunAsync(new PutItemOperation(ino, key, value), CancellationToken.None);
 
+    /// <summary>Makes the item cache forget that nothing lies between two keys, and only that: so it is when leaves of
+    /// two trees end at them.</summary>
+    public async Task ForgetGapAsync(ItemKey after, ItemKey before) =>
+        _ = await _node.Mount.Runner.RunAsync(new ForgetGapOperation(after, before), CancellationToken.None);
+
     /// <summary>Puts or removes entries of the index of xattrs blindly, as tagged xattrs do.</summary>
     public async Task ChangeIndexAsync(ulong first, int count, ulong step, bool isRemoval) =>
         _ = await _node.Mount.Runner.RunAsync(
@@ -135,6 +141,18 @@ public sealed class TestNode : IAsyncDisposable
                     context.Items.ForcePut(key, context.ItemSeq(index), default);
             }
 
+            return true;
+        }
+    }
+
+    private readonly struct ForgetGapOperation(ItemKey after, ItemKey before) : IOperation
+    {
+        public FsError Error => FsError.None;
+
+        public bool Attempt(OperationContext context)
+        {
+            context.Items.Fill(before, before, new ItemBatch());
+            context.Items.Invalidate(after.Next(), after.Next());
             return true;
         }
     }

@@ -66,24 +66,8 @@ public static class FileExtents
     /// <remarks>A damaged one ends the operation with Corrupt: walks over extents would not end, and blocks of others
     /// would be read or freed.</remarks>
     public static bool Next(
-        OperationContext context, in InodeHandle inode, ulong block, out bool isFound, out DataExtent extent)
-    {
-        extent = default;
-        var last = Keys.DataExtent(inode.Ino, ulong.MaxValue, ulong.MaxValue);
-        if (!context.Next(
-            inode.Lock, Keys.DataExtent(inode.Ino, block, 0), last, out isFound, out var key, out var value))
-        {
-            return false;
-        }
-
-        if (isFound && !TryParse(key, value, context.DataBlocks, out extent))
-        {
-            context.Fail(FsError.Corrupt);
-            return false;
-        }
-
-        return true;
-    }
+        OperationContext context, in InodeHandle inode, ulong block, out bool isFound, out DataExtent extent) =>
+        NextFrom(context, inode, Keys.DataExtent(inode.Ino, block, 0), out isFound, out extent);
 
     /// <summary>Finds where some extents from a block on end. False: attempt again.</summary>
     /// <param name="context">The running operation.</param>
@@ -113,16 +97,20 @@ public static class FileExtents
     }
 
     /// <summary>Makes every extent from the block before a range to the one behind it known.</summary>
+    /// <remarks>No key between them is left out, and the walk goes one extent further: later searches pass the keys of
+    /// extents that were removed or joined, and must find nothing unknown behind them.</remarks>
     public static bool Touch(OperationContext context, in InodeHandle inode, ulong start, ulong end)
     {
-        ulong block = start == 0 ? 0 : start - 1;
-        for (bool isFirst = true; Next(context, inode, block, out bool isFound, out var extent); isFirst = false)
+        var from = Keys.DataExtent(inode.Ino, start == 0 ? 0 : start - 1, 0);
+        DataExtent before = default;
+        while (NextFrom(context, inode, from, out bool isFound, out var extent))
         {
-            if (!isFound || extent.Start > end)
+            if (!isFound || before.Start > end)
                 return true;
-            if (!isFirst && !IsBehind(context, extent, block))
+            if (!IsBehind(context, extent, before.End))
                 return false;
-            block = extent.End;
+            before = extent;
+            from = KeyOf(inode, extent).Next();
         }
 
         return false;
@@ -206,6 +194,22 @@ public static class FileExtents
         context.Transaction.FreeData(blocks);
     }
 
+    private static bool NextFrom(
+        OperationContext context, in InodeHandle inode, scoped in ItemKey from, out bool isFound, out DataExtent extent)
+    {
+        extent = default;
+        var last = Keys.DataExtent(inode.Ino, ulong.MaxValue, ulong.MaxValue);
+        if (!context.Next(inode.Lock, from, last, out isFound, out var key, out var value))
+            return false;
+        if (isFound && !TryParse(key, value, context.DataBlocks, out extent))
+        {
+            context.Fail(FsError.Corrupt);
+            return false;
+        }
+
+        return true;
+    }
+
     private static DataExtent? Known(OperationContext context, in InodeHandle inode, ulong block)
     {
         bool isKnown = Next(context, inode, block, out bool isFound, out var extent);
@@ -232,16 +236,16 @@ public static class FileExtents
         return false;
     }
 
+    private static ItemKey KeyOf(in InodeHandle inode, in DataExtent extent) =>
+        Keys.DataExtent(inode.Ino, extent.End - 1, extent.Count);
+
     private static void RemoveItem(OperationContext context, in InodeHandle inode, in DataExtent extent) =>
-        context.Items.Remove(
-            Keys.DataExtent(inode.Ino, extent.End - 1, extent.Count), context.ItemSeq(inode.Lock));
+        context.Items.Remove(KeyOf(inode, extent), context.ItemSeq(inode.Lock));
 
     private static void PutItem(OperationContext context, in InodeHandle inode, in DataExtent extent)
     {
         var item = new DataExtentItem { Blkno = extent.Blkno, Flags = extent.Flags };
-        context.Items.Put(
-            Keys.DataExtent(inode.Ino, extent.End - 1, extent.Count), context.ItemSeq(inode.Lock),
-            Disk.Bytes(in item));
+        context.Items.Put(KeyOf(inode, extent), context.ItemSeq(inode.Lock), Disk.Bytes(in item));
     }
 
     // Online: mapped and written. Else offline when flagged so (engine §8.2).
