@@ -90,6 +90,10 @@ internal static class NodeRates
                 ulong directory = directories[isShared ? 0 : node + (i / (files / directories.Length) * nodes)];
                 _ = await MakeAsync(cluster.Nodes[node], directory, $"{node}-{i}", FileMode.Regular | 0x1a4);
             }
+
+            // Or many nodes, with few files each, would be spared the commits that one node has.
+            var error = await cluster.Nodes[node].Fs.SyncAsync(None);
+            Invariant.Require(error == FsError.None);
         })));
         double seconds = Stopwatch.GetElapsedTime(start).TotalSeconds;
         var used = Process.GetCurrentProcess().TotalProcessorTime - processors;
