@@ -1,6 +1,7 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -190,8 +191,12 @@ internal sealed class LogMergeStart
             return true;
         }
 
-        return IsWorthMerging(log);
+        return IsWorthMerging(log) || HidesRoom(transaction, log);
     }
+
+    // Users see a volume as full before its blocks are low. What they remove then is free only after a merge.
+    private static bool HidesRoom(LeaderTransaction transaction, in LogTrees log) => log.InodeCountDelta.Value < 0
+        && !log.ItemRoot.IsEmpty && transaction.FreeBlocks <= MetaReserve.UnusableOf(transaction.Super.TotalMetaBlocks);
 
     // Merging an empty tree would free nothing.
     private static bool IsWorthMerging(in LogTrees log)

@@ -81,8 +81,10 @@ internal sealed class EnospcTests : AcceptanceFixture
         await DrainAsync();
         var created = FsError.NoSpace;
         ulong available = 0;
-        for (int i = 0; i < 20 && available == 0; i++)
+        for (int i = 0; i < 1000 && available == 0; i++)
         {
+            // What was removed is free after a merge, which runs beside the test.
+            await Task.Delay(10);
             await SyncAsync();
             if (created != FsError.None)
                 (created, _, _) = await TryCreateAsync("again");
