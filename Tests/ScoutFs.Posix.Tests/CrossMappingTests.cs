@@ -89,7 +89,8 @@ public sealed class CrossMappingTests : ClusterFixture
             string text = $"round {round}";
             (Mapping storing, Mapping loading) = round % 2 == 0 ? (first, second) : (second, first);
             storing.Write(round, text).Ok();
-            Assert.That(round % 3 == 0 ? reader.TextAt(round, text.Length) : text, Is.EqualTo(text));
+            if (round % 3 == 0)
+                Assert.That(reader.TextAt(round, text.Length), Is.EqualTo(text));
             Assert.That(loading.TextAt(round, text.Length), Is.EqualTo(text));
         }
     }

@@ -437,10 +437,7 @@ public sealed class CrossMountTests : ClusterFixture
             return i - 1;
         })));
         dirs[Leaving].Dispose();
-        Roots[Leaving].Dispose();
-        await Cluster.EndAsync(Leaving);
-        await Cluster.StartAsync(Leaving);
-        Roots[Leaving] = Folder.At(Cluster.PlaceOf(Leaving));
+        await RestartAsync(Leaving, Cluster.EndAsync);
         dirs[Leaving] = Folder.At(Cluster.PlaceOf(Leaving) + name);
         Volatile.Write(ref isDone, true);
         int[] last = await work;

@@ -79,13 +79,7 @@ public sealed class NodeAdminTests
     public async Task Unmount_DeviceSilent_SaysWhatItWaitsForAndForcedEnds(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync(time: new HastyTime());
-        var device = new SilentDevice(service.Data);
-        await service.MountAsync(device);
-        var fs = service.Node.Mount!.FileSystem;
-        var (_, ino, _) = await fs.CreateAsync(
-            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
-        device.IsSilent = true;
-        _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
+        await WriteToASilentDeviceAsync(service, cancellationToken);
         var unmounting = service.Client.UnmountAsync(isForced: false, cancellationToken);
         string message;
         do
@@ -104,14 +98,8 @@ public sealed class NodeAdminTests
     public async Task Node_ThatEndsWithAWriteUnderWay_IsNotTakenForDead(CancellationToken cancellationToken)
     {
         await using var service = await TestService.ListenAsync(time: new HastyTime());
-        var device = new SilentDevice(service.Data);
-        await service.MountAsync(device);
-        var fs = service.Node.Mount!.FileSystem;
+        await WriteToASilentDeviceAsync(service, cancellationToken);
         ulong rid = (await service.Client.GetStatusAsync(cancellationToken)).Rid;
-        var (_, ino, _) = await fs.CreateAsync(
-            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
-        device.IsSilent = true;
-        _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
         _ = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
 
@@ -343,5 +331,16 @@ public sealed class NodeAdminTests
         var failure = await Assert.ThrowsAsync<NodeAdminException>(() => client.GetStatusAsync(CancellationToken.None));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.Unavailable));
         Assert.That(failure.Message, Does.Contain("/run/no-such-node.sock"));
+    }
+
+    private static async Task WriteToASilentDeviceAsync(TestService service, CancellationToken cancellationToken)
+    {
+        var device = new SilentDevice(service.Data);
+        await service.MountAsync(device);
+        var fs = service.Node.Mount!.FileSystem;
+        var (_, ino, _) = await fs.CreateAsync(
+            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), cancellationToken);
+        device.IsSilent = true;
+        _ = await fs.WriteAsync(ino, 0, new byte[4096], false, false, cancellationToken);
     }
 }
