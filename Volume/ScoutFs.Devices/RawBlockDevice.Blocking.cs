@@ -38,7 +38,7 @@ public sealed partial class RawBlockDevice
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
-            return Fail("read", offsetBytes, e.Message);
+            return FailRead(offsetBytes, e);
         }
     }
 
@@ -52,7 +52,7 @@ public sealed partial class RawBlockDevice
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
-            return Fail("read", offsetBytes, e.Message);
+            return FailRead(offsetBytes, e);
         }
 
         // The rest of a short transfer, buffer by buffer.

@@ -138,7 +138,7 @@ public sealed partial class RawBlockDevice
         int error = Marshal.GetLastPInvokeError();
         return error == LinuxNative.Ebade && !IsImage
             ? FailReserved("flush", 0)
-            : Fail("flush", 0, Marshal.GetPInvokeErrorMessage(error));
+            : Fail("flush", 0, error);
     }
 
     private FsError DiscardOnLinux(long offsetBytes, long countBytes)
@@ -148,7 +148,7 @@ public sealed partial class RawBlockDevice
         int errorNumber = Marshal.GetLastPInvokeError();
         return errorNumber is LinuxNative.Eopnotsupp or LinuxNative.Enotty or LinuxNative.Enosys
             ? FsError.Unsupported
-            : Fail("discard blocks of", offsetBytes, Marshal.GetPInvokeErrorMessage(errorNumber));
+            : Fail("discard blocks of", offsetBytes, errorNumber);
     }
 
     /// <summary>Null: the filesystem does not know.</summary>

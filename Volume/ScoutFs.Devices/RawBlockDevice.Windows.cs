@@ -117,7 +117,10 @@ public sealed partial class RawBlockDevice
             return true;
         }
 
-        return WindowsNative.TryGetFileSize(handle, out sizeBytes);
+        // The error number must survive for the caller.
+        sizeBytes = 0;
+        return !IsRemovalOnWindows(Marshal.GetLastPInvokeError())
+            && WindowsNative.TryGetFileSize(handle, out sizeBytes);
     }
 
     /// <summary>Logical sector size, or 0 where it is not told: files, and Wine.</summary>
@@ -199,10 +202,7 @@ public sealed partial class RawBlockDevice
         BinaryPrimitives.WriteInt64LittleEndian(range[8..], offsetBytes + countBytes);
         return WindowsNative.TryControl(_handle, WindowsNative.SetZeroData, range, [], out _)
             ? FsError.None
-            : Fail(
-                "discard blocks of",
-                offsetBytes,
-                Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError()).Trim());
+            : Fail("discard blocks of", offsetBytes, Marshal.GetLastPInvokeError());
     }
 
     /// <summary>Null: the filesystem does not know.</summary>

@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
@@ -35,7 +34,6 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private readonly bool _mayHaveHoles;
     private volatile string? _lastIoError;
     private volatile string? _trouble;
-    private volatile string? _loss;
 
     private RawBlockDevice(
         string path, SafeFileHandle handle, long sizeBytes, DeviceOpenOptions options, bool isImage, string? note)
@@ -177,22 +175,6 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         return found.Value && startBytes < endBytes;
     }
 
-    /// <summary>Looks whether the device is or was smaller than when it was opened: what lay behind its end is
-    /// lost.</summary>
-    /// <returns>A sentence that says so, for good; or null.</returns>
-    public string? FindLoss()
-    {
-        if (_loss is null && SizeNow() is var sizeBytes && sizeBytes < SizeBytes)
-        {
-            _loss = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{Name} was made smaller while it was in use, from {SizeBytes} to {sizeBytes} bytes, and what lay "
-                + $"behind is lost.");
-        }
-
-        return _loss;
-    }
-
     /// <summary>Closes the device. Does not flush: a volume's writer decides what has to be durable.</summary>
     public ValueTask DisposeAsync()
     {
@@ -275,7 +257,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             return FsError.OutOfRange;
 
         // A file that was cut off would grow again, and hold zeros in between.
-        return isWrite && IsImage && FindLoss() is { } loss ? Fail("write", offsetBytes, loss) : FsError.None;
+        return isWrite && (IsImage ? FindLoss() : _loss) is { } loss ? Fail("write", offsetBytes, loss) : FsError.None;
     }
 
     /// <summary>
@@ -306,7 +288,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
-            return Fail("read", offsetBytes, e.Message);
+            return FailRead(offsetBytes, e);
         }
     }
 
@@ -323,7 +305,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             }
             catch (Exception e) when (IsDeviceFailure(e))
             {
-                return Fail("read", offsetBytes, e.Message);
+                return FailRead(offsetBytes, e);
             }
         }
 
@@ -399,34 +381,42 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             else if (FlushOnLinux() is var error and not FsError.None)
                 return error;
 
-            if (FindLoss() is { } loss)
+            // Windows may ask the disk itself for its length: the mount's periodic check does that.
+            if ((IsImage || OperatingSystem.IsLinux() ? FindLoss() : _loss) is { } loss)
                 return Fail("flush", 0, loss);
             _trouble = null;
             return FsError.None;
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
-            return IsReservationConflict(e) ? FailReserved("flush", 0) : Fail("flush", 0, e.Message);
+            return Fail("flush", 0, e);
         }
     }
 
-    private long SizeNow()
+    private FsError Fail(string verb, long offsetBytes, Exception failure)
     {
-        long sizeBytes = long.MaxValue;
-        bool isKnown = OperatingSystem.IsWindows()
-            ? TryGetSizeOnWindows(_handle, out sizeBytes)
-            : (sizeBytes = LinuxNative.Seek(_handle, 0, LinuxNative.SeekEnd)) >= 0;
-        return isKnown ? sizeBytes : long.MaxValue;
-    }
-
-    private FsError Fail(string verb, long offsetBytes, Exception failure) => IsReservationConflict(failure)
-        ? FailReserved(verb, offsetBytes)
-        : Fail(
+        if (IsReservationConflict(failure))
+            return FailReserved(verb, offsetBytes);
+        NoteError(ErrorNumberOf(failure));
+        return Fail(
             verb,
             offsetBytes,
             IsImage && IsFullBelow(failure)
                 ? "the disk that holds this file is full; make room there"
                 : failure.Message);
+    }
+
+    private FsError FailRead(long offsetBytes, Exception failure)
+    {
+        NoteError(ErrorNumberOf(failure));
+        return Fail("read", offsetBytes, failure.Message);
+    }
+
+    private FsError Fail(string verb, long offsetBytes, int error)
+    {
+        NoteError(error);
+        return Fail(verb, offsetBytes, ErrorText(error));
+    }
 
     // ENOSPC and EDQUOT, ERROR_DISK_FULL and ERROR_HANDLE_DISK_FULL.
     private static bool IsFullBelow(Exception failure) => OperatingSystem.IsWindows()
