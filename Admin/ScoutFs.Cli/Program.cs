@@ -10,6 +10,7 @@ using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Offline;
 using ScoutFs.Cli.Offline.Files;
+using ScoutFs.Cli.SelfTest;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
@@ -96,6 +97,7 @@ internal static class Program
             ReservationCommands.Create(),
             ClusterCommands.Create(),
             StatusCommand.Create(),
+            SelfTestCommand.Create(),
             DisksCommand.Create(),
             MkfsCommand.Create(),
             PrintCommand.Create(),

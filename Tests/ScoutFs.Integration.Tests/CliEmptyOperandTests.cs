@@ -74,6 +74,7 @@ internal sealed class CliEmptyOperandTests
             ["search-xattrs", "NAME"],
             ["list-hidden-xattrs", "FILE"],
             ["read-xattr-index", "FIRST", "LAST"],
+            ["selftest", "DIR"],
             ["tour", "DIR"],
             ["completion", "SHELL"],
         ];

@@ -1,0 +1,68 @@
+using System;
+using System.IO;
+using System.IO.MemoryMappedFiles;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace ScoutFs.Cli.SelfTest.Calls;
+
+/// <summary>A shared, writable mapping of a whole file.</summary>
+/// <remarks>
+/// Managed code never touches the pages: a page fault that hangs there would block the garbage collector, and with it
+/// the timeout. On Linux the kernel does the copying, so that a failed fault is EFAULT instead of SIGBUS.
+/// </remarks>
+internal sealed class MappedView : IDisposable
+{
+    private readonly MemoryMappedViewAccessor _view;
+
+    public MappedView(SafeFileHandle file)
+    {
+        try
+        {
+            using var mapping = MemoryMappedFile.CreateFromFile(
+                file, null, 0, MemoryMappedFileAccess.ReadWrite, HandleInheritability.None, leaveOpen: true);
+            _view = mapping.CreateViewAccessor();
+        }
+        catch (IOException exception) when (OperatingSystem.IsLinux() && exception.HResult == Libc.NoDevice)
+        {
+            throw CheckStoppedException.Skip("the mount refuses shared mappings (mount option shared_mappings=0)");
+        }
+    }
+
+    private nint Address => _view.SafeMemoryMappedViewHandle.DangerousGetHandle();
+
+    public byte[] Load(int offset, int count)
+    {
+        byte[] bytes = GC.AllocateArray<byte>(count, pinned: true);
+        Copy(Marshal.UnsafeAddrOfPinnedArrayElement(bytes, 0), Address + offset, count);
+        return bytes;
+    }
+
+    public void Store(int offset, ReadOnlySpan<byte> bytes)
+    {
+        byte[] pinned = GC.AllocateArray<byte>(bytes.Length, pinned: true);
+        bytes.CopyTo(pinned);
+        Copy(Address + offset, Marshal.UnsafeAddrOfPinnedArrayElement(pinned, 0), pinned.Length);
+        GC.KeepAlive(pinned);
+    }
+
+    public void Flush() => _view.Flush();
+
+    /// <inheritdoc/>
+    public void Dispose() => _view.Dispose();
+
+    private static void Copy(nint to, nint from, int count)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            Ntdll.MoveMemory(to, from, count);
+            return;
+        }
+
+        using var relay = Expect.Opened(
+            new SafeFileHandle(Libc.CreateMemoryFile(Libc.Text("selftest"), 0), ownsHandle: true), "memfd_create");
+        Expect.That(
+            Libc.WriteAt(relay, from, count, 0) == count && Libc.ReadAt(relay, to, count, 0) == count,
+            "a page of the mapping cannot be accessed; an application would get SIGBUS");
+    }
+}

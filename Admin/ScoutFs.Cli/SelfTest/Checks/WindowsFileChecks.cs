@@ -1,0 +1,279 @@
+using System;
+using System.IO;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+using ScoutFs.Cli.SelfTest.Calls;
+
+namespace ScoutFs.Cli.SelfTest.Checks;
+
+/// <summary>Names, attributes, times, allocation and notifications as NTFS has them.</summary>
+internal static class WindowsFileChecks
+{
+    private const FileAttributes Settable = FileAttributes.ReadOnly | FileAttributes.Hidden | FileAttributes.System
+        | FileAttributes.Archive | FileAttributes.NotContentIndexed;
+
+    public static Check[] All =>
+    [
+        new("names.case-insensitive", CaseInsensitive),
+        new("names.invalid", InvalidNames),
+        new("names.long-unicode", test => UnusualName(test, new string('\u6587', 255), "names have at most 255 bytes")),
+        new("names.trailing-dot", test => UnusualName(test, "dot.", "names cannot end in a dot or a space")),
+        new("names.lone-surrogate", test => UnusualName(test, "a\ud800", "names must be valid Unicode")),
+        new("times.creation", CreationTime),
+        new("times.suspended", SuspendedTime),
+        new("attributes.set", Attributes),
+        new("attributes.read-only", ReadOnly),
+        new("attributes.archive", Archive),
+        new("attributes.temporary", Temporary),
+        new("attributes.extended", ExtendedAttributes),
+        new("attributes.need-ea", NeedEa),
+        new("allocation.size", AllocationSize),
+        new("allocation.oversized", Oversized),
+        new("notify.changes", test => Notifications(test, test.Root)),
+    ];
+
+    /// <summary>Changes in the check's directory reach a watcher.</summary>
+    /// <param name="test">The check.</param>
+    /// <param name="watchedRoot">The directory as the watcher opens it, on either mount.</param>
+    public static void Notifications(CheckContext test, string watchedRoot)
+    {
+        using var watch = new DirectoryWatch(watchedRoot, test.Token);
+        OsFiles.Put(test.PathOf("a"), []);
+        watch.WaitFor(ChangeAction.Added, "a");
+
+        // Across mounts only added and removed names are promised.
+        if (watchedRoot == test.Root)
+        {
+            OsFiles.Put(test.PathOf("a"), [1]);
+            watch.WaitFor(ChangeAction.Modified, "a");
+            OsFiles.Put(test.PathOf("b"), []);
+            Expect.Succeeds(OsFiles.Rename(test.PathOf("b"), test.PathOf("c")), "rename");
+            watch.WaitFor(ChangeAction.RenamedFrom, "b");
+            watch.WaitFor(ChangeAction.RenamedTo, "c");
+        }
+
+        Expect.Succeeds(OsFiles.Delete(test.PathOf("a")), "delete");
+        watch.WaitFor(ChangeAction.Removed, "a");
+    }
+
+    private static void CaseInsensitive(CheckContext test)
+    {
+        const uint CaseSensitiveSearch = 1;
+        using (var file = OsFiles.Open(test.PathOf("Mixed\u00c4.txt"), FileMode.CreateNew))
+        {
+            RandomAccess.Write(file, [1], 0);
+
+            // NTFS reports this flag too, so it counts only together with a failed lookup.
+            if (!File.Exists(test.PathOf("mixed\u00c4.txt"))
+                && Win32.GetVolumeInformation(file, 0, 0, 0, 0, out uint flags, 0, 0)
+                && (flags & CaseSensitiveSearch) != 0)
+                throw CheckStoppedException.Skip("the drive is case-sensitive (mount option case_sensitive=1)");
+        }
+
+        string other = test.PathOf("mIXED\u00e4.TXT");
+        Expect.Contents(other, [1], "file opened in another case");
+        Expect.NotOpened(OsFiles.TryOpen(other, FileMode.CreateNew), "create in another case", OsFiles.Exists);
+        OsFiles.Put(other, [2]);
+        Expect.Listing(test.Root, ["Mixed\u00c4.txt"], "listing after an overwrite in another case");
+        Expect.Succeeds(OsFiles.RenameWithoutReplacing(test.PathOf("Mixed\u00c4.txt"), other), "rename of the case");
+        Expect.Listing(test.Root, ["mIXED\u00e4.TXT"], "listing after a rename of the case");
+    }
+
+    private static void InvalidNames(CheckContext test)
+    {
+        foreach (char forbidden in "<>\"|?*\u0001")
+        {
+            var file = OsFiles.TryOpen(test.PathOf($"a{forbidden}b"), FileMode.CreateNew);
+            Expect.NotOpened(file, $"name with U+{(int)forbidden:X4}", Win32.InvalidName);
+        }
+    }
+
+    // NTFS stores these names. Refusing one is a documented limit; storing it as another name is a failure.
+    private static void UnusualName(CheckContext test, string name, string limit)
+    {
+        string path = Path.Join(Win32.Extended(test.Root), name);
+        using (var file = OsFiles.TryOpen(path, FileMode.CreateNew))
+        {
+            if (file.IsInvalid && Expect.LastErrorIs(Win32.InvalidName, Win32.NameTooLong))
+                throw CheckStoppedException.Limit(limit);
+            _ = Expect.Opened(file, "create");
+        }
+
+        Expect.That(OsFiles.List(test.Root) is [string listed] && listed == name, "the listing shows another name");
+        Expect.Succeeds(OsFiles.Delete(path), "delete");
+    }
+
+    private static void CreationTime(CheckContext test)
+    {
+        string path = test.PathOf("f");
+        OsFiles.Put(path, [1]);
+        File.SetCreationTimeUtc(path, TimeChecks.Past);
+        OsFiles.Put(path, [2]);
+        Expect.Equal(File.GetCreationTimeUtc(path), TimeChecks.Past, "creation time after an overwrite");
+    }
+
+    private static void SuspendedTime(CheckContext test)
+    {
+        string path = test.PathOf("f");
+        OsFiles.Put(path, [1]);
+        File.SetLastWriteTimeUtc(path, TimeChecks.Past);
+        using (var file = OsFiles.Open(path))
+        {
+            Expect.Succeeds(Win32.SetFileTime(file, 0, 0, -1L), "SetFileTime with -1");
+            RandomAccess.Write(file, [2], 0);
+        }
+
+        Expect.Equal(File.GetLastWriteTimeUtc(path), TimeChecks.Past, "modification time after -1 and a write");
+    }
+
+    private static void Attributes(CheckContext test)
+    {
+        OsFiles.Put(test.PathOf("f"), []);
+        OsFiles.MakeDirectory(test.PathOf("d"));
+        FileAttributes[] sets =
+        [
+            FileAttributes.ReadOnly, FileAttributes.Hidden, FileAttributes.System, FileAttributes.Archive,
+            FileAttributes.NotContentIndexed, Settable, FileAttributes.Normal,
+        ];
+        foreach (var attributes in sets)
+        {
+            foreach (var (name, kind) in new[] { ("f", FileAttributes.None), ("d", FileAttributes.Directory) })
+            {
+                Expect.Succeeds(Win32.SetFileAttributes(test.PathOf(name), attributes), "SetFileAttributes");
+                var found = File.GetAttributes(test.PathOf(name)) & (Settable | FileAttributes.Directory);
+                Expect.Equal(found, (attributes & Settable) | kind, "attributes");
+            }
+
+            var listed = new DirectoryInfo(test.Root).GetFiles() is [var only] ? only.Attributes : FileAttributes.None;
+            Expect.Equal(listed & Settable, attributes & Settable, "attributes in a listing");
+        }
+    }
+
+    private static void ReadOnly(CheckContext test)
+    {
+        string path = test.PathOf("f");
+        OsFiles.Put(path, [1]);
+        File.SetAttributes(path, FileAttributes.ReadOnly);
+        Expect.NotOpened(OsFiles.TryOpen(path, FileMode.Open), "open of a read-only file to write", Win32.AccessDenied);
+        Expect.Fails(OsFiles.Delete(path), "delete of a read-only file", Win32.AccessDenied);
+        File.SetAttributes(path, FileAttributes.Hidden);
+        Expect.NotOpened(OsFiles.TryOpen(path, FileMode.Create), "CREATE_ALWAYS of a hidden file", Win32.AccessDenied);
+        Expect.Contents(path, [1], "file after the refused calls");
+    }
+
+    private static void Archive(CheckContext test)
+    {
+        string path = test.PathOf("f");
+        OsFiles.Put(path, [1]);
+        Expect.That(File.GetAttributes(path).HasFlag(FileAttributes.Archive), "a new file has no archive attribute");
+        File.SetAttributes(path, FileAttributes.Normal);
+        using (var file = OsFiles.Open(path))
+            RandomAccess.Write(file, [2], 0);
+        Expect.That(File.GetAttributes(path).HasFlag(FileAttributes.Archive), "a write set no archive attribute");
+    }
+
+    private static void Temporary(CheckContext test)
+    {
+        OsFiles.Put(test.PathOf("f"), []);
+        File.SetAttributes(test.PathOf("f"), FileAttributes.Temporary);
+        if (!File.GetAttributes(test.PathOf("f")).HasFlag(FileAttributes.Temporary))
+            throw CheckStoppedException.Limit("FILE_ATTRIBUTE_TEMPORARY is not stored");
+    }
+
+    private static void ExtendedAttributes(CheckContext test)
+    {
+        _ = CreateWithEa(test, flags: 0);
+        Expect.Opened(Ntdll.Open(test.PathOf("f"), creates: false, options: Ntdll.NoEaKnowledge), "open").Dispose();
+    }
+
+    private static void NeedEa(CheckContext test)
+    {
+        const byte FileNeedEa = 0x80;
+        Expect.Equal(CreateWithEa(test, FileNeedEa), FileNeedEa, "flags of an extended attribute");
+        Expect.NotOpened(
+            Ntdll.Open(test.PathOf("f"), creates: false, options: Ntdll.NoEaKnowledge),
+            "open with FILE_NO_EA_KNOWLEDGE of a file with FILE_NEED_EA",
+            Win32.AccessDenied);
+    }
+
+    // Returns the flags that were read back.
+    private static byte CreateWithEa(CheckContext test, byte flags)
+    {
+        const int NoEasOnVolume = 282;
+        byte[] entry = [0, 0, 0, 0, flags, 4, 11, 0, .. Encoding.ASCII.GetBytes("TEST\0"), .. test.Bytes(11)];
+        using (var file = OsFiles.Open(test.PathOf("f"), FileMode.CreateNew))
+        {
+            bool isSet = Ntdll.SetEas(file, entry);
+            if (!isSet && Expect.LastErrorIs(NoEasOnVolume))
+                throw CheckStoppedException.Skip("the drive has no extended attributes");
+            Expect.Succeeds(isSet, "NtSetEaFile");
+        }
+
+        using var reopened = OsFiles.Open(test.PathOf("f"));
+        byte[] list = new byte[OsFiles.BlockBytes];
+        Expect.Succeeds(Ntdll.GetEas(reopened, list), "NtQueryEaFile");
+
+        // Security software may add attributes of its own.
+        int at = list.AsSpan().IndexOf(entry.AsSpan(5));
+        Expect.That(at >= 5, "an extended attribute did not read back as it was set");
+        return list[at - 1];
+    }
+
+    private static void AllocationSize(CheckContext test)
+    {
+        const int Bytes = 65_536;
+        string path = test.PathOf("f");
+        using var first = Expect.Opened(Ntdll.Open(path, creates: true, Bytes), "create with an allocation size");
+        using var second = OsFiles.Open(path);
+        ExpectAllocated(first, Bytes, "the creating handle");
+        ExpectAllocated(second, Bytes, "a second handle");
+        Expect.Succeeds(Win32.SetAllocation(first, 4 * Bytes), "setting the allocation size");
+        ExpectAllocated(second, 4 * Bytes, "a second handle");
+        byte[] bytes = test.Bytes(2 * Bytes);
+        RandomAccess.Write(first, bytes, 0);
+        Expect.Succeeds(Win32.SetAllocation(first, Bytes), "reducing the allocation size");
+        Expect.Contents(second, bytes.AsSpan(0, Bytes), "after reducing the allocation size below the size");
+
+        static void ExpectAllocated(SafeFileHandle file, long bytes, string handle)
+        {
+            var (allocated, size) = Win32.StandardOf(file);
+            Expect.Equal(size, 0, "size of a preallocated file");
+            Expect.That(allocated >= bytes, $"{handle} shows an allocation size of {allocated}, expected {bytes}");
+        }
+    }
+
+    private static void Oversized(CheckContext test)
+    {
+        const int QuotaExceeded = 1295;
+        if (!test.Settings.AllowsDiskFull)
+            throw CheckStoppedException.Skip("needs --allow-disk-full: a faulty volume would be full for a moment");
+        Expect.Succeeds(Win32.GetDiskFreeSpace(test.Root + '\\', out long before, out _, out long free), "free space");
+        long tooMuch = free + (64L << 30);
+        int[] refusals = [Win32.DiskFull, QuotaExceeded, Win32.InvalidParameter];
+        using (var file = OsFiles.Open(test.PathOf("f"), FileMode.CreateNew))
+        {
+            RandomAccess.Write(file, [1], 0);
+            Expect.Fails(Win32.SetAllocation(file, tooMuch), "allocation of more than the free space", refusals);
+            ExpectSpaceKept("a refused allocation");
+            Expect.Contents(file, [1], "file after a refused allocation");
+        }
+
+        Expect.NotOpened(Ntdll.Open(test.PathOf("g"), creates: true, tooMuch), "oversized create", refusals);
+        ExpectSpaceKept("a refused create");
+        Expect.Listing(test.Root, ["f"], "listing after a refused create");
+
+        // Drives may cache their free space, so a write has to succeed as well.
+        void ExpectSpaceKept(string what)
+        {
+            long now = OsFiles.FreeBytes(test.Root);
+            Expect.That(now > before / 2, $"{what} reduced the free space from {before} to {now} bytes");
+            using (var probe = OsFiles.Open(test.PathOf("probe"), FileMode.CreateNew))
+            {
+                RandomAccess.Write(probe, test.Bytes(16 << 20), 0);
+                OsFiles.Flush(probe);
+            }
+
+            Expect.Succeeds(OsFiles.Delete(test.PathOf("probe")), "delete");
+        }
+    }
+}
