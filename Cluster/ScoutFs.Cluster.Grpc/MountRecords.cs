@@ -3,6 +3,9 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Text;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Cluster.Grpc.Hosts;
 
 namespace ScoutFs.Cluster.Grpc;
 
@@ -13,6 +16,8 @@ namespace ScoutFs.Cluster.Grpc;
 /// when the process can no longer write anything. The file names the boot of the system. A mount is dead for certain
 /// when its file is there, nobody has it locked, and either it is of this boot, or the volume is in image files of a
 /// local filesystem: of a shared disk a copy of this machine could otherwise take what the original uses.</para>
+/// <para>A second file holds the <see cref="HostIdentity"/>, which tells such a copy from the original. With it,
+/// <see cref="DeadMountProof"/> can prove a mount of an earlier boot dead on shared disks too.</para>
 /// <para>All other holders (other machines, kernels, virtual machines) have no file here and are the
 /// administrator's to judge.</para>
 /// </remarks>
@@ -26,21 +31,24 @@ public sealed class MountRecords
 
     private readonly string _directory;
     private readonly string _bootId;
+    private readonly HostIdentity _host;
 
     /// <summary>Looks in a directory, made when the first mount is recorded.</summary>
     /// <param name="directory">Of this machine and user.</param>
     /// <param name="bootId">Names this run of the system; empty: unknown, nothing is recorded or proven.</param>
-    public MountRecords(string directory, string bootId)
+    /// <param name="host">Identity of this host; null: unknown.</param>
+    public MountRecords(string directory, string bootId, HostIdentity? host = null)
     {
+        _host = host ?? new HostIdentity("", "the identity of this host is unknown");
         _directory = directory;
         _bootId = bootId;
     }
 
     /// <summary>Records of this user.</summary>
     public static MountRecords OfMachine() => new(
-        Path.Combine(StateDirectory.Path, "mounts"), BootId.Read());
+        Path.Combine(StateDirectory.Path, "mounts"), BootId.Read(), HostIdentity.Read());
 
-    /// <summary>Records a mount of this process, before it takes its volume.</summary>
+    /// <summary>Records a mount of this process durably, before it takes its volume.</summary>
     /// <returns>To be disposed when the volume was left cleanly, or the process ends; null where locks do not
     /// work.</returns>
     public IDisposable? Record(ulong rid)
@@ -51,12 +59,12 @@ public sealed class MountRecords
         {
             _ = Directory.CreateDirectory(_directory);
             string path = PathOf(rid);
-            var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None);
-            file.Write(System.Text.Encoding.ASCII.GetBytes(_bootId));
-            file.Flush(flushToDisk: true);
-            File.WriteAllText(ProcessPathOf(rid), Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            var file = new FileStream(path, FileMode.Create, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
             if (TryLock(path) is not { } second)
+            {
+                Complete(file, rid);
                 return file;
+            }
 
             // Locks that do not lock would prove the living dead.
             second.Dispose();
@@ -80,6 +88,29 @@ public sealed class MountRecords
         return bootId == _bootId || (areLocalImages && bootId.Length == _bootId.Length);
     }
 
+    /// <summary>Checks that a mount was made by this very host, not by a clone of it, and that its process is gone.
+    /// </summary>
+    /// <returns>Null if that is certain; otherwise a clause that says why it is not.</returns>
+    public string? FindDoubtOfReboot(ulong rid)
+    {
+        if (!File.Exists(PathOf(rid)))
+            return $"{_directory} has no record of it, so another host or user may be running it";
+        if (ReadUnlocked(rid) is not { } bootId)
+            return "its process is still running on this host";
+        if (_bootId.Length == 0)
+            return "the boot ID of this host is unknown";
+        if (bootId.Length != _bootId.Length)
+            return $"its record {PathOf(rid)} is incomplete";
+        if (_host.Value.Length == 0)
+            return $"it is from an earlier boot, and a clone cannot be ruled out because {_host.WhyUnknown}";
+        string host = ReadHost(rid);
+        if (host.Length == 0)
+            return "it is from an earlier boot, and its record has no host identity to rule out a clone";
+        return host == _host.Value
+            ? null
+            : "a host with another identity recorded it, so this system was cloned, restored or moved";
+    }
+
     /// <summary>True when a mount is one of this machine since it was started, alive or dead: then
     /// <see cref="EndProcess"/> and <see cref="IsDead"/> are enough.</summary>
     public bool IsHere(ulong rid) =>
@@ -87,7 +118,9 @@ public sealed class MountRecords
 
     /// <summary>Ends the process that has a mount of this machine, if it lives; then <see cref="IsDead"/> soon holds.
     /// </summary>
-    public void EndProcess(ulong rid)
+    /// <param name="rid">The mount.</param>
+    /// <param name="mayKill">Receives the PID first; false spares the process.</param>
+    public void EndProcess(ulong rid, Func<int, bool> mayKill)
     {
         try
         {
@@ -100,7 +133,8 @@ public sealed class MountRecords
                 return;
             int id = int.Parse(File.ReadAllText(ProcessPathOf(rid)), CultureInfo.InvariantCulture);
             using var process = Process.GetProcessById(id);
-            process.Kill();
+            if (mayKill(id))
+                process.Kill();
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException
             or ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception)
@@ -116,6 +150,7 @@ public sealed class MountRecords
         {
             File.Delete(PathOf(rid));
             File.Delete(ProcessPathOf(rid));
+            File.Delete(HostPathOf(rid));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -152,6 +187,44 @@ public sealed class MountRecords
         }
     }
 
+    // A failure leaves the record incomplete, so that it proves less. The caller keeps the lock in any case: an
+    // unlocked record of a running mount would prove it dead.
+    private void Complete(FileStream file, ulong rid)
+    {
+        try
+        {
+            File.WriteAllText(ProcessPathOf(rid), Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            file.Write(Encoding.ASCII.GetBytes(_bootId));
+            DurableFiles.Flush(file.SafeFileHandle);
+            if (_host.Value.Length > 0)
+            {
+                using var host = File.OpenHandle(HostPathOf(rid), FileMode.Create, FileAccess.Write);
+                RandomAccess.Write(host, Encoding.UTF8.GetBytes(_host.Value), 0);
+                DurableFiles.Flush(host);
+            }
+
+            // The ancestors may be as new as the record.
+            for (string? folder = _directory; !string.IsNullOrEmpty(folder); folder = Path.GetDirectoryName(folder))
+                _ = DurableFiles.TryFlushDirectory(folder);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // After a crash, the next mount says what is missing and asks for confirmation.
+        }
+    }
+
+    private string ReadHost(ulong rid)
+    {
+        try
+        {
+            return File.ReadAllText(HostPathOf(rid));
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
     // Null when its process lives, or there is no record.
     private string? ReadUnlocked(ulong rid)
     {
@@ -163,6 +236,8 @@ public sealed class MountRecords
     }
 
     private string ProcessPathOf(ulong rid) => Path.ChangeExtension(PathOf(rid), ".pid");
+
+    private string HostPathOf(ulong rid) => Path.ChangeExtension(PathOf(rid), ".host");
 
     private string PathOf(ulong rid) =>
         Path.Combine(_directory, rid.ToString("x16", CultureInfo.InvariantCulture) + ".mount");

@@ -20,8 +20,22 @@ internal static partial class NodeMessages
     public static partial void NotMounted(this ILogger log, string reason);
 
     [LoggerMessage(2120, LogLevel.Warning, "Mount {Rid:x16} at {Address} must be cut off from the volume: {Reason}")]
-    public static partial void Fencing(
-        this ILogger log, ulong rid, string address, ScoutFs.Cluster.Nodes.FenceReason reason);
+    public static partial void Fencing(this ILogger log, ulong rid, string address, string reason);
+
+    [LoggerMessage(2130, LogLevel.Warning,
+        "Killing process {ProcessId} on this host to fence mount {Rid:x16}: {Reason}. Its log will not show why")]
+    public static partial void Killing(this ILogger log, int processId, ulong rid, string reason);
+
+    [LoggerMessage(2131, LogLevel.Error,
+        "This node must fence its own mount {Rid:x16} and kills its process: {Reason}. Check the host's load")]
+    public static partial void KillingSelf(this ILogger log, ulong rid, string reason);
+
+    [LoggerMessage(2132, LogLevel.Error,
+        "{Reason} The node unmounts and exits; if a service runs it, the volume is mounted again when the disk is back")]
+    public static partial void DeviceRemoved(this ILogger log, string reason);
+
+    [LoggerMessage(2030, LogLevel.Information, "{Message}")]
+    public static partial void CheckingForWriters(this ILogger log, string message);
 
     [LoggerMessage(2020, LogLevel.Information, "Mount {Rid:x16} is cut off from the volume")]
     public static partial void Fenced(this ILogger log, ulong rid);
@@ -48,9 +62,9 @@ internal static partial class NodeMessages
     [LoggerMessage(
         2001,
         LogLevel.Information,
-        "Mounted {Meta} on {MountPoint} by {Transport}: leading term {Term}, options {Options}")]
+        "Mounted {Meta} on {MountPoint} by {Transport}: {Role} term {Term}, options {Options}")]
     public static partial void Mounted(
-        this ILogger log, string meta, string mountPoint, string transport, ulong term, string options);
+        this ILogger log, string meta, string mountPoint, string transport, string role, ulong term, string options);
 
     [LoggerMessage(2103, LogLevel.Error, "Cut off from the volume, every call fails until it is unmounted: {Reason}")]
     public static partial void Isolated(this ILogger log, string reason);

@@ -1,10 +1,8 @@
 using System;
 using System.Collections.Generic;
-using System.Globalization;
 using System.Linq;
 using System.Reflection;
 using System.Runtime.InteropServices;
-using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
@@ -12,7 +10,6 @@ using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Service.Archive;
 using ScoutFs.Service.Clusters;
@@ -32,12 +29,10 @@ namespace ScoutFs.Service;
 /// it and leaves the volume, so that there is one way out.</para>
 /// <para>Everything else may be called from any thread at any time.</para>
 /// </remarks>
-internal sealed class VolumeNode : IAsyncDisposable
+internal sealed partial class VolumeNode : IAsyncDisposable
 {
     private const ulong MetaBlockBytes = FormatConstants.LargeBlockBytes;
     private const ulong DataBlockBytes = FormatConstants.SmallBlockBytes;
-
-    private static readonly TimeSpan DeviceCheckInterval = TimeSpan.FromSeconds(5);
 
     // A status is asked for often, and answered also when the leader does not answer.
     private static readonly TimeSpan SpacePatience = TimeSpan.FromSeconds(2);
@@ -178,9 +173,11 @@ internal sealed class VolumeNode : IAsyncDisposable
         Func<FileSystem, Task<IFrontEnd>> mount,
         CancellationToken cancellationToken)
     {
+        _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
+        WatchDevices([meta, data]);
         try
         {
-            await TakeAsync(meta, data, cancellationToken);
+            await TakeUnlessRemovedAsync(meta, data, cancellationToken);
             var node = _node!;
             IFrontEnd frontEnd;
             try
@@ -200,7 +197,8 @@ internal sealed class VolumeNode : IAsyncDisposable
             {
                 string options = string.Join(',', NodeOptionTable.List(_options).Select(
                     option => option.Value.Length > 0 ? $"{option.Key}={option.Value}" : option.Key));
-                _log.Mounted(_plan.Meta, _plan.MountPoint, frontEnd.Transport, node.Term, options);
+                string role = node is ClusterNode { IsLeading: false } ? "following the leader of" : "leading";
+                _log.Mounted(_plan.Meta, _plan.MountPoint, frontEnd.Transport, role, node.Term, options);
             }
 
             var space = await GetSpaceAsync(CancellationToken.None);
@@ -229,7 +227,8 @@ internal sealed class VolumeNode : IAsyncDisposable
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leaveNow.Token);
         if (!await HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
         {
-            _log.ToldToEnd(_plan.MountPoint);
+            if (_removal is null)
+                _log.ToldToEnd(_plan.MountPoint);
             await TakeOffAsync(frontEnd, leaveNow.Token);
         }
 
@@ -413,6 +412,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Ends whatever still runs; a volume that was not left is cut off.</summary>
     public async ValueTask DisposeAsync()
     {
+        _deviceTimer?.Dispose();
         if (_frontEnd is not null && !_ended.Task.IsCompleted)
             _ = await CloseAsync(_frontEnd);
         if (_node is not null && !IsStuck)
@@ -435,118 +435,6 @@ internal sealed class VolumeNode : IAsyncDisposable
         Calls.Dispose();
     }
 
-    private static ulong DrawRid()
-    {
-        ulong rid;
-        do
-            rid = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-        while (rid is 0 or ulong.MaxValue);
-        return rid;
-    }
-
-    private async Task TakeAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
-    {
-        _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
-        _rid = DrawRid();
-        _record = _records.Record(_rid);
-        bool areLocalImages = MountRecords.IsLocalImage(_plan.Meta) && MountRecords.IsLocalImage(_plan.Data);
-        var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
-        FsError error;
-        IMountedNode? node;
-        string message;
-        if (_options.IsCluster)
-        {
-            SetMessage("Waiting for the cluster's leader.");
-            _fences = new NodeFences(_records, areLocalImages, CreateAgent(meta, data), _time, _log);
-            try
-            {
-                var others = _plan.IsTakeOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
-                await _fences.Agent.JoinAsync(others, cancellationToken);
-            }
-            catch
-            {
-                _record?.Dispose();
-                _record = null;
-                _records.Forget(_rid);
-                throw;
-            }
-
-            if (_plan.IsTakeOver && await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
-            {
-                foreach (var holder in use.Holders)
-                    _fences.Confirm(holder.Rid);
-            }
-
-            (error, node, message) = await ClusterMount.StartAsync(
-                _plan, _rid, meta, data, _fences, SetMessage, _time, prng, _log, cancellationToken);
-        }
-        else
-        {
-            var addresses = MachineAddresses.Others();
-            var options = new LocalNodeOptions
-            {
-                Rid = _rid,
-                Slot = _options.QuorumSlot,
-                Mount = _options.Engine,
-                Fencing = (holder, _) => new(IsDead(holder, areLocalImages)),
-                IsSlotHere = slot => addresses.Contains(slot.AddressText),
-                SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
-            };
-            (error, node, message) = await LocalNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
-        }
-
-        if (node is null)
-        {
-            if (_fences is not null)
-                await _fences.Agent.LeaveAsync();
-            _record?.Dispose();
-            _record = null;
-
-            // Other failures may leave traces that cannot be taken back, which is as good as a crash.
-            if (error is FsError.VolumeInUse or FsError.Invalid)
-                _records.Forget(_rid);
-            if (error == FsError.Cancelled)
-                throw new OperationCanceledException(cancellationToken);
-            throw new NodeException(
-                error == FsError.VolumeInUse ? message + " (--take-over; a holder that lives would destroy the volume "
-                    + "together with this node.)" : message + RawBlockDevice.ReasonOf(meta, data));
-        }
-
-        Id = string.Create(
-            CultureInfo.InvariantCulture, $"f.{node.Fs.Fsid >> 40:x6}.r.{_rid >> 40:x6}");
-        Volatile.Write(ref _node, node);
-        node.Mount.AddLoop(token => WatchDevicesAsync(node, token));
-        node.Mount.AddLoop(token => new SpaceWatch(_plan.Meta, _plan.Data, _log).RunAsync(node.Fs, _time, token));
-        if (_fences is not null)
-            node.Mount.AddLoop(token => _fences.Agent.WatchAsync(node.Mount.Isolate, token));
-        _recovered.ForEach(_records.Forget);
-    }
-
-    private IFenceAgent CreateAgent(IBlockDevice meta, IBlockDevice data) => _options.Fence switch
-    {
-        FenceKind.Scsi => ReservationFence.Open(meta, data, _rid, _time, _log),
-        FenceKind.Program => new ProgramFence(
-            _options.FenceProgram!,
-            TimeSpan.FromSeconds(_options.FenceTimeoutSec),
-            rid => _records.IsDead(rid, areLocalImages: true),
-            _time,
-            _log),
-        FenceKind.None => AssumedFence.Create(),
-        _ => new ConfirmedFence(),
-    };
-
-    private bool IsDead(VolumeHolder holder, bool areLocalImages)
-    {
-        string? proof = _records.IsDead(holder.Rid, areLocalImages)
-            ? "its process on this machine has ended"
-            : _plan.IsTakeOver ? "as --take-over says" : null;
-        if (proof is null)
-            return false;
-        _log.TakingOver(holder.ToString(), proof);
-        _recovered.Add(holder.Rid);
-        return true;
-    }
-
     private void ListenTo(IMountedNode node)
     {
         node.Mount.Transaction.OnRetry = error =>
@@ -566,29 +454,6 @@ internal sealed class VolumeNode : IAsyncDisposable
         node.Mount.Isolated += OnIsolated;
         if (node.IsolationReason is { Length: > 0 } already)
             OnIsolated(already);
-    }
-
-    // Writing on would hide the loss: zeros would stand for what was there.
-    private async Task WatchDevicesAsync(IMountedNode node, CancellationToken cancellationToken)
-    {
-        try
-        {
-            while (true)
-            {
-                await Task.Delay(DeviceCheckInterval, _time, cancellationToken);
-                string? loss = _devices.Select(device => device.FindLoss()).FirstOrDefault(loss => loss is not null);
-                if (loss is not null)
-                {
-                    node.Mount.Isolate($"{loss} Unmount, give it its size again, restore what was lost from a copy if "
-                        + "there is one, and run \"scoutfs check\".");
-                    return;
-                }
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            // Unmounting.
-        }
     }
 
     private void OnIsolated(string reason)

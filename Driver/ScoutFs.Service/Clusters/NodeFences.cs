@@ -27,6 +27,9 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     // Longer than it takes until somebody leads who asks again.
     private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
 
+    // The log is written by a background thread.
+    private static readonly TimeSpan LogFlushTime = TimeSpan.FromSeconds(1);
+
     private readonly MountRecords _records;
     private readonly bool _areLocalImages;
     private readonly TimeProvider _time;
@@ -137,7 +140,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
             {
                 work = new Work(new FenceWait(request, _time.GetUtcNow(), 0, ""));
                 _works.Add(request.Rid, work);
-                _log.Fencing(request.Rid, work.Wait.Address, request.Reason);
+                _log.Fencing(request.Rid, work.Wait.Address, TextOf(request.Reason));
             }
 
             work.CountAsking++;
@@ -173,7 +176,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         {
             if (!GoesOn(work, attempt is not null))
                 return;
-            _records.EndProcess(rid);
+            _records.EndProcess(rid, processId => AnnounceKill(work, processId));
             bool isTime = work.Wait.CountTries == before || _time.GetElapsedTime(last) >= Pause;
             if (attempt is null && isTime && MayTry(rid))
                 attempt = TryAsync(work.Wait.Request);
@@ -199,6 +202,31 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         _ = Interlocked.Increment(ref _countFenced);
         _log.Fenced(rid);
         _ = work.Done.TrySetResult();
+    }
+
+    private static string TextOf(FenceReason reason) => reason switch
+    {
+        FenceReason.FormerLeader => "it was the leader and did not step down after a new election",
+        FenceReason.MissedRecovery => "it did not connect to the new leader in time",
+        _ => "it lost its connection to the leader and did not reconnect in time",
+    };
+
+    // A killed process cannot log why it died, so its killer does. False: this process is the victim, and the line may
+    // not have been written yet.
+    private bool AnnounceKill(Work work, int processId)
+    {
+        var request = work.Wait.Request;
+        bool isSelf = processId == Environment.ProcessId;
+        if (work.KillAnnouncedAt is null)
+        {
+            work.KillAnnouncedAt = _time.GetTimestamp();
+            if (isSelf)
+                _log.KillingSelf(request.Rid, TextOf(request.Reason));
+            else
+                _log.Killing(processId, request.Rid, TextOf(request.Reason));
+        }
+
+        return !isSelf || _time.GetElapsedTime(work.KillAnnouncedAt.Value) >= LogFlushTime;
     }
 
     // Whoever switches machines off must not be sent after this one.
@@ -248,6 +276,9 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
 
         /// <summary>The same for people. Changed by whoever runs.</summary>
         public FenceWait Wait { get; set; } = wait;
+
+        /// <summary>When the kill of its process was logged; null: not yet.</summary>
+        public long? KillAnnouncedAt { get; set; }
 
         /// <summary>How many wait for it; guarded, as the next two.</summary>
         public int CountAsking { get; set; }

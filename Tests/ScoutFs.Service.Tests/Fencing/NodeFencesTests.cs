@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
@@ -109,6 +110,22 @@ internal sealed class NodeFencesTests
         fences.Confirm(Request.Rid);
         Assert.That(await fences.FenceAsync(Request, cancellationToken), Is.True);
         Assert.That(agent.CountTries, Is.EqualTo(1));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Starts sleep(1).")]
+    public async Task Fence_MountOfThisHost_LogsWhichProcessItKillsAndWhy(CancellationToken cancellationToken)
+    {
+        using var victim = Process.Start("sleep", "60");
+        using var record = new MountRecords(_folder.FullName, "boot").Record(Request.Rid);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder.FullName, "0000000000000123.pid"), $"{victim.Id}", cancellationToken);
+        await using var fences = Create(new ConfirmedFence());
+        var fencing = fences.FenceAsync(Request, cancellationToken).AsTask();
+        await victim.WaitForExitAsync(cancellationToken);
+        record!.Dispose();
+        Assert.That(await fencing, Is.True);
+        Assert.That(_log.Lines, Has.Exactly(1).Match($"Killing process {victim.Id} .* did not step down"));
     }
 
     private NodeFences Create(IFenceAgent agent) => new(

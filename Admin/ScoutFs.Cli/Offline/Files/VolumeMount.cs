@@ -50,7 +50,7 @@ internal sealed class VolumeMount : IPathNodes
         await using var meta = await CliDevices.OpenForWritingAsync(operands.Meta, cancellationToken);
         await using var data = await CliDevices.OpenForWritingAsync(operands.Data, cancellationToken);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
-        using var record = new VolumeMountRecord(console, operands);
+        using var record = new VolumeMountRecord(console, operands, meta);
         var options = new LocalNodeOptions { Rid = record.Rid, Fencing = record.IsDeadAsync };
         var (error, node, message) = await LocalNode.StartAsync(
             meta, data, options, console.Time, prng, cancellationToken);
@@ -61,7 +61,8 @@ internal sealed class VolumeMount : IPathNodes
                 record.Forget();
             if (error == FsError.Cancelled)
                 throw new OperationCanceledException(cancellationToken);
-            throw new VolumeException(error, RefusalOf(error, message, operands) + RawBlockDevice.ReasonOf(meta, data));
+            throw new VolumeException(
+                error, RefusalOf(error, message, operands) + record.Refusal + RawBlockDevice.ReasonOf(meta, data));
         }
 
         record.ForgetRecovered();

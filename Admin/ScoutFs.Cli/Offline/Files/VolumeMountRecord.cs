@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Cli.Offline.Files;
 
@@ -18,14 +19,16 @@ internal sealed class VolumeMountRecord : IDisposable
     private readonly List<ulong> _recovered = [];
     private readonly IDisposable? _record;
     private readonly bool _areLocalImages;
+    private readonly DeadMountProof _proof;
     private readonly bool _isTakeOver;
 
     /// <summary>Leaves word before the volume is taken.</summary>
-    public VolumeMountRecord(CliConsole console, VolumeMountOperands.Values operands)
+    public VolumeMountRecord(CliConsole console, VolumeMountOperands.Values operands, IBlockDevice meta)
     {
         _console = console;
         _isTakeOver = operands.IsTakeOver;
         _areLocalImages = MountRecords.IsLocalImage(operands.Meta) && MountRecords.IsLocalImage(operands.Data);
+        _proof = new DeadMountProof(_records, meta, _areLocalImages, console.Time, console.Note);
 
         // Neither zero nor all ones, which mean something else.
         Rid = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1) + 1;
@@ -35,20 +38,31 @@ internal sealed class VolumeMountRecord : IDisposable
     /// <summary>Number of this mount.</summary>
     public ulong Rid { get; }
 
-    /// <summary>Whether a holder of the volume can never write again.</summary>
-    public ValueTask<bool> IsDeadAsync(VolumeHolder holder, CancellationToken cancellationToken)
-    {
-        bool isKnown = _records.IsDead(holder.Rid, _areLocalImages);
-        if (!isKnown && !_isTakeOver)
-            return new(false);
+    /// <summary>Why a holder was not proven dead, as a sentence after a space; otherwise empty.</summary>
+    public string Refusal => _proof.Refusal;
 
+    /// <summary>Whether a holder of the volume can never write again.</summary>
+    public async ValueTask<bool> IsDeadAsync(VolumeHolder holder, CancellationToken cancellationToken)
+    {
         // It leaves several traces, as leader and as mount.
         if (_recovered.Contains(holder.Rid))
-            return new(true);
+            return true;
+        string proof = "which is dead as --take-over says";
+        if (_records.IsDead(holder.Rid, _areLocalImages))
+        {
+            proof = "whose process on this machine has ended";
+        }
+        else if (!_isTakeOver)
+        {
+            var verdict = await _proof.JudgeAsync(holder.Rid, cancellationToken);
+            if (!verdict.IsDead)
+                return false;
+            proof = $"which is dead: {verdict.Reason}";
+        }
+
         _recovered.Add(holder.Rid);
-        string proof = isKnown ? "whose process on this machine has ended" : "which is dead as --take-over says";
         _console.Note($"Taking over from {holder}, {proof}.");
-        return new(true);
+        return true;
     }
 
     /// <summary>The volume was taken: nothing is left on it of those who are dead.</summary>

@@ -1,0 +1,150 @@
+using System;
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Devices;
+using ScoutFs.Service.Clusters;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service;
+
+// Claims the volume, standalone or in a cluster, and recovers it from holders that are proven dead.
+internal sealed partial class VolumeNode
+{
+    private static ulong DrawRid()
+    {
+        ulong rid;
+        do
+            rid = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+        while (rid is 0 or ulong.MaxValue);
+        return rid;
+    }
+
+    private async Task TakeAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        _rid = DrawRid();
+        _record = _records.Record(_rid);
+        bool areLocalImages = MountRecords.IsLocalImage(_plan.Meta) && MountRecords.IsLocalImage(_plan.Data);
+        var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
+        var proof = new DeadMountProof(_records, meta, areLocalImages, _time, OnRebootCheck);
+        FsError error;
+        IMountedNode? node;
+        string message;
+        if (_options.IsCluster)
+        {
+            _fences = new NodeFences(_records, areLocalImages, CreateAgent(meta, data), _time, _log);
+            try
+            {
+                if (!_plan.IsTakeOver)
+                    await ConfirmRebootedAsync(proof, _fences, cancellationToken);
+                SetMessage("Waiting for the cluster's leader.");
+                var others = _plan.IsTakeOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
+                await _fences.Agent.JoinAsync(others, cancellationToken);
+            }
+            catch
+            {
+                _record?.Dispose();
+                _record = null;
+                _records.Forget(_rid);
+                throw;
+            }
+
+            if (_plan.IsTakeOver && await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
+            {
+                foreach (var holder in use.Holders)
+                    _fences.Confirm(holder.Rid);
+            }
+
+            (error, node, message) = await ClusterMount.StartAsync(
+                _plan, _rid, meta, data, _fences, SetMessage, _time, prng, _log, cancellationToken);
+        }
+        else
+        {
+            var addresses = MachineAddresses.Others();
+            var options = new LocalNodeOptions
+            {
+                Rid = _rid,
+                Slot = _options.QuorumSlot,
+                Mount = _options.Engine,
+                Fencing = (holder, token) => IsDeadAsync(holder, proof, areLocalImages, token),
+                IsSlotHere = slot => addresses.Contains(slot.AddressText),
+                SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
+            };
+            (error, node, message) = await LocalNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
+        }
+
+        if (node is null)
+        {
+            if (_fences is not null)
+                await _fences.Agent.LeaveAsync();
+            _record?.Dispose();
+            _record = null;
+
+            // Other failures may leave traces that cannot be taken back, which is as good as a crash.
+            if (error is FsError.VolumeInUse or FsError.Invalid)
+                _records.Forget(_rid);
+            if (error == FsError.Cancelled)
+                throw new OperationCanceledException(cancellationToken);
+            throw new NodeException(
+                error == FsError.VolumeInUse ? message + " (--take-over; a holder that lives would destroy the volume "
+                    + "together with this node.)" + proof.Refusal : message + RawBlockDevice.ReasonOf(meta, data));
+        }
+
+        Id = string.Create(
+            CultureInfo.InvariantCulture, $"f.{node.Fs.Fsid >> 40:x6}.r.{_rid >> 40:x6}");
+        Volatile.Write(ref _node, node);
+        node.Mount.AddLoop(token => new SpaceWatch(_plan.Meta, _plan.Data, _log).RunAsync(node.Fs, _time, token));
+        if (_fences is not null)
+            node.Mount.AddLoop(token => _fences.Agent.WatchAsync(node.Mount.Isolate, token));
+        _recovered.ForEach(_records.Forget);
+    }
+
+    private IFenceAgent CreateAgent(IBlockDevice meta, IBlockDevice data) => _options.Fence switch
+    {
+        FenceKind.Scsi => ReservationFence.Open(meta, data, _rid, _time, _log),
+        FenceKind.Program => new ProgramFence(
+            _options.FenceProgram!,
+            TimeSpan.FromSeconds(_options.FenceTimeoutSec),
+            rid => _records.IsDead(rid, areLocalImages: true),
+            _time,
+            _log),
+        FenceKind.None => AssumedFence.Create(),
+        _ => new ConfirmedFence(),
+    };
+
+    private async ValueTask<bool> IsDeadAsync(
+        VolumeHolder holder, DeadMountProof proof, bool areLocalImages, CancellationToken cancellationToken)
+    {
+        var verdict = _plan.IsTakeOver && !_records.IsDead(holder.Rid, areLocalImages)
+            ? new MountVerdict(true, "as --take-over says")
+            : await proof.JudgeAsync(holder.Rid, cancellationToken);
+        if (!verdict.IsDead)
+            return false;
+        _log.TakingOver(holder.ToString(), verdict.Reason);
+        _recovered.Add(holder.Rid);
+        return true;
+    }
+
+    // A cluster whose only node lost power has no other node that could fence it. The records stay, because the leader
+    // reclaims these mounts later and may crash before it does.
+    private async Task ConfirmRebootedAsync(
+        DeadMountProof proof, NodeFences fences, CancellationToken cancellationToken)
+    {
+        foreach (var holder in await proof.FindRebootedAsync(cancellationToken))
+        {
+            _log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
+            fences.Confirm(holder.Rid);
+        }
+    }
+
+    private void OnRebootCheck(string message)
+    {
+        _log.CheckingForWriters(message);
+        SetMessage(message);
+    }
+}

@@ -1,0 +1,81 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+
+namespace ScoutFs.Service;
+
+// Watches for devices that shrink or are removed. The watch is not a loop of the mount, because a disk can also vanish
+// while the node waits for a leader, unmounts, or is already isolated.
+internal sealed partial class VolumeNode
+{
+    private static readonly TimeSpan DeviceCheckInterval = TimeSpan.FromSeconds(5);
+
+    private ITimer? _deviceTimer;
+    private volatile string? _removal;
+
+    /// <summary>Checks a device for a permanent failure.</summary>
+    public Func<IBlockDevice, DeviceLoss?> FindLoss { get; init; } = DeviceLoss.Find;
+
+    // The timer is rearmed after each check, so that checks of a hung disk do not pile up.
+    private void WatchDevices(IBlockDevice[] devices)
+    {
+        _deviceTimer = _time.CreateTimer(
+            _ => CheckDevices(devices), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _ = _deviceTimer.Change(DeviceCheckInterval, Timeout.InfiniteTimeSpan);
+    }
+
+    private void CheckDevices(IBlockDevice[] devices)
+    {
+        try
+        {
+            if (_ended.Task.IsCompleted)
+                return;
+            DeviceLoss[] losses = [.. devices.Select(FindLoss).OfType<DeviceLoss>()];
+            if (losses.FirstOrDefault(static loss => loss.IsRemoved) is { } removed)
+            {
+                OnRemoved(removed.Message);
+            }
+            else if (losses.Length > 0)
+            {
+                // Writing on would hide the loss: zeros would stand for what was there.
+                Mount?.Isolate($"{losses[0].Message} Unmount, give it its size again, restore what was lost from a "
+                    + "copy if there is one, and run \"scoutfs check\".");
+            }
+
+            _ = _deviceTimer!.Change(DeviceCheckInterval, Timeout.InfiniteTimeSpan);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The node has exited during the check.
+        }
+    }
+
+    // The handle of a removed disk never works again. Only a new process can open the disk when it returns.
+    private void OnRemoved(string message)
+    {
+        if (_removal is null)
+            _log.DeviceRemoved(message);
+        _removal = message;
+        Mount?.Isolate(message);
+        _forceLeaving.Cancel();
+    }
+
+    private async Task TakeUnlessRemovedAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _forceLeaving.Token);
+        try
+        {
+            await TakeAsync(meta, data, either.Token);
+        }
+        catch (OperationCanceledException) when (_removal is { } removal && !cancellationToken.IsCancellationRequested)
+        {
+            throw new NodeException(removal);
+        }
+
+        // Exit status 0 would tell the service that an administrator unmounted the volume.
+        if (_removal is { } late)
+            Mount!.Isolate(late);
+    }
+}

@@ -1,0 +1,213 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Service.Tests.Network;
+using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+using FileMode = ScoutFs.Volume.Format.FileMode;
+
+namespace ScoutFs.Service.Tests;
+
+/// <summary>A volume on shared disks after a power loss, and after a disk was removed.</summary>
+[CancelAfter(60_000)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class RecoveryTests
+{
+    private static readonly HostIdentity Server = new("server");
+
+    private readonly ListLog _log = new();
+    private readonly List<VolumeNode> _nodes = [];
+    private DirectoryInfo _folder = null!;
+    private IBlockDevice _meta = null!;
+    private IBlockDevice _data = null!;
+    private volatile DeviceLoss? _loss;
+
+    [SetUp]
+    public async Task CreateVolumeAsync()
+    {
+        _folder = Directory.CreateTempSubdirectory("scoutfs-");
+        (_meta, _data) = await TestNode.FormatAsync();
+    }
+
+    [TearDown]
+    public async Task DeleteVolumeAsync()
+    {
+        foreach (var node in _nodes)
+            await node.DisposeAsync();
+        await _meta.DisposeAsync();
+        await _data.DisposeAsync();
+        _folder.Delete(recursive: true);
+    }
+
+    [Test]
+    public async Task Mount_SameHostAfterPowerLoss_Recovers()
+    {
+        await CrashAsync(await MountAsync("boot 1", Server));
+        await AssertRecoveredAsync(await MountAsync("boot 2", Server));
+        Assert.That(_log.Lines, Has.Some.Contains("this host has rebooted"));
+        Assert.That(_folder.GetFiles("*.host"), Has.Length.EqualTo(1), "The dead mount is forgotten.");
+    }
+
+    [Test]
+    public async Task Mount_OnlyNodeOfAClusterAfterPowerLoss_IsProvenDead()
+    {
+        await CrashAsync(await MountAsync("boot 1", Server));
+        Assert.That(await ProofOf("boot 2", Server).FindRebootedAsync(CancellationToken.None), Has.Count.EqualTo(1));
+        Assert.That(await ProofOf("boot 2", new("clone")).FindRebootedAsync(CancellationToken.None), Is.Empty);
+    }
+
+    [TestCase("server", "clone", "cloned, restored or moved")]
+    [TestCase("server", "", "because there is no UUID")]
+    [TestCase("", "", "because there is no UUID")]
+    [TestCase("", "server", "its record has no host identity")]
+    public async Task Mount_NoProofOfTheSameHost_IsRefusedWithTheReason(string before, string after, string reason)
+    {
+        await CrashAsync(await MountAsync("boot 1", new(before)));
+        var refusal = await Assert.ThrowsAsync<NodeException>(
+            () => MountAsync("boot 2", new(after, "there is no UUID")));
+        Assert.That(refusal!.Message, Does.Contain(reason).And.Contain("--take-over"));
+    }
+
+    [Test]
+    public async Task Judge_ExactCloneWhileTheOriginalWrites_IsNotDead()
+    {
+        var original = await MountAsync("boot 1", Server);
+        ulong rid = original.Mount!.Transaction.Rid;
+        var clone = _folder.CreateSubdirectory("clone");
+        new MountRecords(clone.FullName, "boot 1", Server).Record(rid)!.Dispose();
+        var time = new GatedTime();
+        var proof = new DeadMountProof(new(clone.FullName, "boot 2", Server), _meta, false, time, static _ => { });
+        var judging = proof.JudgeAsync(rid, CancellationToken.None).AsTask();
+        await time.Waiting.Task;
+        await CreateAsync(original);
+        time.Open.SetResult();
+        Assert.That((await judging).IsDead, Is.False);
+        Assert.That(proof.Refusal, Does.Contain("is writing to the volume"));
+    }
+
+    [Test]
+    public async Task Judge_RecordOfAnEarlierVersion_IsStillRead()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "0000000000000007.mount"), "boot 1");
+        Assert.That((await ProofOf("boot 1", Server).JudgeAsync(7, CancellationToken.None)).IsDead, Is.True);
+        Assert.That((await ProofOf("boot 2", Server).JudgeAsync(7, CancellationToken.None)).IsDead, Is.False);
+    }
+
+    [Test]
+    public void Record_CannotBeCompleted_StaysLocked()
+    {
+        _ = _folder.CreateSubdirectory("0000000000000007.pid");
+        var records = new MountRecords(_folder.FullName, "boot 1", Server);
+        using var record = records.Record(7);
+        Assert.That(record, Is.Not.Null, "Without an owner, the garbage collector would release the lock.");
+        Assert.That(records.FindDoubtOfReboot(7), Does.Contain("still running"));
+    }
+
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task Serve_DiskRemovedWithAFileOpen_ExitsAndTheNextMountRecovers(bool isIsolatedBefore)
+    {
+        var frontEnd = new TestFrontEnd { User = "vim (process 7)" };
+        var node = await MountAsync("boot 1", Server, frontEnd);
+        await CreateAsync(node);
+        var serving = node.ServeAsync(CancellationToken.None, CancellationToken.None);
+        if (isIsolatedBefore)
+            node.Mount!.Isolate("A read failed.");
+        _loss = new DeviceLoss("meta was removed.", IsRemoved: true);
+        Assert.That(await serving.WaitAsync(TimeSpan.FromSeconds(50)), Is.EqualTo(ExitCodes.NotClean));
+        Assert.That(frontEnd.WasForced, Is.True);
+        Assert.That(_log.Lines, Has.Some.Contains("meta was removed. The node unmounts"));
+        _ = _nodes.Remove(node);
+        await node.DisposeAsync();
+
+        _loss = null;
+        await AssertRecoveredAsync(await MountAsync("boot 1", Server));
+    }
+
+    private static async Task CreateAsync(VolumeNode node)
+    {
+        var fs = node.Mount!.FileSystem;
+        _ = await fs.CreateAsync(
+            1, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), CancellationToken.None);
+        Assert.That(await fs.SyncAsync(CancellationToken.None), Is.EqualTo(FsError.None));
+    }
+
+    private static async Task AssertRecoveredAsync(VolumeNode node)
+    {
+        var (error, _, _) = await node.Mount!.FileSystem.LookupAsync(1, "f"u8.ToArray(), CancellationToken.None);
+        Assert.That(error, Is.EqualTo(FsError.None));
+    }
+
+    private async Task CrashAsync(VolumeNode node)
+    {
+        await CreateAsync(node);
+        _ = _nodes.Remove(node);
+        await node.DisposeAsync();
+    }
+
+    private DeadMountProof ProofOf(string bootId, HostIdentity host) =>
+        new(new(_folder.FullName, bootId, host), _meta, areLocalImages: false, new ShortWaits(), static _ => { });
+
+    private async Task<VolumeNode> MountAsync(string bootId, HostIdentity host, TestFrontEnd? frontEnd = null)
+    {
+        var plan = new NodePlan
+        {
+            Name = "test",
+            Meta = "meta",
+            Data = "data",
+            MountPoint = "/mnt/test",
+            Options = NodeOptionTable.Parse([]),
+            SocketPath = "unused",
+            UnmountPatience = TimeSpan.FromHours(1),
+        };
+        var node = new VolumeNode(plan, new MountRecords(_folder.FullName, bootId, host), new ShortWaits(), _log)
+        {
+            FindLoss = _ => _loss,
+        };
+        _nodes.Add(node);
+        await node.StartAsync(
+            _meta, _data, _ => Task.FromResult<IFrontEnd>(frontEnd ?? new TestFrontEnd()), CancellationToken.None);
+        return node;
+    }
+
+    /// <summary>Shortens the polls for writers and for removed disks, and leaves the longer timeouts alone.</summary>
+    private sealed class ShortWaits : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new ShortTimer(base.CreateTimer(callback, state, Shorten(dueTime), period));
+
+        private static TimeSpan Shorten(TimeSpan time) => time.TotalSeconds is > 0 and <= 5 ? time / 100 : time;
+
+        private sealed class ShortTimer(ITimer timer) : ITimer
+        {
+            public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(Shorten(dueTime), period);
+
+            public void Dispose() => timer.Dispose();
+
+            public ValueTask DisposeAsync() => timer.DisposeAsync();
+        }
+    }
+
+    /// <summary>Timers fire when the test opens the gate.</summary>
+    private sealed class GatedTime : TimeProvider
+    {
+        public TaskCompletionSource Waiting { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public TaskCompletionSource Open { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            _ = Waiting.TrySetResult();
+            var timer = base.CreateTimer(callback, state, Timeout.InfiniteTimeSpan, period);
+            _ = Open.Task.ContinueWith(_ => timer.Change(TimeSpan.Zero, period), TaskScheduler.Default);
+            return timer;
+        }
+    }
+}
