@@ -40,7 +40,7 @@ internal static class Program
             };
             return await parse.InvokeAsync(configuration, signals.Token);
         }
-        catch (OperationCanceledException) when (signals.Token.IsCancellationRequested)
+        catch (OperationCanceledException) when (signals.Token.IsCancellationRequested || args.Contains("--until-eof"))
         {
             return ExitInterrupted;
         }

@@ -1,6 +1,7 @@
 using System;
 using System.CommandLine;
 using System.Globalization;
+using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
@@ -24,17 +25,45 @@ internal static class RunCommand
         {
             Description = "Only print what would be copied and released, with the reasons.",
         };
+        var untilEof = new Option<bool>("--until-eof")
+        {
+            Description = "Also stop when standard input closes, so that it does not outlive its parent process.",
+        };
         var command = new Command(
             "run",
             "Archives, releases and recalls until it is told to end (Ctrl-C, SIGTERM). Start one on each node that has "
             + "the volume: they share the work, and each brings back what programs of its own node wait for.")
         {
-            config, once, dryRun,
+            config, once, dryRun, untilEof,
         };
         command.SetAction((parse, cancellationToken) => parse.GetValue(dryRun)
             ? DryRun.RunAsync(parse.GetValue(config), cancellationToken)
-            : RunAsync(parse.GetValue(config), parse.GetValue(once), cancellationToken));
+            : RunAsync(
+                parse.GetValue(config),
+                parse.GetValue(once),
+                parse.GetValue(untilEof) ? CancelAtEof(cancellationToken) : cancellationToken));
         return command;
+    }
+
+    // The source lives as long as the process, like the thread that reads.
+    private static CancellationToken CancelAtEof(CancellationToken cancellationToken)
+    {
+        var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        new Thread(() =>
+        {
+            try
+            {
+                Console.OpenStandardInput().CopyTo(Stream.Null);
+            }
+            catch (IOException)
+            {
+                // The same as end of file.
+            }
+
+            end.Cancel();
+        })
+        { IsBackground = true, Name = "until-eof" }.Start();
+        return end.Token;
     }
 
     private static async Task<int> RunAsync(string? config, bool isOnce, CancellationToken cancellationToken)
