@@ -7,6 +7,7 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Hosts;
 
 namespace ScoutFs.Cluster.Grpc;
 
@@ -18,6 +19,9 @@ namespace ScoutFs.Cluster.Grpc;
 /// </remarks>
 public sealed class NodeProcess : IDisposable
 {
+    /// <summary>On the standard input of a bound node, this byte (ASCII CAN) requests a forced unmount.</summary>
+    public const byte ForceUnmount = 0x18;
+
     // More than this by the number of the signal.
     private const int ExitKilled = 128;
 
@@ -27,16 +31,18 @@ public sealed class NodeProcess : IDisposable
     private const int KeptLines = 12;
 
     private readonly Process _process;
+    private readonly StreamReader _error;
     private readonly bool _isBound;
     private readonly Queue<string> _printed = new();
     private readonly Task _printing;
 
-    private NodeProcess(Process process, bool isBound)
+    private NodeProcess(Process process, StreamReader output, StreamReader error, bool isBound)
     {
+        _error = error;
         _process = process;
         _isBound = isBound;
         ProcessId = process.Id;
-        Report = OnThreadAsync(() => NodeStartReport.Parse(process.StandardOutput.ReadLine()));
+        Report = OnThreadAsync(() => NodeStartReport.Parse(output.ReadLine()));
         _printing = OnThreadAsync(KeepPrinted);
     }
 
@@ -45,6 +51,9 @@ public sealed class NodeProcess : IDisposable
 
     /// <summary>Its number.</summary>
     public int ProcessId { get; }
+
+    /// <summary>On Windows: this daemon could not leave the caller's job object, and may be killed with it.</summary>
+    public bool IsInCallersJob { get; private init; }
 
     /// <summary>What it reports when it has mounted the volume, or has given up; null when it ended without.</summary>
     public Task<NodeStartReport?> Report { get; }
@@ -58,13 +67,25 @@ public sealed class NodeProcess : IDisposable
     /// <param name="program">Its path.</param>
     /// <param name="arguments">Which volume, where, and how.</param>
     /// <param name="isBound">It ends with this process; else it is a daemon.</param>
+    /// <param name="directory">Working directory of a bound node; null: that of this process.</param>
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
-    public static NodeProcess Start(string program, IEnumerable<string> arguments, bool isBound)
+    public static NodeProcess Start(
+        string program, IEnumerable<string> arguments, bool isBound, string? directory = null)
     {
         KeepInheritedFilesOut();
         string[] own = isBound ? ["--ready-fd", "1", "--until-eof"] : ["--ready-fd", "1"];
+        if (OperatingSystem.IsWindows() && !isBound)
+        {
+            var daemon = WindowsDaemon.Start(program, [.. arguments, .. own]);
+            return new NodeProcess(daemon.Process, daemon.Output, daemon.Error, isBound)
+            {
+                IsInCallersJob = daemon.IsInCallersJob,
+            };
+        }
+
         var start = new ProcessStartInfo(program, [.. arguments, .. own])
         {
+            WorkingDirectory = directory,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -75,7 +96,7 @@ public sealed class NodeProcess : IDisposable
         var process = Process.Start(start)!;
         if (!isBound)
             process.StandardInput.Close();
-        return new NodeProcess(process, isBound);
+        return new NodeProcess(process, process.StandardOutput, process.StandardError, isBound);
     }
 
     /// <summary>Waits for the end of a process that has left its volume and has little else to do.</summary>
@@ -117,6 +138,20 @@ public sealed class NodeProcess : IDisposable
             _process.StandardInput.Close();
         else
             Kill();
+    }
+
+    /// <summary>Asks a bound node to unmount cleanly without waiting for applications that have files open.</summary>
+    public void Force()
+    {
+        try
+        {
+            _process.StandardInput.BaseStream.WriteByte(ForceUnmount);
+            _process.StandardInput.BaseStream.Flush();
+        }
+        catch (Exception exception) when (exception is IOException or InvalidOperationException)
+        {
+            // It has exited, or is already unmounting after Terminate.
+        }
     }
 
     /// <summary>Ends it at once, as a crash would.</summary>
@@ -208,7 +243,7 @@ public sealed class NodeProcess : IDisposable
     {
         try
         {
-            return _process.StandardError.ReadLine();
+            return _error.ReadLine();
         }
         catch (Exception exception) when (exception is IOException or ObjectDisposedException)
         {

@@ -196,6 +196,7 @@ internal sealed class NodeArguments
             IsTakeOver = parse.GetValue(_takeOver),
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,
+            Archiver = volume?.Archiver ?? "",
             UnmountPatience = settings.UnmountPatience,
         };
 

@@ -30,6 +30,9 @@ internal sealed record NodePlan
     /// <summary>Where to listen for readers of metrics, besides; or null.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
 
+    /// <summary>Configuration file of the archiver that runs while the volume is mounted; empty: none.</summary>
+    public string Archiver { get; init; } = "";
+
     /// <summary>How long the last users may take after the program was told to end.</summary>
     public TimeSpan UnmountPatience { get; init; }
 }

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Hosts;
 using ScoutFs.Devices;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
@@ -27,6 +28,7 @@ internal static class Program
 
         // The terminal that it runs in is closed; in a session of its own there is none.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
+        using var sessionEnd = SessionEnd.Listen(() => Force(stop, force));
         var reporter = new StartReporter();
         var arguments = new NodeArguments();
         try
@@ -35,7 +37,7 @@ internal static class Program
             if (parse is null)
                 return ExitCodes.Success;
             reporter.Attach(arguments.ReadyFd);
-            return await RunAsync(arguments, parse, reporter, stop, force.Token);
+            return await RunAsync(arguments, parse, reporter, stop, force);
         }
         catch (NodeException exception)
         {
@@ -78,11 +80,11 @@ internal static class Program
         ParseResult parse,
         StartReporter reporter,
         CancellationTokenSource stop,
-        CancellationToken force)
+        CancellationTokenSource force)
     {
         var settings = arguments.ReadSettings(parse);
         if (arguments.IsService(parse))
-            return await ServiceProgram.RunAsync(settings, arguments.ConfigurationFile(parse));
+            return await ServiceProgram.RunAsync(settings, arguments.ConfigurationFile(parse), force);
         var plan = arguments.Plan(parse, settings);
         using var log = new NodeLog(plan.Name, settings.Log, hasConsole: !reporter.IsAwaited);
         var logger = log.CreateLogger();
@@ -111,7 +113,7 @@ internal static class Program
         NodeLog log,
         ILogger logger,
         CancellationTokenSource stop,
-        CancellationToken force)
+        CancellationTokenSource force)
     {
         logger.Starting(VolumeNode.Version, plan.Meta, plan.Data, plan.MountPoint);
 
@@ -119,7 +121,12 @@ internal static class Program
         {
             DriveOptions.RequirePossible(plan.Options);
             WinFspFrontEnd.RequireWinFsp(logger);
+            TimerResolution.Raise();
         }
+
+        // Windows has no SIGTERM, so this is the only way to stop a node that still waits for its cluster.
+        if (arguments.IsUntilEof && OperatingSystem.IsWindows())
+            StopAtEof(stop, force);
 
         // So that no directory of somebody else's is in use for as long as the volume is mounted.
         Environment.CurrentDirectory = Path.GetPathRoot(AppContext.BaseDirectory)!;
@@ -131,11 +138,11 @@ internal static class Program
         NodeLog.SetVolume(node.Id);
         logger.Listening(plan.SocketPath, plan.MetricsAddress?.ToString() ?? "no port");
         reporter.Succeed(plan, keepsInput: arguments.IsUntilEof);
-        if (arguments.IsUntilEof)
-            StopAtEof(stop);
+        if (arguments.IsUntilEof && !OperatingSystem.IsWindows())
+            StopAtEof(stop, force);
         using var memory = new MemoryKeeper(
             node.MemoryLimitBytes, () => node.Counts.Operations, TimeProvider.System);
-        int exitCode = await node.ServeAsync(stop.Token, force);
+        int exitCode = await ServeAsync(node, plan, logger, stop.Token, force.Token);
         StartReporter.NotifySystemd("STOPPING=1");
         if (node.IsStuck)
         {
@@ -146,6 +153,26 @@ internal static class Program
         }
 
         return exitCode;
+    }
+
+    // The archiver runs until the volume is unmounted, because the last applications may still wait for recalls.
+    private static async Task<int> ServeAsync(
+        VolumeNode node, NodePlan plan, ILogger logger, CancellationToken stop, CancellationToken force)
+    {
+        if (plan.Archiver.Length == 0)
+            return await node.ServeAsync(stop, force);
+        using var unmounted = new CancellationTokenSource();
+        var archiver = new ArchiverKeeper(ArchiverKeeper.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
+            .RunAsync(unmounted.Token);
+        try
+        {
+            return await node.ServeAsync(stop, force);
+        }
+        finally
+        {
+            await unmounted.CancelAsync();
+            await archiver;
+        }
     }
 
     private static Task<IFrontEnd> StartFrontEndAsync(
@@ -174,23 +201,44 @@ internal static class Program
         return opened.Device ?? throw new NodeException(opened.Message);
     }
 
-    private static void StopAtEof(CancellationTokenSource stop) => new Thread(() =>
+    private static void Force(CancellationTokenSource stop, CancellationTokenSource force)
+    {
+        force.Cancel();
+        stop.Cancel();
+    }
+
+    private static void StopAtEof(CancellationTokenSource stop, CancellationTokenSource force) => new Thread(() =>
+    {
+        try
+        {
+            if (ReadUntilEnd())
+                Force(stop, force);
+            else
+                stop.Cancel();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The program is already exiting.
+        }
+    })
+    { IsBackground = true, Name = "until-eof" }.Start();
+
+    // True: the parent requests a forced unmount. All other input is ignored.
+    private static bool ReadUntilEnd()
     {
         try
         {
             using var input = Console.OpenStandardInput();
-            Span<byte> ignored = stackalloc byte[256];
-            while (input.Read(ignored) > 0)
-            {
-                // Whatever is typed means nothing.
-            }
+            int read;
+            do
+                read = input.ReadByte();
+            while (read is not (-1 or NodeProcess.ForceUnmount));
+            return read != -1;
         }
         catch (IOException)
         {
             // As good as its end.
+            return false;
         }
-
-        stop.Cancel();
-    })
-    { IsBackground = true, Name = "until-eof" }.Start();
+    }
 }

@@ -30,5 +30,6 @@ internal sealed record LogSettings(LogLevel Level, string Directory, int MaxFile
 /// <param name="MountPoint">Where it is mounted.</param>
 /// <param name="Options">As <c>-o</c> takes them.</param>
 /// <param name="MetricsAddress">Loopback address and port for health and metrics; empty: only the socket.</param>
+/// <param name="Archiver">Configuration file of the archiver to run for it; empty: none.</param>
 internal sealed record VolumeSettings(
-    string Meta, string Data, string MountPoint, string Options, string MetricsAddress);
+    string Meta, string Data, string MountPoint, string Options, string MetricsAddress, string Archiver = "");

@@ -75,7 +75,10 @@ internal static class SettingsFiles
             reader.Text(key + ":data"),
             reader.Text(key + ":mountPoint"),
             reader.Text(key + ":options", ""),
-            reader.Text(key + ":metricsAddress", ""));
+            reader.Text(key + ":metricsAddress", ""),
+            reader.Text(key + ":archiver", ""));
+        if (volume.Archiver.Length > 0 && !Path.IsPathFullyQualified(volume.Archiver))
+            throw reader.Refusal(key + ":archiver", "it must be the absolute path of the archiver's configuration");
         bool isDrive = OperatingSystem.IsWindows() && MountPointPath.DriveOf(volume.MountPoint) is not null;
         if (!isDrive && !Path.IsPathFullyQualified(volume.MountPoint))
         {

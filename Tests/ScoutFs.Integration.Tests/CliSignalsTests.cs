@@ -44,6 +44,16 @@ internal sealed class CliSignalsTests
         Assert.That(counts, Is.EqualTo(new[] { 1, 2 }));
     }
 
+    [Test]
+    public void EndSession_CommandWithSteps_IsInterruptedAndCancelled()
+    {
+        var counts = new List<int>();
+        _console.Interrupted = counts.Add;
+        using var signals = new CliSignals(_console);
+        signals.EndSession();
+        Assert.That((counts.Count, signals.Token.IsCancellationRequested), Is.EqualTo((1, true)));
+    }
+
     [TestCase("SigIgn:\t0000000000001001", true)]
     [TestCase("SigIgn:\t0000000000001000", false)]
     [TestCase("State:\tR", false)]

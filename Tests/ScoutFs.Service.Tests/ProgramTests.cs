@@ -99,6 +99,23 @@ public sealed class ProgramTests
     }
 
     [Test]
+    public async Task ForceOnInput_FileOpen_UnmountsCleanlyWithoutWaiting(CancellationToken cancellationToken)
+    {
+        // Longer than the test may take.
+        await File.WriteAllTextAsync(
+            Configuration,
+            $$"""{ "logging": { "directory": "{{_directory}}" }, "unmount": { "patienceSeconds": 600 } }""",
+            cancellationToken);
+        using var program = Start();
+        _ = await ReadReportAsync(program, cancellationToken);
+        await using var open = File.Create(Path.Combine(MountPoint, "a"));
+        await program.StandardInput.WriteAsync((char)NodeProcess.ForceUnmount);
+        program.StandardInput.Close();
+        await program.WaitForExitAsync(cancellationToken);
+        Assert.That(program.ExitCode, Is.Zero);
+    }
+
+    [Test]
     public async Task Start_UnknownOption_ReportsAndMountsNothing(CancellationToken cancellationToken)
     {
         using var program = Start("-o", "nonsense");

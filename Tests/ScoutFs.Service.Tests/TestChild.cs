@@ -15,6 +15,9 @@ internal sealed class TestChild : INodeChild
     /// <summary>It ends when it is asked to.</summary>
     public bool IsObedient { get; init; } = true;
 
+    /// <summary>It received the request for a forced unmount.</summary>
+    public bool WasForced { get; private set; }
+
     /// <summary>It was killed.</summary>
     public bool WasKilled { get; private set; }
 
@@ -56,6 +59,13 @@ internal sealed class TestChild : INodeChild
     {
         if (IsObedient)
             End(ExitCodes.Success);
+    }
+
+    /// <inheritdoc/>
+    public void Force()
+    {
+        WasForced = true;
+        End(ExitCodes.Success);
     }
 
     /// <inheritdoc/>

@@ -71,14 +71,36 @@ public sealed class VolumeKeeperTests
         Assert.That(child.WasKilled, Is.True);
     }
 
+    [Test]
+    public async Task Stop_NodeThatHangsBeforeItsReport_IsKilledInTheEnd(CancellationToken cancellationToken)
+    {
+        var child = new TestChild { IsObedient = false };
+        Prepare(child);
+        var running = RunAsync(CancellationToken.None);
+        await _stop.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+        Assert.That(child.WasKilled, Is.True);
+    }
+
+    [Test]
+    public async Task Stop_AtShutdown_ForcesTheUnmount()
+    {
+        var child = TestChild.Mounted(isObedient: false);
+        Prepare(child);
+        var running = RunAsync(force: new CancellationToken(canceled: true));
+        await _stop.CancelAsync();
+        await running;
+        Assert.That((child.WasForced, child.WasKilled), Is.EqualTo((true, false)));
+    }
+
     private void Prepare(params TestChild[] children)
     {
         foreach (var child in children)
             _children.Enqueue(child);
     }
 
-    private Task RunAsync() => new VolumeKeeper(
-        "test", Start, TimeSpan.FromSeconds(1), new HastyTime(), NullLogger.Instance).RunAsync(_stop.Token);
+    private Task RunAsync(CancellationToken force = default) => new VolumeKeeper(
+        "test", Start, TimeSpan.FromSeconds(1), new HastyTime(), NullLogger.Instance).RunAsync(_stop.Token, force);
 
     private TestChild Start()
     {

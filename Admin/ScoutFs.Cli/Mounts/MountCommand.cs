@@ -20,6 +20,10 @@ internal static class MountCommand
         var directory = new Argument<string>("DIR") { Description = "Where to mount; the directory must exist." };
         var options = OptionsOption();
         var takeOver = TakeOverOption();
+        var noService = new Option<bool>("--no-service")
+        {
+            Description = "Windows: runs the node under your own account, even if the ScoutFs service is running.",
+        };
         var command = new CliCommand(
             "mount", "Mounts a volume and returns when it can be used. The node program stays until \"umount\".")
         {
@@ -38,11 +42,14 @@ internal static class MountCommand
                 "A volume that is mounted, or was not unmounted cleanly, is refused with who holds it, unless that was "
                 + "a node of this machine that is certainly dead. --take-over says that whoever it is is dead; one "
                 + "that is alive would destroy the volume together with this node.",
+                "On Windows the ScoutFs service starts the node if it is running and you are an elevated "
+                + "administrator. The mount then survives logoff, and is restored after a failure until \"umount\".",
                 NodeProgram.Note,
             },
         };
         command.Add(options);
         command.Add(takeOver);
+        command.Add(noService);
         command.Add(meta);
         command.Add(data);
         command.Add(directory);
@@ -56,6 +63,7 @@ internal static class MountCommand
                 Options = parse.GetValue(options) ?? [],
                 IsTakeOver = parse.GetValue(takeOver),
             },
+            usesService: !parse.GetValue(noService),
             cancellationToken));
         return command;
     }
@@ -75,7 +83,7 @@ internal static class MountCommand
     };
 
     private static async Task<int> RunAsync(
-        CliConsole console, NodeRequest request, CancellationToken cancellationToken)
+        CliConsole console, NodeRequest request, bool usesService, CancellationToken cancellationToken)
     {
         await NodeStart.PrepareAsync(console, request, cancellationToken);
         using (var running = await NodeAdminClient.FindAsync(request.MountPoint, cancellationToken))
@@ -91,7 +99,20 @@ internal static class MountCommand
 
         MountPlace.RequireUsable(request.MountPoint);
         await RequireDevicesAsync([request.Meta, request.Data], cancellationToken);
+        if (usesService && await ServiceMounts.TryMountAsync(console, request, cancellationToken))
+        {
+            console.Print($"Mounted at {request.MountPoint}.");
+            return 0;
+        }
+
         var (process, report) = await NodeStart.RunAsync(console, request, cancellationToken);
+        if (process.IsInCallersJob)
+        {
+            console.Note(
+                "This session does not let the node leave its job object, and may kill the node when it ends. Unmount "
+                + "before you disconnect, or mount through the ScoutFs service as an elevated administrator.");
+        }
+
         process.Dispose();
         console.Print($"Mounted at {report.MountPoint}.");
         return 0;

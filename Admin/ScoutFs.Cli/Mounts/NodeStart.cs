@@ -175,7 +175,8 @@ internal static class NodeStart
             $"The node program ended with code {exitCode} before the volume was mounted.{words}", exitCode: 1);
     }
 
-    private static async Task ShowProgressAsync(
+    /// <summary>Shows what a starting node waits for, until its report arrives or the command is cancelled.</summary>
+    public static async Task ShowProgressAsync(
         CliConsole console, Task report, NodeRequest request, CancellationToken cancellationToken)
     {
         if (console.ShowProgress is { } show)

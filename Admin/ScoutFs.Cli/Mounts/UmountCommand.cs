@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -48,12 +49,17 @@ internal static class UmountCommand
         CliConsole console, string mountPoint, bool isForced, CancellationToken cancellationToken)
     {
         using var node = await NodeAdminClient.FindAsync(mountPoint, cancellationToken);
+        if (node is null && await TryStopRetriesAsync(console, mountPoint, cancellationToken))
+            return 0;
         if (node is null)
             return await UnmountWithoutNodeAsync(console, mountPoint, cancellationToken);
         int process = 0;
         try
         {
-            process = (await node.GetStatusAsync(cancellationToken)).ProcessId;
+            var status = await node.GetStatusAsync(cancellationToken);
+            if (status.State == NodeState.Starting && await TryStopRetriesAsync(console, mountPoint, cancellationToken))
+                return 0;
+            process = status.ProcessId;
             var unmounting = node.UnmountAsync(isForced, cancellationToken);
             string last = "";
             while (await Task.WhenAny(unmounting, Task.Delay(LineInterval, console.Time, cancellationToken))
@@ -73,6 +79,12 @@ internal static class UmountCommand
                 FsError.DeviceBusy,
                 $"{exception.Message} The latter is \"umount --force\", and its users get errors.");
         }
+        catch (NodeAdminException)
+        {
+            // The unmount was not clean. The service would take that for a failure and mount the volume again.
+            _ = await ServiceMounts.ReleaseAsync(mountPoint, cancellationToken);
+            throw;
+        }
         catch (OperationCanceledException)
         {
             console.Note($"The node goes on unmounting {mountPoint} by itself; \"status\" shows whether it has ended.");
@@ -80,8 +92,19 @@ internal static class UmountCommand
         }
 
         await NodeProcess.WaitForEndAsync(process, cancellationToken);
+        _ = await ServiceMounts.ReleaseAsync(mountPoint, cancellationToken);
         console.Print($"Unmounted {mountPoint}.");
         return 0;
+    }
+
+    // The volume is not mounted, but the service keeps trying: while a disk is away, for example.
+    private static async Task<bool> TryStopRetriesAsync(
+        CliConsole console, string mountPoint, CancellationToken cancellationToken)
+    {
+        if (!await ServiceMounts.ReleaseAsync(mountPoint, cancellationToken))
+            return false;
+        console.Print($"The ScoutFs service no longer tries to mount {mountPoint}.");
+        return true;
     }
 
     // What the node waits for; one that has just ended waits for nothing.

@@ -5,6 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
+using ScoutFs.Cluster.Grpc.Hosts;
 
 namespace ScoutFs.Cli.Shared;
 
@@ -22,6 +23,7 @@ internal sealed class CliSignals : IDisposable
     private readonly CliConsole _console;
     private readonly CancellationTokenSource _interrupt = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
+    private readonly SessionEnd _sessionEnd;
     private readonly Lock _latch = new();
     private int _count;
     private long _last;
@@ -35,6 +37,7 @@ internal sealed class CliSignals : IDisposable
             signals.Add(PosixSignal.SIGHUP);
         foreach (var signal in signals)
             _registrations.Add(PosixSignalRegistration.Create(signal, Take));
+        _sessionEnd = SessionEnd.Listen(EndSession);
     }
 
     /// <summary>Cancelled by the first signal.</summary>
@@ -58,6 +61,7 @@ internal sealed class CliSignals : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
+        _sessionEnd.Dispose();
         _registrations.ForEach(registration => registration.Dispose());
         _interrupt.Dispose();
     }
@@ -96,6 +100,19 @@ internal sealed class CliSignals : IDisposable
         context.Cancel = true;
         _ = _interrupt.CancelAsync();
         _console.Note("Interrupted: stopping cleanly. Interrupt again to stop at once.");
+    }
+
+    /// <summary>Windows is closing the console, logging off or shutting down, and allows a few seconds.</summary>
+    /// <remarks>A command that responds in steps receives both the interrupt and the cancellation, and so skips the
+    /// step in which it waits for applications with open files.</remarks>
+    internal void EndSession()
+    {
+        int count;
+        lock (_latch)
+            count = ++_count;
+        _console.ToldToEnd?.Invoke();
+        _console.Interrupted?.Invoke(count);
+        _ = _interrupt.CancelAsync();
     }
 
     private static string[] ReadStatus()

@@ -19,6 +19,9 @@ internal interface INodeChild : IDisposable
     /// <summary>Asks it to leave its volume cleanly and to end.</summary>
     void Terminate();
 
+    /// <summary>Asks it to unmount cleanly without waiting for applications that have files open.</summary>
+    void Force();
+
     /// <summary>Ends it at once; the next mount recovers the volume.</summary>
     void Kill();
 }

@@ -23,17 +23,15 @@ internal sealed class NodeChild : INodeChild
     /// <inheritdoc/>
     public Task<int> Exit { get; }
 
-    /// <summary>Starts the program for a volume of the configuration.</summary>
-    /// <param name="volume">Its name.</param>
-    /// <param name="configuration">File of the configuration; null: the machine's.</param>
+    /// <summary>Starts the program.</summary>
+    /// <param name="arguments">Which volume, where, and how.</param>
+    /// <param name="directory">Its working directory, if the service can see it; otherwise the service's.</param>
     /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>
-    public static NodeChild Start(string volume, string? configuration)
+    public static NodeChild Start(IReadOnlyList<string> arguments, string? directory)
     {
-        List<string> arguments = ["--volume", volume];
-        if (configuration is not null)
-            arguments.AddRange(["--config", configuration]);
         string program = Path.Combine(System.AppContext.BaseDirectory, NodeProcess.FileName);
-        return new NodeChild(NodeProcess.Start(program, arguments, isBound: true));
+        return new NodeChild(
+            NodeProcess.Start(program, arguments, isBound: true, Directory.Exists(directory) ? directory : null));
     }
 
     /// <inheritdoc/>
@@ -41,6 +39,9 @@ internal sealed class NodeChild : INodeChild
 
     /// <inheritdoc/>
     public void Terminate() => _process.Terminate();
+
+    /// <inheritdoc/>
+    public void Force() => _process.Force();
 
     /// <inheritdoc/>
     public void Kill() => _process.Kill();

@@ -1,4 +1,5 @@
 using System;
+using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -15,8 +16,10 @@ internal static class ServiceProgram
     /// <summary>Runs until the service manager, or a signal, ends it.</summary>
     /// <param name="settings">The configuration.</param>
     /// <param name="configuration">Its file, when it is not the machine's.</param>
+    /// <param name="force">Makes the unmounts forced ones; cancelled here when Windows shuts down.</param>
     /// <exception cref="NodeException">The log cannot be written.</exception>
-    public static async Task<int> RunAsync(ServiceSettings settings, string? configuration)
+    public static async Task<int> RunAsync(
+        ServiceSettings settings, string? configuration, CancellationTokenSource force)
     {
         using var log = new NodeLog("service", settings.Log, hasConsole: !OperatingSystem.IsWindows());
         var builder = Host.CreateEmptyApplicationBuilder(
@@ -24,13 +27,15 @@ internal static class ServiceProgram
         builder.Services.Configure<HostOptions>(
             options => options.ShutdownTimeout = VolumeKeeper.MostToEnd(settings.UnmountPatience) + Spare);
         builder.Services.AddHostedService(_ => new VolumesService(
-            settings, configuration, TimeProvider.System, log.CreateLogger()));
+            settings, configuration, TimeProvider.System, log.CreateLogger(), force.Token));
         if (OperatingSystem.IsWindows())
-            ShutdownLifetime.AddTo(builder.Services);
+            ShutdownLifetime.AddTo(builder.Services, force.Cancel);
         using var host = builder.Build();
         await host.StartAsync();
         StartReporter.NotifySystemd("READY=1");
-        await host.WaitForShutdownAsync();
+
+        // The host handles the signals of Linux, but not a closed console or a logoff.
+        await host.WaitForShutdownAsync(OperatingSystem.IsWindows() ? force.Token : CancellationToken.None);
         return ExitCodes.Success;
     }
 }

@@ -12,11 +12,26 @@ internal static partial class SupervisorMessages
     [LoggerMessage(2021, LogLevel.Information, "{Volume} is mounted on {MountPoint} by process {ProcessId}")]
     public static partial void VolumeMounted(this ILogger log, string volume, string mountPoint, int processId);
 
-    [LoggerMessage(2022, LogLevel.Information, "{Volume} was unmounted; it is mounted again when the service restarts")]
+    [LoggerMessage(2022, LogLevel.Information, "{Volume} was unmounted and is no longer supervised")]
     public static partial void VolumeUnmounted(this ILogger log, string volume);
 
     [LoggerMessage(2023, LogLevel.Information, "{Volume} has ended with code {Code}")]
     public static partial void VolumeEnded(this ILogger log, string volume, int code);
+
+    [LoggerMessage(2024, LogLevel.Information, "An administrator unmounted {MountPoint}; it is no longer supervised")]
+    public static partial void VolumeReleased(this ILogger log, string mountPoint);
+
+    [LoggerMessage(2025, LogLevel.Information, "scoutfs-archiver: {Line}")]
+    public static partial void ArchiverOutput(this ILogger log, string line);
+
+    [LoggerMessage(2133, LogLevel.Warning, "scoutfs-archiver is not running; restarting it in {Delay}. {Reason}")]
+    public static partial void ArchiverFailed(this ILogger log, TimeSpan delay, string reason);
+
+    [LoggerMessage(
+        2134,
+        LogLevel.Warning,
+        "Cannot listen at {Path}: {Reason} Until the service restarts, \"scoutfs mount\" cannot use it")]
+    public static partial void ControlPipeFailed(this ILogger log, string path, string reason);
 
     [LoggerMessage(2120, LogLevel.Warning, "{Volume} is not mounted; trying again in {Pause}. {Reason}")]
     public static partial void VolumeFailed(this ILogger log, string volume, string reason, TimeSpan pause);

@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Supervision;
@@ -12,15 +13,6 @@ namespace ScoutFs.Service.Supervision;
 /// is for a person to change. Everything else may mend itself, a disk that comes late first of all.</remarks>
 internal sealed class VolumeKeeper
 {
-    // Between attempts; the last holds for all that follow.
-    private static readonly TimeSpan[] Pauses =
-    [
-        TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(10), TimeSpan.FromSeconds(30), TimeSpan.FromSeconds(60),
-    ];
-
-    // After that time a mount counts as good, and what ends it as a new fault.
-    private static readonly TimeSpan Proven = TimeSpan.FromMinutes(5);
-
     // A node that is told to end forces itself after its patience, and then needs half a minute at most.
     private static readonly TimeSpan ForcedEnd = TimeSpan.FromSeconds(30);
 
@@ -46,23 +38,27 @@ internal sealed class VolumeKeeper
         _log = log;
     }
 
+    /// <summary>Receives the result of the first attempt, which is not retried if it fails; null: nobody waits for it.
+    /// </summary>
+    public TaskCompletionSource<ServiceReply>? FirstMount { get; init; }
+
     /// <summary>How long the end of a volume can take.</summary>
     /// <param name="patience">How long its last users may take.</param>
     public static TimeSpan MostToEnd(TimeSpan patience) => patience + ForcedEnd;
 
     /// <summary>Keeps it mounted until it is to end; the volume was left then.</summary>
-    public async Task RunAsync(CancellationToken stop)
+    /// <param name="stop">Unmounts.</param>
+    /// <param name="force">If cancelled before <paramref name="stop"/>, the unmount does not wait for applications.
+    /// </param>
+    public async Task RunAsync(CancellationToken stop, CancellationToken force = default)
     {
-        int failures = 0;
+        var backoff = new RestartBackoff(_time);
         while (!stop.IsCancellationRequested)
         {
-            long start = _time.GetTimestamp();
-            string? reason = await ServeAsync(stop);
-            if (reason is null || stop.IsCancellationRequested)
+            string? reason = await ServeAsync(stop, force);
+            if (reason is null || stop.IsCancellationRequested || FirstMount?.TrySetResult(new(reason)) == true)
                 return;
-            if (_time.GetElapsedTime(start) >= Proven)
-                failures = 0;
-            var pause = Pauses[Math.Min(failures++, Pauses.Length - 1)];
+            var pause = backoff.Next();
             _log.VolumeFailed(_volume, reason, pause);
             if (!await _time.DelayAsync(pause, stop))
                 return;
@@ -70,7 +66,7 @@ internal sealed class VolumeKeeper
     }
 
     // Null: it is not to be tried again; else what happened.
-    private async Task<string?> ServeAsync(CancellationToken stop)
+    private async Task<string?> ServeAsync(CancellationToken stop, CancellationToken force)
     {
         INodeChild child;
         try
@@ -84,11 +80,23 @@ internal sealed class VolumeKeeper
 
         using (child)
         {
-            using var stopping = stop.Register(child.Terminate);
+            using var stopping = stop.Register(() =>
+            {
+                if (force.IsCancellationRequested)
+                    child.Force();
+                child.Terminate();
+            });
+
+            // The timeout of a stop also applies to a node that hangs before it reports.
+            var exit = WaitAsync(child, stop);
             var report = await child.Report;
             if (report is { Error: null })
+            {
                 _log.VolumeMounted(_volume, report.MountPoint!, report.ProcessId);
-            int code = await WaitAsync(child, stop);
+                _ = FirstMount?.TrySetResult(new());
+            }
+
+            int code = await exit;
             if (stop.IsCancellationRequested)
             {
                 _log.VolumeEnded(_volume, code);
@@ -101,15 +109,22 @@ internal sealed class VolumeKeeper
                 return ExplainEnd(code);
             if (code != ExitCodes.Usage)
                 return error;
-            _log.VolumeImpossible(_volume, error);
+            if (FirstMount?.TrySetResult(new(error, IsUsageError: true)) != true)
+                _log.VolumeImpossible(_volume, error);
             return null;
         }
     }
 
     private string? ExplainEnd(int code)
     {
-        if (code != ExitCodes.Success)
+        if (code is ExitCodes.Failed or ExitCodes.NotClean)
             return $"The node program ended with code {code}; its log says why.";
+        if (code != ExitCodes.Success)
+        {
+            return $"The node program crashed or was killed (status {code}). If another node on this host fenced it, "
+                + "that node's log says why.";
+        }
+
         _log.VolumeUnmounted(_volume);
         return null;
     }

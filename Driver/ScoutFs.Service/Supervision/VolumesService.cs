@@ -1,27 +1,36 @@
 using System;
-using System.Linq;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;
 
 /// <summary>All volumes of the configuration, each in a node program of its own: one that fails takes no other with
-/// it.</summary>
+/// it. On Windows also the volumes that administrators mount through the control pipe.</summary>
 /// <param name="settings">The configuration.</param>
 /// <param name="configuration">Its file, when it is not the machine's.</param>
 /// <param name="time">Clock.</param>
 /// <param name="log">Log.</param>
+/// <param name="force">The host is shutting down: nodes must not wait for applications with open files.</param>
 internal sealed class VolumesService(
-    ServiceSettings settings, string? configuration, TimeProvider time, ILogger log) : BackgroundService
+    ServiceSettings settings, string? configuration, TimeProvider time, ILogger log, CancellationToken force)
+    : BackgroundService
 {
     /// <inheritdoc/>
-    protected override Task ExecuteAsync(CancellationToken stoppingToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         log.ServiceStarting(settings.Volumes.Count, configuration ?? SettingsFiles.MachineFile);
-        return Task.WhenAll(settings.Volumes.Keys.Select(volume => new VolumeKeeper(
-            volume, () => NodeChild.Start(volume, configuration), settings.UnmountPatience, time, log)
-            .RunAsync(stoppingToken)));
+        var volumes = new SupervisedVolumes(StartNode, settings.UnmountPatience, time, log, stoppingToken, force);
+        foreach (var (name, volume) in settings.Volumes)
+            volumes.Add(name, volume.MountPoint);
+        if (OperatingSystem.IsWindows())
+            await ControlPipe.ServeAsync(volumes, log, stoppingToken);
+        await volumes.WaitForEndAsync();
     }
+
+    private NodeChild StartNode(IReadOnlyList<string> arguments, string? directory) =>
+        NodeChild.Start(configuration is null ? arguments : [.. arguments, "--config", configuration], directory);
 }

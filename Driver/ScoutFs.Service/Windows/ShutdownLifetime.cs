@@ -1,5 +1,7 @@
-using System.Runtime.InteropServices;
+using System;
+using System.Runtime.CompilerServices;
 using System.Runtime.Versioning;
+using System.ServiceProcess;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Hosting.WindowsServices;
@@ -13,12 +15,11 @@ namespace ScoutFs.Service.Windows;
 [SupportedOSPlatform("windows")]
 internal sealed class ShutdownLifetime : WindowsServiceLifetime
 {
+    // SERVICE_CONTROL_PRESHUTDOWN and SERVICE_ACCEPT_PRESHUTDOWN.
     private const int PreShutdown = 0xf;
+    private const int AcceptPreShutdown = 0x100;
 
-    // Of SERVICE_STATUS: a process of its own, running, that takes the commands to stop and to prepare for a shutdown.
-    private const int OwnProcess = 0x10;
-    private const int Running = 4;
-    private const int AcceptedCommands = 0x1 | 0x100;
+    private readonly Action _onShutdown;
 
     /// <summary>Called by the host.</summary>
     public ShutdownLifetime(
@@ -26,49 +27,49 @@ internal sealed class ShutdownLifetime : WindowsServiceLifetime
         IHostApplicationLifetime lifetime,
         ILoggerFactory loggers,
         IOptions<HostOptions> options,
-        IOptions<WindowsServiceLifetimeOptions> serviceOptions)
-        : base(environment, lifetime, loggers, options, serviceOptions) =>
+        IOptions<WindowsServiceLifetimeOptions> serviceOptions,
+        Action onShutdown)
+        : base(environment, lifetime, loggers, options, serviceOptions)
+    {
+        _onShutdown = onShutdown;
 
-        // The base class tells the system what it takes when it has started, and does not know this command.
-        lifetime.ApplicationStarted.Register(AcceptPreShutdown);
+        // ServiceBase reports this mask after OnStart and on every SERVICE_CONTROL_INTERROGATE, which would undo a
+        // SetServiceStatus of our own. It has no property for this bit.
+        AcceptedCommandsOf(this) |= AcceptPreShutdown;
+    }
 
     /// <summary>Makes a host a Windows service, if the system has started it as one.</summary>
-    public static void AddTo(IServiceCollection services)
+    /// <param name="services">Services of the host.</param>
+    /// <param name="onShutdown">Called before the service stops, if the reason is a system shutdown.</param>
+    public static void AddTo(IServiceCollection services, Action onShutdown)
     {
         if (!WindowsServiceHelpers.IsWindowsService())
             return;
         _ = services.AddWindowsService(static options => options.ServiceName = "ScoutFs");
-        _ = services.AddSingleton<IHostLifetime, ShutdownLifetime>();
+        _ = services.AddSingleton<IHostLifetime>(
+            provider => ActivatorUtilities.CreateInstance<ShutdownLifetime>(provider, onShutdown));
     }
 
     /// <inheritdoc/>
     protected override void OnCustomCommand(int command)
     {
-        if (command == PreShutdown)
-            Stop();
-        else
+        if (command != PreShutdown)
+        {
             base.OnCustomCommand(command);
+            return;
+        }
+
+        _onShutdown();
+        Stop();
     }
 
-    private void AcceptPreShutdown()
+    /// <inheritdoc/>
+    protected override void OnShutdown()
     {
-        var status = new ServiceStatus { Type = OwnProcess, State = Running, AcceptedCommands = AcceptedCommands };
-        _ = SetServiceStatus(ServiceHandle, ref status);
+        _onShutdown();
+        base.OnShutdown();
     }
 
-    [DllImport("advapi32")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int SetServiceStatus(nint service, ref ServiceStatus status);
-
-    [StructLayout(LayoutKind.Sequential)]
-    private struct ServiceStatus
-    {
-        public int Type;
-        public int State;
-        public int AcceptedCommands;
-        public int ExitCode;
-        public int OwnExitCode;
-        public int CheckPoint;
-        public int WaitHintMs;
-    }
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_acceptedCommands")]
+    private static extern ref int AcceptedCommandsOf(ServiceBase service);
 }
