@@ -83,7 +83,8 @@ internal sealed class SupervisedVolumesTests : IDisposable
         _isAllowed = false;
         Assert.That((await CallAsync(Release, cancellationToken)).Error, Does.Contain("administrator"));
         Assert.That(
-            (await CallAsync(Mount with { MountPoint = "T:" }, cancellationToken)).Error, Does.Contain("administrator"));
+            (await CallAsync(Mount with { MountPoint = "T:" }, cancellationToken)).Error,
+            Does.Contain("administrator"));
         Assert.That((_starts.Reader.Count, configured.Exit.IsCompleted), Is.EqualTo((1, false)));
     }
 
