@@ -31,7 +31,7 @@ internal static partial class NodeMessages
     public static partial void KillingSelf(this ILogger log, ulong rid, string reason);
 
     [LoggerMessage(2132, LogLevel.Error,
-        "{Reason} The node unmounts and exits; if a service runs it, the volume is mounted again when the disk is back")]
+        "{Reason} The node unmounts and exits; a service that runs it mounts again when the disk is back")]
     public static partial void DeviceRemoved(this ILogger log, string reason);
 
     [LoggerMessage(2030, LogLevel.Information, "{Message}")]

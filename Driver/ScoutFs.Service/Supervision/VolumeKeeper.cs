@@ -121,7 +121,7 @@ internal sealed class VolumeKeeper
             return $"The node program ended with code {code}; its log says why.";
         if (code != ExitCodes.Success)
         {
-            return $"The node program crashed or was killed (status {code}). If another node on this host fenced it, "
+            return $"scoutfsd crashed or was killed (status {code}). If another node on this host fenced it, "
                 + "that node's log says why.";
         }
 
