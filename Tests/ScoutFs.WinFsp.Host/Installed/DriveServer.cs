@@ -6,17 +6,20 @@ using System.Threading;
 using System.Threading.Tasks;
 using Fsp;
 using ScoutFs.WinFsp.Host.Calls;
+using ScoutFs.WinFsp.Host.Installed.Forwarding;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;
 
 namespace ScoutFs.WinFsp.Host.Installed;
 
 /// <summary>
-/// Lets other processes use a volume: each connection to its pipe is one command (<see cref="DriveCommands"/>), which
-/// runs on a thread of its own, as calls of programs do.
+/// Lets other processes use a volume: each connection to its pipe is one command (<see cref="DriveCommands"/>) or
+/// a series of forwarded calls (<see cref="ForwardingServer"/>), and runs on a thread of its own.
 /// </summary>
 internal sealed class DriveServer : IDisposable
 {
+    private const int PipeBufferBytes = 64 << 10;
+
     private readonly string _name;
     private readonly string _device;
     private readonly CancellationTokenSource _stop = new();
@@ -63,10 +66,11 @@ internal sealed class DriveServer : IDisposable
 
     private static NamedPipeServerStream Open(string name) => new(
         name, PipeDirection.InOut, NamedPipeServerStream.MaxAllowedServerInstances, PipeTransmissionMode.Byte,
-        PipeOptions.Asynchronous);
+        PipeOptions.Asynchronous, PipeBufferBytes, PipeBufferBytes);
 
     private async Task ServeAsync(FileSystemHost host)
     {
+        var forwarding = new ForwardingServer(host);
         try
         {
             while (true)
@@ -75,7 +79,7 @@ internal sealed class DriveServer : IDisposable
                 NamedPipeServerStream pipe = _next;
                 _next = Open(_name);
                 _ = Task.Factory.StartNew(
-                    () => Serve(host, pipe), CancellationToken.None, TaskCreationOptions.LongRunning,
+                    () => Serve(host, forwarding, pipe), CancellationToken.None, TaskCreationOptions.LongRunning,
                     TaskScheduler.Default);
             }
         }
@@ -85,7 +89,7 @@ internal sealed class DriveServer : IDisposable
         }
     }
 
-    private void Serve(FileSystemHost host, NamedPipeServerStream pipe)
+    private void Serve(FileSystemHost host, ForwardingServer forwarding, NamedPipeServerStream pipe)
     {
         using var stop = _stop.Token.UnsafeRegister(static pipe => ((NamedPipeServerStream)pipe!).Dispose(), pipe);
         using (pipe)
@@ -94,6 +98,12 @@ internal sealed class DriveServer : IDisposable
             {
                 var connection = new DriveConnection(pipe);
                 string[] arguments = connection.ReadCommand(out int processId);
+                if (arguments is [ForwardingServer.Command, var user, var group])
+                {
+                    var owner = new Caller { User = new Sid(user), PrimaryGroup = new Sid(group) };
+                    forwarding.Serve(pipe, owner with { ProcessId = processId });
+                    return;
+                }
 
                 // As the system's own account: on a new volume nobody else may write.
                 var caller = new Caller { User = Sid.System, ProcessId = processId };

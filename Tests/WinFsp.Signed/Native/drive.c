@@ -1,19 +1,20 @@
 // drive.exe: uses a volume that a program has mounted with the simulated WinFsp.
 //
 //   drive X: write \dir\a.txt < file
+//   drive run PROGRAM [ARGUMENTS]          (run.c)
 //
 // Commands are understood by that program, which also says when it wants input (DriveConnection.cs, DriveCommands.cs).
 
+#include "drive.h"
 #include <stdio.h>
 #include <stdlib.h>
 #include <wchar.h>
-#include <windows.h>
 
-enum { WANTS_INPUT = -1, ENDED = -2, BUFFER_BYTES = 1 << 20, FAILED = 1, NOT_MOUNTED = 2 };
+enum { WANTS_INPUT = -1, ENDED = -2, BUFFER_BYTES = 1 << 20 };
 
 static char buffer[BUFFER_BYTES];
 
-static void fail(int code, const wchar_t *subject, const wchar_t *text)
+void fail(int code, const wchar_t *subject, const wchar_t *text)
 {
     fwprintf(stderr, L"drive: %ls %ls\n", subject, text);
     exit(code);
@@ -112,7 +113,9 @@ static int end(HANDLE pipe, const wchar_t *subject)
 int wmain(int count, wchar_t **arguments)
 {
     if (count < 3)
-        fail(FAILED, L"usage:", L"drive X: COMMAND [NAME...]; drive X: help lists the commands");
+        fail(FAILED, L"usage:", L"drive X: COMMAND [NAME...], drive X: help, or drive run PROGRAM [ARGUMENTS]");
+    if (wcscmp(arguments[1], L"run") == 0)
+        return run(arguments[2]);
     HANDLE pipe = connect_to(arguments[1]);
     send_command(pipe, count - 2, arguments + 2);
     while (1)
