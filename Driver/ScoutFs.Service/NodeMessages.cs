@@ -53,6 +53,9 @@ internal static partial class NodeMessages
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 
+    [LoggerMessage(2170, LogLevel.Warning, "{Warning}")]
+    public static partial void DeviceAtRisk(this ILogger log, string warning);
+
     [LoggerMessage(2109, LogLevel.Warning, "{Reason}")]
     public static partial void ReservationTrouble(this ILogger log, string reason);
 

@@ -2,6 +2,7 @@ using System;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service;
@@ -13,6 +14,7 @@ internal sealed partial class VolumeNode
     private static readonly TimeSpan DeviceCheckInterval = TimeSpan.FromSeconds(5);
 
     private ITimer? _deviceTimer;
+    private string[] _deviceWarnings = [];
     private volatile string? _removal;
 
     /// <summary>Checks a device for a permanent failure.</summary>
@@ -44,6 +46,11 @@ internal sealed partial class VolumeNode
                     + "copy if there is one, and run \"scoutfs check\".");
             }
 
+            string[] warnings =
+                [.. devices.OfType<RawBlockDevice>().Select(static device => device.FindWarning()).OfType<string>()];
+            foreach (string warning in warnings.Except(_deviceWarnings))
+                _log.DeviceAtRisk(warning);
+            _deviceWarnings = warnings;
             _ = _deviceTimer!.Change(DeviceCheckInterval, Timeout.InfiniteTimeSpan);
         }
         catch (ObjectDisposedException)

@@ -61,10 +61,12 @@ internal sealed class CliImages : IDisposable
     public IEnumerable<string> Names() => Directory.EnumerateFileSystemEntries(_directory)
         .Select(path => Path.GetFileName(path)!);
 
-    /// <summary>Makes or cuts a file.</summary>
+    /// <summary>Creates a sparse image, or changes the size of a file that exists.</summary>
     public static void SetLength(string path, long bytes)
     {
-        using var file = new FileStream(path, System.IO.FileMode.OpenOrCreate, FileAccess.Write);
+        if (!File.Exists(path))
+            BlockDevices.CreateImage(path, 4096);
+        using var file = new FileStream(path, System.IO.FileMode.Open, FileAccess.Write);
         file.SetLength(bytes);
     }
 

@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Devices;
 
@@ -20,6 +21,17 @@ public static class BlockDevices
         if (options.CreateSizeBytes is { } sizeBytes && ImageFile.Create(path, sizeBytes) is { } failure)
             return failure;
         return RawBlockDevice.Open(path, options);
+    }
+
+    /// <summary>Creates a sparse image file without opening it. On NTFS a file that is merely extended is not sparse.
+    /// </summary>
+    /// <param name="path">Must not exist.</param>
+    /// <param name="sizeBytes">A positive multiple of 4096.</param>
+    /// <exception cref="VolumeException">It cannot be created; nothing is left behind.</exception>
+    public static void CreateImage(string path, long sizeBytes)
+    {
+        if (ImageFile.Create(path, sizeBytes) is { } failure)
+            throw new VolumeException(failure.Error, failure.Message);
     }
 
     /// <summary>A device's name in any working directory: its absolute path, or its unique id.</summary>

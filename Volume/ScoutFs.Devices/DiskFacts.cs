@@ -98,21 +98,34 @@ internal sealed record DiskFacts
         };
     }
 
+    /// <summary>Reads only <see cref="Number"/>.</summary>
+    public static int? ReadNumber(IDiskAnswers disk) => NumberOf(Ask(disk, GetNumber, [], new byte[12], out _));
+
+    /// <summary>Reads only <see cref="IsOffline"/>.</summary>
+    public static bool? ReadIsOffline(IDiskAnswers disk) =>
+        Ask(disk, GetAttributes, [], new byte[16], out _) is { Length: 16 } attributes
+            ? (attributes[8] & 1) != 0
+            : null;
+
+    /// <summary>True for the Win32 errors with which a driver rejects a request that it does not know.</summary>
+    public static bool IsUnsupported(int error)
+    {
+        const int InvalidFunction = 1;
+        const int NotSupported = 50;
+        const int InvalidParameter = 87;
+        return error is InvalidFunction or NotSupported or InvalidParameter;
+    }
+
     /// <summary>STORAGE_PROPERTY_QUERY: the property, standard query, one more byte, padding.</summary>
     public static byte[] PropertyQuery(byte property) => [property, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     private static ReadOnlySpan<byte> Ask(
         IDiskAnswers disk, uint code, ReadOnlySpan<byte> question, byte[] room, out int failure)
     {
-        const int InvalidFunction = 1;
-        const int NotSupported = 50;
-        const int InvalidParameter = 87;
         failure = disk.Ask(code, question, room, out int answerBytes);
         if (failure == 0)
             return room.AsSpan(0, answerBytes);
-
-        // By these a driver says that it does not know the question.
-        if (failure is InvalidFunction or NotSupported or InvalidParameter)
+        if (IsUnsupported(failure))
             failure = 0;
         return [];
     }

@@ -16,7 +16,15 @@ internal static class DiskRules
     /// <summary>The setting that opens disks under any SAN policy.</summary>
     public const string AnyPolicyVariable = "SCOUTFS_ANY_SAN_POLICY";
 
+    /// <summary>Why a disk without partitions must not be online.</summary>
+    public const string OnlineRisk = "Windows treats an online disk without partitions as uninitialized, and Disk "
+        + "Management or a provisioning script can then overwrite the volume.";
+
     private const int OnlineAll = 1;
+
+    /// <summary>The PowerShell command that takes a disk offline.</summary>
+    public static string OfflineCommand(int number) =>
+        FormattableString.Invariant($"Set-Disk -Number {number} -IsOffline $true");
 
     /// <summary>Finds the first reason not to write to a disk.</summary>
     /// <param name="disk">What to call it.</param>
@@ -43,8 +51,7 @@ internal static class DiskRules
         string disk, DiskFacts facts, IReadOnlyList<string> volumes)
     {
         string names = string.Join(", ", volumes.Select(volume => volume.TrimEnd('\\')));
-        string takeOffline = FormattableString.Invariant(
-            $"take the disk offline: \"Set-Disk -Number {facts.Number} -IsOffline $true\".");
+        string takeOffline = $"take the disk offline: \"{OfflineCommand(facts.Number!.Value)}\".";
         if (facts.IsOffline != true && facts.PartitionCount > 0)
         {
             string what = facts.PartitionCount == 1 ? "a partition" : $"{facts.PartitionCount} partitions";
@@ -74,7 +81,15 @@ internal static class DiskRules
                 + $"cables; if it is well, {takeOffline}");
         }
 
-        return null;
+        if (facts.IsOffline != false)
+            return null;
+        string makeWritable = facts.IsReadOnly == true
+            ? FormattableString.Invariant($"; Set-Disk -Number {facts.Number} -IsReadOnly $false")
+            : "";
+        return DeviceOpenResult.Failed(
+            FsError.DeviceBusy,
+            $"{disk} is online. {OnlineRisk} Take it offline, in PowerShell as administrator: "
+            + $"\"{OfflineCommand(facts.Number.Value)}{makeWritable}\".");
     }
 
     private static DeviceOpenResult? FindProtection(string disk, DiskFacts facts) => facts.IsReadOnly != true

@@ -128,7 +128,7 @@ public sealed partial class RawBlockDevice
         public ValueTask<FsError> ReadAsync(
             long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
         {
-            var error = device.Check(offsetBytes, buffers, cancellationToken, out _);
+            var error = device.Check(offsetBytes, buffers, cancellationToken);
             return new(error == FsError.None ? device.ReadHere(offsetBytes, buffers) : error);
         }
 
@@ -136,18 +136,18 @@ public sealed partial class RawBlockDevice
             long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken)
         {
             var error = device.Check(offsetBytes, buffer.Span, isWrite: true, cancellationToken);
-            return new(error == FsError.None ? device.WriteHere(offsetBytes, buffer.Span) : error);
+            return new(error == FsError.None ? device.ChangeHere(new(offsetBytes, Source: buffer)) : error);
         }
 
         public ValueTask<FsError> WriteAsync(
             long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken)
         {
             var error = device.Check(offsetBytes, buffers, cancellationToken);
-            return new(error == FsError.None ? device.WriteHere(offsetBytes, buffers) : error);
+            return new(error == FsError.None ? device.ChangeHere(new(offsetBytes, Sources: buffers)) : error);
         }
 
         public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
-            new(device.IsWritable ? device.Flush() : FsError.ReadOnly);
+            new(device.IsWritable ? device.ChangeHere(default) : FsError.ReadOnly);
 
         public ValueTask DisposeAsync() => device.DisposeAsync();
     }

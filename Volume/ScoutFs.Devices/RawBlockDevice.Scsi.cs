@@ -1,6 +1,6 @@
 using System;
-using System.Collections.Generic;
 using System.IO;
+using System.Threading.Tasks;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Volume.Primitives;
 
@@ -12,19 +12,34 @@ public sealed partial class RawBlockDevice
     private const string ReservedText = "the disk is reserved, and this machine may not write to it: other nodes have "
         + "cut it off, or have the volume mounted with -o fence=scsi";
 
-    /// <summary>Opens all ways to the disk, for commands of its own.</summary>
-    /// <param name="paths">To be disposed of by the caller, before the device.</param>
-    /// <returns>Null; else a sentence that says why there are none.</returns>
-    public string? OpenScsiPaths(out IReadOnlyList<IScsiPath> paths)
+    private volatile WriteGate? _gate;
+
+    /// <summary>Opens the paths to the disk, for SCSI commands.</summary>
+    /// <param name="refusal">Why there are none, or empty.</param>
+    /// <returns>The paths, to be disposed of before the device; or null.</returns>
+    internal IScsiPathSet? OpenScsiPaths(out string refusal)
     {
-        paths = [];
+        refusal = IsImage ? $"{Name} is an image file, which nobody can reserve." : "";
         if (IsImage)
-            return $"{Name} is an image file, which nobody can reserve.";
-        if (!OperatingSystem.IsWindows())
-            return LinuxScsiPath.Open(Name, out paths);
-        paths = [new WindowsScsiPath(Name, _handle)];
-        return null;
+            return null;
+        return OperatingSystem.IsWindows()
+            ? new WindowsScsiPath(
+                Name, new WindowsDiskAnswers(_handle), new WindowsDisks(), DiskReservation.CommandTimeout)
+            : LinuxScsiPaths.Open(Name, out refusal);
     }
+
+    /// <summary>Sends all later writes, flushes and discards through a gate. Call it before the first write.</summary>
+    /// <returns>Null on Windows, where a disk that is used with reservations has only one path.</returns>
+    internal WriteGate? GateWrites() => _threads is null ? null : _gate ??= new WriteGate();
+
+    /// <summary>Starts a write, flush or discard on a transfer thread.</summary>
+    private ValueTask<FsError> ChangeAsync(TransferThreads threads, in TransferRequest request) =>
+        _gate?.RunAsync((threads, request), static state => state.threads.RunAsync(state.request))
+        ?? threads.RunAsync(request);
+
+    /// <summary>Runs a write or flush on the calling thread.</summary>
+    private FsError ChangeHere(in TransferRequest request) =>
+        _gate?.Run((device: this, request), static state => state.device.RunHere(state.request)) ?? RunHere(request);
 
     private FsError FailReserved(string verb, long offsetBytes)
     {

@@ -14,14 +14,16 @@ public sealed partial class RawBlockDevice
 {
     private const int MaxShortPath = 248;
 
+    private bool _isCacheChecked;
+    private string? _cacheWarning;
+
     [SupportedOSPlatform("windows")]
     private static DeviceOpenResult OpenOnWindows(string name, DeviceOpenOptions options)
     {
         var gate = new DiskGate(new WindowsDisks());
         if (gate.Find(name, out string path) is { } notFound)
             return notFound;
-        bool isDevicePath = path.StartsWith(@"\\.\", StringComparison.Ordinal)
-            || path.StartsWith(@"\\?\", StringComparison.Ordinal);
+        bool isDevicePath = WindowsPaths.IsDevice(path);
         if (!isDevicePath && Directory.Exists(path))
         {
             string volume = path.Length is 2 or 3 && path[1] == ':' ? $@" (the volume itself is \\.\{path[..2]})" : "";
@@ -142,6 +144,8 @@ public sealed partial class RawBlockDevice
         string full = Path.GetFullPath(path);
         if (full.Length < MaxShortPath)
             return full;
+        if (WindowsPaths.HasPrefix(full))
+            return @"\\?\" + full[4..];
         return full.StartsWith(@"\\", StringComparison.Ordinal) ? @"\\?\UNC" + full[1..] : @"\\?\" + full;
     }
 
@@ -178,14 +182,26 @@ public sealed partial class RawBlockDevice
         };
     }
 
-    // Where a file cannot have holes, zeros would be written to it instead. Disks are left alone: what Windows offers
-    // for them wants to know of a file system that it mounts itself.
+    [SupportedOSPlatform("windows")]
+    private string? WarningOnWindows()
+    {
+        // Only once: Windows sends commands to the disk for this query.
+        var disk = new WindowsDiskAnswers(_handle);
+        if (!_isCacheChecked)
+            (_cacheWarning, _isCacheChecked) = (WindowsDiskControl.FindDroppedFlushes(Name, disk), true);
+        return WindowsDiskControl.FindOnline(Name, disk) ?? _cacheWarning;
+    }
+
+    // Where a file cannot have holes, zeros would be written to it instead. Of other devices only whole disks are
+    // trimmed: on them an offset cannot be misunderstood.
     [SupportedOSPlatform("windows")]
     private static bool CanDiscardOnWindows(SafeFileHandle handle, bool isImage)
     {
         try
         {
-            return isImage && (File.GetAttributes(handle) & FileAttributes.SparseFile) != 0;
+            return isImage
+                ? (File.GetAttributes(handle) & FileAttributes.SparseFile) != 0
+                : DiskFacts.ReadNumber(new WindowsDiskAnswers(handle)) is not null;
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
@@ -196,6 +212,16 @@ public sealed partial class RawBlockDevice
     [SupportedOSPlatform("windows")]
     private FsError DiscardOnWindows(long offsetBytes, long countBytes)
     {
+        if (!IsImage)
+        {
+            if (!CanDiscardOnWindows(_handle, isImage: false))
+                return FsError.Unsupported;
+            int error = WindowsDiskControl.Trim(new WindowsDiskAnswers(_handle), offsetBytes, countBytes);
+            return error == 0 ? FsError.None
+                : DiskFacts.IsUnsupported(error) ? FsError.Unsupported
+                : Fail("discard blocks of", offsetBytes, error);
+        }
+
         // FILE_ZERO_DATA_INFORMATION { offset, first byte behind }
         Span<byte> range = stackalloc byte[16];
         BinaryPrimitives.WriteInt64LittleEndian(range, offsetBytes);

@@ -31,6 +31,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     private readonly SafeFileHandle _handle;
     private readonly TransferThreads? _threads;
+    private readonly CoalescedTransfers _coalesced;
     private readonly bool _mayHaveHoles;
     private volatile string? _lastIoError;
     private volatile string? _trouble;
@@ -46,6 +47,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         Note = note;
         _handle = handle;
         _mayHaveHoles = isImage;
+        _coalesced = new CoalescedTransfers(ReadFullyAsync, WriteFullyAsync);
         Blocking = this;
         if (OperatingSystem.IsLinux())
         {
@@ -107,11 +109,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     public ValueTask<FsError> ReadAsync(
         long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
     {
-        var error = Check(offsetBytes, buffers, cancellationToken, out long totalBytes);
+        var error = Check(offsetBytes, buffers, cancellationToken);
         if (error != FsError.None)
             return new(error);
-        return _threads?.RunAsync(new(offsetBytes, Targets: buffers))
-            ?? ReadFullyAsync(offsetBytes, buffers, totalBytes);
+        return _threads?.RunAsync(new(offsetBytes, Targets: buffers)) ?? _coalesced.ReadAsync(offsetBytes, buffers);
     }
 
     /// <inheritdoc/>
@@ -121,7 +122,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         var error = Check(offsetBytes, buffer.Span, isWrite: true, cancellationToken);
         if (error != FsError.None)
             return new(error);
-        return _threads?.RunAsync(new(offsetBytes, Source: buffer)) ?? WriteFullyAsync(offsetBytes, buffer);
+        return _threads is null
+            ? WriteFullyAsync(offsetBytes, buffer)
+            : ChangeAsync(_threads, new(offsetBytes, Source: buffer));
     }
 
     /// <inheritdoc/>
@@ -131,7 +134,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         var error = Check(offsetBytes, buffers, cancellationToken);
         if (error != FsError.None)
             return new(error);
-        return _threads?.RunAsync(new(offsetBytes, Sources: buffers)) ?? WriteFullyAsync(offsetBytes, buffers);
+        return _threads is null
+            ? _coalesced.WriteAsync(offsetBytes, buffers)
+            : ChangeAsync(_threads, new(offsetBytes, Sources: buffers));
     }
 
     /// <inheritdoc/>
@@ -141,7 +146,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             return new(FsError.ReadOnly);
 
         // Blocks for as long as the disk takes, and Windows has no asynchronous form of it.
-        return _threads?.RunAsync(default) ?? new(Task.Run(Flush, CancellationToken.None));
+        return _threads is null ? new(Task.Run(Flush, CancellationToken.None)) : ChangeAsync(_threads, default);
     }
 
     /// <inheritdoc/>
@@ -150,8 +155,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         var error = Check(offsetBytes, countBytes, isWrite: true, cancellationToken);
         if (error != FsError.None || countBytes == 0)
             return new(error);
-        return _threads?.RunAsync(new(offsetBytes, DiscardBytes: countBytes))
-            ?? new(Task.Run(() => DiscardHere(offsetBytes, countBytes), CancellationToken.None));
+        return _threads is null
+            ? new(Task.Run(() => DiscardHere(offsetBytes, countBytes), CancellationToken.None))
+            : ChangeAsync(_threads, new(offsetBytes, DiscardBytes: countBytes));
     }
 
     /// <inheritdoc/>
@@ -174,6 +180,11 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         endBytes = Math.Min(SizeBytes, RoundDown(endBytes + Alignment - 1));
         return found.Value && startBytes < endBytes;
     }
+
+    /// <summary>Checks for a setting of the operating system that puts the device's data at risk without stopping its
+    /// use. May block on a disk that does not respond. Not thread-safe.</summary>
+    /// <returns>A warning that says what to do, or null.</returns>
+    public string? FindWarning() => OperatingSystem.IsWindows() && IsWritable && !IsImage ? WarningOnWindows() : null;
 
     /// <summary>Closes the device. Does not flush: a volume's writer decides what has to be durable.</summary>
     public ValueTask DisposeAsync()
@@ -212,13 +223,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         return error == FsError.None && !IsAligned(buffer) ? FsError.Misaligned : error;
     }
 
-    private FsError Check(
-        long offsetBytes,
-        IReadOnlyList<Memory<byte>> buffers,
-        CancellationToken cancellationToken,
-        out long totalBytes)
+    private FsError Check(long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken)
     {
-        totalBytes = 0;
+        long totalBytes = 0;
         bool isAligned = true;
         for (int i = 0; i < buffers.Count; i++)
         {
@@ -293,70 +300,12 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<FsError> ReadFullyAsync(
-        long offsetBytes, IReadOnlyList<Memory<byte>> buffers, long totalBytes)
-    {
-        long got = 0;
-        if (buffers.Count <= MaxBuffersPerCall)
-        {
-            try
-            {
-                got = await RandomAccess.ReadAsync(_handle, buffers, offsetBytes, CancellationToken.None);
-            }
-            catch (Exception e) when (IsDeviceFailure(e))
-            {
-                return FailRead(offsetBytes, e);
-            }
-        }
-
-        // The rest of a short transfer, buffer by buffer.
-        for (int i = 0; got < totalBytes && i < buffers.Count; i++)
-        {
-            var buffer = buffers[i];
-            int done = (int)Math.Min(got, buffer.Length);
-            var error = await ReadFullyAsync(offsetBytes + done, buffer[done..]);
-            if (error != FsError.None)
-                return error;
-            offsetBytes += buffer.Length;
-            got -= done;
-            totalBytes -= buffer.Length;
-        }
-
-        return FsError.None;
-    }
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FsError> WriteFullyAsync(long offsetBytes, ReadOnlyMemory<byte> buffer)
     {
         try
         {
             // RandomAccess continues short writes itself.
             await RandomAccess.WriteAsync(_handle, buffer, offsetBytes, CancellationToken.None);
-            return FsError.None;
-        }
-        catch (Exception e) when (IsDeviceFailure(e))
-        {
-            return Fail("write", offsetBytes, e);
-        }
-    }
-
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<FsError> WriteFullyAsync(long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers)
-    {
-        try
-        {
-            if (buffers.Count <= MaxBuffersPerCall)
-            {
-                await RandomAccess.WriteAsync(_handle, buffers, offsetBytes, CancellationToken.None);
-                return FsError.None;
-            }
-
-            for (int i = 0; i < buffers.Count; i++)
-            {
-                await RandomAccess.WriteAsync(_handle, buffers[i], offsetBytes, CancellationToken.None);
-                offsetBytes += buffers[i].Length;
-            }
-
             return FsError.None;
         }
         catch (Exception e) when (IsDeviceFailure(e))

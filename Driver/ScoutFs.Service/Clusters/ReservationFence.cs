@@ -77,6 +77,7 @@ internal sealed class ReservationFence : IFenceAgent
             var answer = await Task.Run(disk.Register, CancellationToken.None);
             if (!answer.IsHeld)
             {
+                // Register has already undone its own part.
                 foreach (var earlier in _disks.TakeWhile(other => other != disk))
                     _ = await Task.Run(earlier.Leave, CancellationToken.None);
                 throw Impossible(answer.Text);
@@ -91,22 +92,23 @@ internal sealed class ReservationFence : IFenceAgent
     public async Task WatchAsync(Action<string> isolate, CancellationToken cancellationToken)
     {
         _isolate = isolate;
-        string last = "";
+        string[] last = ["", ""];
         try
         {
             while (true)
             {
-                foreach (var disk in _disks)
+                for (int i = 0; i < _disks.Length; i++)
                 {
-                    var answer = await Task.Run(disk.Look, cancellationToken);
+                    var answer = await Task.Run(_disks[i].Look, cancellationToken);
                     if (answer.State == ReservationState.Lost)
                     {
                         isolate(answer.Text);
                         return;
                     }
 
-                    if (!answer.IsHeld && answer.Text != last)
-                        _log.ReservationTrouble(last = answer.Text);
+                    if (answer.Text.Length > 0 && answer.Text != last[i])
+                        _log.ReservationTrouble(answer.Text);
+                    last[i] = answer.Text;
                 }
 
                 await Task.Delay(LookInterval, _time, cancellationToken);

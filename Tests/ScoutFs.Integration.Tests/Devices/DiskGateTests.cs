@@ -55,11 +55,13 @@ public sealed class DiskGateTests
         Require(_gate.Find(Id, out _), FsError.Invalid, "Disks 4 and 5 have the same id", "MPIO");
     }
 
-    [Test]
-    public void Check_DiskOnlineWithoutPartitions_IsGood()
+    [TestCase(false, "\"Set-Disk -Number 3 -IsOffline $true\"")]
+    [TestCase(true, "\"Set-Disk -Number 3 -IsOffline $true; Set-Disk -Number 3 -IsReadOnly $false\"")]
+    public void Check_DiskOnlineWithoutPartitions_IsRefusedForWriting(bool isReadOnly, string command)
     {
-        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits));
-        Assert.That(Check(Id, 3), Is.Null);
+        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits)).Online(isReadOnly);
+        Require(Check(Id, 3), FsError.DeviceBusy, "(disk 3) is online", command);
+        Assert.That(_gate.Check(Id, DiskGate.PathOf(3), DeviceOpenOptions.ForReading), Is.Null);
     }
 
     [Test]
@@ -74,7 +76,7 @@ public sealed class DiskGateTests
     [Test]
     public void Check_DiskOnlineWithPartitions_IsRefusedWithItsVolumes()
     {
-        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits))
+        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits)).Online()
             .With(DiskFacts.GetLayout, TestWindowsDisks.Layout(1, 1, 2));
         _machine.AddVolume("a", [@"F:\"], 3);
         _machine.AddVolume("b", [@"E:\", @"D:\mnt\"], 2, 3);
@@ -146,7 +148,7 @@ public sealed class DiskGateTests
     [Test]
     public void Check_DiskThatCannotTellItsState_IsRefused()
     {
-        _ = _machine.AddDisk(3).Failing(DiskFacts.GetLayout, 1117);
+        _ = _machine.AddDisk(3).Online().Failing(DiskFacts.GetLayout, 1117);
         Require(Check(@"\\.\PhysicalDrive3", 3), FsError.Io, "Windows cannot tell whether", "Set-Disk -Number 3");
     }
 

@@ -356,6 +356,68 @@ public sealed class RawBlockDeviceTests
         Assert.That(device.FindLoss(), Does.StartWith($"{device.Name} was made smaller while it was in use, from "));
     }
 
+    // Linux sets the size of a deleted disk to zero; a loop device can be made to look the same.
+    [Test]
+    [Platform("Linux")]
+    public async Task FindLoss_DiskIsDeleted_ReportsRemovalPermanently([Values(0, 1 << 20)] int sizeBytes)
+    {
+        await using var disk = TestDisk.Create(DiskKind.Loop, SizeBytes);
+        await using var device = disk.Open(DeviceOpenOptions.ForWriting);
+        await ResizeAsync(sizeBytes);
+        Assert.That(device.FindLoss(), Does.Contain(sizeBytes == 0 ? "was disconnected or removed" : "made smaller"));
+        await ResizeAsync(SizeBytes);
+        Assert.That(device.IsRemoved, Is.EqualTo(sizeBytes == 0));
+        Assert.That(await device.WriteAsync(0, Rent(), default), Is.EqualTo(FsError.Io));
+
+        async Task ResizeAsync(long bytes)
+        {
+            await TruncateAsync(disk.ImagePath, bytes);
+            Assert.That(TestDisk.TryRun("losetup", out string text, "--set-capacity", disk.Path), Is.True, text);
+        }
+    }
+
+    [Test]
+    public void IsRemoval_ErrorNumbers_LeaveOutThoseThatMayPass()
+    {
+        Assert.That(Array.FindAll([2, 21, 55, 121, 170, 433, 1006, 1117, 1167], RawBlockDevice.IsRemovalOnWindows),
+            Is.EqualTo(new[] { 2, 55, 433, 1006, 1167 }));
+        Assert.That(Array.FindAll([5, 6, 19, 28, 52], RawBlockDevice.IsRemovalOnLinux), Is.EqualTo(new[] { 6, 19 }));
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task Changes_BehindASealedGate_NeverReachTheDevice()
+    {
+        MakeImage("a.img");
+        await using var device = TestDisk.OpenPath(At("a.img"), DeviceOpenOptions.ForWriting);
+        var gate = device.GateWrites()!;
+        var block = Rent();
+        Assert.That(await ChangeAsync(), Is.All.EqualTo(FsError.None));
+        gate.Seal();
+        Assert.That(await ChangeAsync(), Is.All.EqualTo(FsError.Isolated));
+        Assert.That(await device.ReadAsync(0, block, default), Is.EqualTo(FsError.None));
+
+        async Task<FsError[]> ChangeAsync() =>
+        [
+            await device.WriteAsync(0, block, default),
+            await device.WriteAsync(0, [block, block], default),
+            await device.FlushAsync(default),
+            await device.DiscardAsync(0, 4096, default),
+            await device.Blocking.WriteAsync(0, block, default),
+            await device.Blocking.WriteAsync(0, [block, block], default),
+            await device.Blocking.FlushAsync(default),
+        ];
+    }
+
+    [Test]
+    [Platform("Win")]
+    public async Task Open_FileWithTheLongPathPrefix_IsAnImage()
+    {
+        MakeImage("a.img");
+        await using var device = TestDisk.OpenPath(@"\\?\" + At("a.img"), DeviceOpenOptions.ForWriting);
+        Assert.That(device.IsImage, Is.True);
+    }
+
     [Test]
     public async Task Discard_OfAnImage_MakesAHole()
     {
@@ -508,11 +570,7 @@ public sealed class RawBlockDeviceTests
 
     private string At(string name) => Path.Combine(_folder.FullName, name);
 
-    private void MakeImage(string name)
-    {
-        using var file = File.Create(At(name));
-        file.SetLength(SizeBytes);
-    }
+    private void MakeImage(string name) => BlockDevices.CreateImage(At(name), SizeBytes);
 
     private Memory<byte> Rent() => _blocks.Rent();
 }

@@ -62,8 +62,7 @@ internal sealed class TestDisk : IAsyncDisposable
             ? Directory.CreateDirectory(System.IO.Path.Combine(SharedMemory, System.IO.Path.GetRandomFileName()))
             : Directory.CreateTempSubdirectory("scoutfs-");
         string path = System.IO.Path.Combine(folder.FullName, "disk.img");
-        using (var file = File.Create(path))
-            file.SetLength(sizeBytes);
+        CliImages.SetLength(path, sizeBytes);
         if (kind != DiskKind.Loop)
             return new TestDisk(kind, sizeBytes, folder, path, null);
         RequireRoot();

@@ -18,6 +18,11 @@ internal sealed class TestDiskAnswers : IDiskAnswers
     /// <summary>Handles that are open on it.</summary>
     public int OpenCount { get; set; }
 
+    public byte[] LastQuestion { get; private set; } = [];
+
+    public TestDiskAnswers Online(bool isReadOnly = false) =>
+        With(DiskFacts.GetAttributes, TestWindowsDisks.Attributes(isOffline: false, isReadOnly));
+
     public TestDiskAnswers With(uint code, byte[] answer, byte property = 0)
     {
         _answers[(code, property)] = answer;
@@ -34,6 +39,7 @@ internal sealed class TestDiskAnswers : IDiskAnswers
     public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes)
     {
         answerBytes = 0;
+        LastQuestion = question.ToArray();
         if (_failures.TryGetValue(code, out int error))
             return error;
         if (!_answers.TryGetValue((code, question.Length > 0 ? question[0] : (byte)0), out byte[]? known))
@@ -60,7 +66,7 @@ internal sealed class TestWindowsDisks : IWindowsDisks
     /// <summary>Handles that nobody has closed.</summary>
     public int OpenCount => _things.Values.Distinct().Sum(thing => thing.OpenCount);
 
-    /// <summary>Adds a disk of 1 TiB: online, writable, nothing on it.</summary>
+    /// <summary>Adds a disk of 1 TiB: offline, writable, nothing on it.</summary>
     public TestDiskAnswers AddDisk(int number, params byte[][] ids)
     {
         var disk = new TestDiskAnswers()
@@ -68,7 +74,7 @@ internal sealed class TestWindowsDisks : IWindowsDisks
             .With(DiskFacts.QueryProperty, IdPage(ids), DiskFacts.IdPage)
             .With(DiskFacts.QueryProperty, Description("MSFT    ", "Virtual HD      ", " 0042 "), DiskFacts.Description)
             .With(DiskFacts.GetGeometry, [.. Words(1000, 0, 12, 255, 63, 512), .. Long(1L << 40)])
-            .With(DiskFacts.GetAttributes, Attributes(isOffline: false, isReadOnly: false))
+            .With(DiskFacts.GetAttributes, Attributes(isOffline: true, isReadOnly: false))
             .With(DiskFacts.GetLayout, Layout(kind: 2));
         string path = $@"\\?\scsi#disk&ven_msft#{number}#{{53f56307-b6bf-11d0-94f2-00a0c91efb8b}}";
         _disks.Add(path);

@@ -21,6 +21,7 @@ public sealed class WindowsDiskListTests
         Assert.That(disks[0] with { Ids = [] }, Is.EqualTo(new MachineDisk(@"\\.\PhysicalDrive0", 1L << 40)
         {
             Number = 0,
+            IsOffline = true,
             Model = "MSFT Virtual HD",
         }));
         Assert.That(disks[1].Fault, Does.StartWith("Disks 1 and 2 have the same id"));

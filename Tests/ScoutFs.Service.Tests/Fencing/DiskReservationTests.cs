@@ -1,4 +1,5 @@
 using System;
+using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
 
@@ -78,6 +79,38 @@ internal sealed class DiskReservationTests
         var answer = new DiskReservation("disk", [_disk.Connect("a")], A).Register();
         Assert.That(answer.State, Is.EqualTo(ReservationState.Impossible));
         Assert.That(answer.Text, Does.Contain("reserved by another program (type 3)"));
+    }
+
+    [Test]
+    public void Register_FailsAfterTheKeyWasRegistered_RemovesIt()
+    {
+        // Other software reserves the disk once this host has registered.
+        _disk.Before = _ =>
+        {
+            if (_disk.Keys.Contains(A))
+                _disk.ReserveFor("x", 77, type: 3);
+        };
+        Assert.That(new DiskReservation("disk", [_disk.Connect("a")], A).Register().IsHeld, Is.False);
+        Assert.That(_disk.Keys, Is.EqualTo(new[] { 77UL }));
+    }
+
+    [Test]
+    public void Register_ReservedByOtherSoftwareOnThisHost_LeavesItsKey()
+    {
+        _disk.ReserveFor("a", 77, type: 3);
+        Assert.That(new DiskReservation("disk", [_disk.Connect("a")], A).Register().IsHeld, Is.False);
+        Assert.That(_disk.Reservation?.Key, Is.EqualTo(77));
+    }
+
+    [Test]
+    public void Look_KeyReturnsAfterTheFenceWasSeen_StaysLost()
+    {
+        var dsm = _disk.ConnectThroughDsm("a");
+        var a = new DiskReservation("disk", [dsm], A);
+        Assert.That(a.Register().IsHeld && Join("b", B).Fence(A).IsHeld, Is.True);
+        Assert.That(a.Look().State, Is.EqualTo(ReservationState.Lost));
+        dsm.RestorePath("a");
+        Assert.That((a.Look().State, a.Fence(B).State), Is.EqualTo((ReservationState.Lost, ReservationState.Lost)));
     }
 
     [TestCase(true)]
@@ -192,21 +225,21 @@ internal sealed class DiskReservationTests
         var folder = System.IO.Directory.CreateTempSubdirectory("scoutfs-");
         try
         {
-            Assert.That(LinuxScsiPath.FindNames("/dev/sdb", folder.FullName, out var names), Is.Null);
+            Assert.That(LinuxScsiPaths.FindNames("/dev/sdb", folder.FullName, out var names), Is.Null);
             Assert.That(names, Is.EqualTo(new[] { "/dev/sdb" }));
 
             var map = folder.CreateSubdirectory("dm");
             foreach (string way in new[] { "sdd", "sdc", "cciss!c0d0" })
                 _ = folder.CreateSubdirectory("slaves/" + way);
             System.IO.File.WriteAllText(map.FullName + "/uuid", "mpath-3600\n");
-            Assert.That(LinuxScsiPath.FindNames("/dev/dm-0", folder.FullName, out names), Is.Null);
+            Assert.That(LinuxScsiPaths.FindNames("/dev/dm-0", folder.FullName, out names), Is.Null);
             Assert.That(names, Is.EqualTo(new[] { "/dev/cciss/c0d0", "/dev/sdc", "/dev/sdd" }));
 
             System.IO.File.WriteAllText(map.FullName + "/uuid", "LVM-3600\n");
             Assert.That(
-                LinuxScsiPath.FindNames("/dev/dm-0", folder.FullName, out _), Does.Contain("is a logical volume"));
+                LinuxScsiPaths.FindNames("/dev/dm-0", folder.FullName, out _), Does.Contain("is a logical volume"));
             System.IO.File.WriteAllText(folder.FullName + "/partition", "1\n");
-            Assert.That(LinuxScsiPath.FindNames("/dev/sdb1", folder.FullName, out _), Does.Contain("is a partition"));
+            Assert.That(LinuxScsiPaths.FindNames("/dev/sdb1", folder.FullName, out _), Does.Contain("is a partition"));
         }
         finally
         {

@@ -72,6 +72,44 @@ internal sealed class IscsiClusterTests
     }
 
     [Test]
+    public async Task ReplacedPath_OfTheTarget_IsRegisteredUntilTheHostIsFenced()
+    {
+        using var first = _target.Connect("first", 1);
+        using var second = _target.Connect("second", 1);
+        using var third = _target.Connect("third", 1);
+        using var other = _target.Connect("other", 1);
+        List<IScsiPath> paths = [first];
+        var gate = new WriteGate();
+        var a = new DiskReservation("disk", new FixedScsiPaths(paths), 0xa, gate);
+        var b = new DiskReservation("disk", [other], 0xb);
+        Assert.That(a.Register().IsHeld && b.Register().IsHeld, Is.True);
+        Assert.That(await WriteOnlyPathAsync(second), Is.EqualTo(FsError.None));
+        var admin = new VolumeReservations([new DiskReservation("disk", [third], 0)], []);
+        Assert.That(admin.Read()[0].Keys, Is.EquivalentTo(new ulong[] { 0xa, 0xa, 0xb }));
+
+        Assert.That(b.Fence(0xa).IsHeld, Is.True);
+        Assert.That(await WriteOnlyPathAsync(third), Is.EqualTo(FsError.Isolated));
+        Assert.That(b.Leave().IsHeld, Is.True);
+        Assert.That(admin.Clear(isForced: false)[0].Keys, Is.EqualTo(new[] { DiskReservation.KeptKey }));
+        Assert.That(admin.Read()[0] is { Keys: [], Type: 0 }, Is.True);
+        Assert.That(await first.WriteAsync(0, new byte[4096], default), Is.EqualTo(FsError.None));
+
+        // A clean unmount also removes the registration of a path that is gone.
+        gate = new WriteGate();
+        a = new DiskReservation("disk", new FixedScsiPaths(paths), 0xc, gate);
+        Assert.That(a.Register().IsHeld, Is.True);
+        Assert.That(await WriteOnlyPathAsync(second), Is.EqualTo(FsError.None));
+        Assert.That(a.Leave(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(admin.Read()[0] is { Keys: [], Type: 0 }, Is.True);
+
+        ValueTask<FsError> WriteOnlyPathAsync(IscsiDisk path)
+        {
+            paths[0] = path;
+            return gate.RunAsync(path, static disk => disk.WriteAsync(0, new byte[4096], default));
+        }
+    }
+
+    [Test]
     public async Task MachineWithTheLinuxModule_AndANodeOfOurs_FenceEachOther()
     {
         using var linux = _target.Connect("linux", 1);

@@ -8,6 +8,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Devices;
 
 namespace ScoutFs.Service.Tests.Fencing;
 
@@ -61,8 +62,7 @@ internal sealed class IscsiTarget : IAsyncDisposable
             foreach (var (sizeBytes, number) in sizesBytes.Select((size, index) => (size, index + 1)))
             {
                 string image = Path.Combine(target._folder.FullName, $"disk{number}.img");
-                await using (var file = File.Create(image))
-                    file.SetLength(sizeBytes);
+                BlockDevices.CreateImage(image, sizeBytes);
                 await target.ControlAsync(
                     "logicalunit", "new", "--tid", "1", "--lun", $"{number}", "--backing-store", image);
             }

@@ -25,6 +25,9 @@ internal sealed class ReservableDisk
     /// <summary>It knows reservations at all.</summary>
     public bool IsReservable { get; init; } = true;
 
+    /// <summary>READ KEYS lists a key once however many paths have it, against the standard.</summary>
+    public bool ListsKeysOnce { get; init; }
+
     /// <summary>Called before each command, with its number.</summary>
     public Action<int> Before { get; set; } = static _ => { };
 
@@ -40,6 +43,9 @@ internal sealed class ReservableDisk
 
     /// <summary>A way to the disk, of some machine.</summary>
     public IScsiPath Connect(string way) => new Path(this, way);
+
+    /// <summary>The paths of a Windows host, behind MPIO.</summary>
+    public Dsm ConnectThroughDsm(params string[] ways) => new(this, ways);
 
     /// <summary>Whether a write that comes by a way is taken.</summary>
     public bool TakesWriteFrom(string way) => _holder is null || _registered.ContainsKey(way);
@@ -90,6 +96,10 @@ internal sealed class ReservableDisk
                 return true;
             case 1:
                 return _holder == way && _type == type;
+            case 3:
+                _registered.Clear();
+                _holder = null;
+                break;
             case 4 or 5:
                 string[] removed = [.. _registered.Where(pair => pair.Value == actionKey).Select(pair => pair.Key)];
                 if (removed.Length == 0)
@@ -121,7 +131,8 @@ internal sealed class ReservableDisk
 
     private int Answer(int action, ReadOnlySpan<byte> command, Span<byte> answer)
     {
-        var keys = action == 0 ? [.. _registered.Values] : _holder is null ? [] : new[] { _registered[_holder] };
+        var listed = ListsKeysOnce ? _registered.Values.Distinct() : _registered.Values;
+        var keys = action == 0 ? [.. listed] : _holder is null ? [] : new[] { _registered[_holder] };
         byte[] all = new byte[8 + (keys.Length * (action == 0 ? 8 : 16))];
         BinaryPrimitives.WriteUInt32BigEndian(all, _generation);
         BinaryPrimitives.WriteInt32BigEndian(all.AsSpan(4), all.Length - 8);
@@ -136,6 +147,37 @@ internal sealed class ReservableDisk
 
     private static ScsiReply Check(byte key, ushort code) => ScsiReply.Of(
         2, [0x70, 0, key, 0, 0, 0, 0, 10, 0, 0, 0, 0, (byte)(code >> 8), (byte)code, 0, 0, 0, 0], 0);
+
+    /// <summary>Microsoft's device-specific module. It registers on all paths and remembers the key until this host
+    /// unregisters or clears; a preemption does not make it forget.</summary>
+    internal sealed class Dsm(ReservableDisk disk, string[] ways) : IScsiPath
+    {
+        private ulong _remembered;
+
+        public string Name => "MPIO disk";
+
+        /// <summary>A path recovers, and gets the remembered key without a look at the disk's keys.</summary>
+        public void RestorePath(string way)
+        {
+            if (_remembered != 0)
+                _ = disk.TryChange(way, action: 6, type: 0, _remembered);
+        }
+
+        public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
+        {
+            var reply = disk.Execute(ways[0], command, parameters, answer);
+            if (command[0] != 0x5f || reply.Outcome != ScsiOutcome.Done || command[1] is not (0 or 3 or 6))
+                return reply;
+            _remembered = command[1] == 3 ? 0 : BinaryPrimitives.ReadUInt64BigEndian(parameters[8..]);
+            foreach (string way in ways[1..])
+                _ = disk.TryChange(way, action: 6, type: 0, _remembered);
+            return reply;
+        }
+
+        public void Dispose()
+        {
+        }
+    }
 
     private sealed class Path(ReservableDisk disk, string way) : IScsiPath
     {

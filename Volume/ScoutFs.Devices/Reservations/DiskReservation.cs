@@ -43,7 +43,7 @@ public readonly record struct ReservationAnswer(ReservationState State, string T
 /// <para>Commands block for seconds when a disk does not answer: never from a thread that others wait for. Any thread;
 /// calls wait for each other.</para>
 /// </remarks>
-public sealed class DiskReservation : IDisposable
+public sealed partial class DiskReservation : IDisposable
 {
     /// <summary>Key of a machine that has left, and whose reservation is there to be taken over.</summary>
     public const ulong LeftKey = 0x73636f757466_7321;
@@ -51,16 +51,24 @@ public sealed class DiskReservation : IDisposable
     /// <summary>Key of a machine that has left after it fenced others, which may still live.</summary>
     public const ulong KeptKey = 0x73636f757466_732b;
 
+    /// <summary>How long one command may take before another path is tried. A fence must not take longer than an
+    /// election.</summary>
+    internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
+
     // Others change reservations at the same time, each a few times.
     private const int MostTurns = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
+    private static readonly ScsiReply NoPath = new(ScsiOutcome.Failed, Text: "there is no path to it");
 
     private readonly ulong _key;
-    private readonly IReadOnlyList<IScsiPath> _paths;
+    private readonly IScsiPathSet _source;
+    private readonly WriteGate? _gate;
 
     // Guarded by _latch.
     private readonly Lock _latch = new();
+    private IReadOnlyList<IScsiPath> _paths = [];
+    private ReservationAnswer? _loss;
     private int _working;
     private bool _isLasting = true;
     private bool _hasFenced;
@@ -70,11 +78,19 @@ public sealed class DiskReservation : IDisposable
     /// <param name="paths">All ways to it, at least one; disposed of with this.</param>
     /// <param name="key">Number of the mount.</param>
     public DiskReservation(string name, IReadOnlyList<IScsiPath> paths, ulong key)
+        : this(name, new FixedScsiPaths(paths), key) => ArgumentOutOfRangeException.ThrowIfZero(paths.Count);
+
+    /// <summary>Prepares it for paths that may change; nothing is sent yet.</summary>
+    /// <param name="name">Name of the disk, for messages.</param>
+    /// <param name="paths">The paths to it; disposed of with this.</param>
+    /// <param name="key">Mount ID.</param>
+    /// <param name="gate">Every write of the mount passes it. Null: new paths are never registered.</param>
+    public DiskReservation(string name, IScsiPathSet paths, ulong key, WriteGate? gate = null)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(paths.Count);
         Name = name;
-        _paths = paths;
+        _source = paths;
         _key = key;
+        _gate = gate;
     }
 
     /// <summary>Name of the disk.</summary>
@@ -90,19 +106,26 @@ public sealed class DiskReservation : IDisposable
     /// <summary>Opens all ways to a device, which stays the caller's; null and a sentence: it is no disk.</summary>
     public static DiskReservation? Open(IBlockDevice device, ulong key, out string refusal)
     {
-        IReadOnlyList<IScsiPath> paths = [];
-        refusal = device is RawBlockDevice raw ? raw.OpenScsiPaths(out paths) ?? "" : $"{device.Name} is no disk.";
-        return refusal.Length == 0 ? new DiskReservation(device.Name, paths, key) : null;
+        refusal = $"{device.Name} is no disk.";
+        return device is RawBlockDevice raw && raw.OpenScsiPaths(out refusal) is { } paths
+            ? new DiskReservation(device.Name, paths, key, key == 0 ? null : raw.GateWrites())
+            : null;
     }
 
-    /// <summary>Asks whether the disk takes reservations at all; changes nothing.</summary>
-    /// <returns>Held when it does; else why not.</returns>
-    public ReservationAnswer Probe() => Read(out _, out _);
+    /// <summary>Checks whether this host can be fenced by reservations on the disk; changes nothing.</summary>
+    /// <returns>Held when it can; else why not.</returns>
+    public ReservationAnswer Probe()
+    {
+        lock (_latch)
+            return _source.FindHazard() is { } hazard ? new(ReservationState.Impossible, hazard.Text) : Read(out _);
+    }
 
     /// <summary>Asks whether reserving the disk would take it from mounts that work; changes nothing.</summary>
     /// <returns>Held when it would not; else from whom.</returns>
     public ReservationAnswer MayReserve(IEnumerable<DiskUser> users)
     {
+        if (Probe() is { IsHeld: false } impossible)
+            return impossible;
         var answer = Read(out var keys, out bool isReserved);
         string[] missing = [.. users.Where(user => !keys.Any(key => key == user.Rid || user.IsMachineKey(key)))
             .Select(static user => QuorumSlot.TextOf(user.Address)).Distinct()];
@@ -113,21 +136,51 @@ public sealed class DiskReservation : IDisposable
             + "certainly dead, mount one of this product with --take-over first.");
     }
 
-    /// <summary>Registers the mount, before it writes anything.</summary>
+    /// <summary>Registers the mount, before it writes anything. A failure leaves no key behind, unless the disk
+    /// stops responding.</summary>
     public ReservationAnswer Register()
     {
         lock (_latch)
         {
-            var enrolled = Enrol([]);
-            return enrolled.IsHeld && Reserve() is { IsHeld: false } refused ? refused : enrolled;
+            if ((_loss ?? Probe()) is { IsHeld: false } impossible)
+                return impossible;
+
+            // Registering would replace the key of other software on this host.
+            if (ReadReservation(out var held) is null && !held.IsNone && !held.IsForRegistrants)
+                return Foreign(held);
+            var answer = RegisterEverywhere([]);
+            if (answer.IsHeld && Reserve() is { IsHeld: false } refused)
+                answer = refused;
+            if (answer.IsHeld)
+            {
+                _gate?.Repair = Repair;
+                return answer;
+            }
+
+            // This host may hold the reservation from an earlier mount, and it must keep fenced hosts out.
+            bool mayHold = ReadReservation(out held) is not null || held.Key == _key;
+            _ = RegisterOnAll(ReserveAction.Register, mayHold ? LeftKey : 0);
+            return answer;
         }
     }
 
-    /// <summary>Looks whether the mount is still registered, and sees to it that the disk is reserved.</summary>
+    /// <summary>Looks whether the mount is still registered, registers new paths, and makes sure that the disk is
+    /// reserved.</summary>
     public ReservationAnswer Look()
     {
         lock (_latch)
-            return LookNow(out _);
+        {
+            var hazard = _source.FindHazard();
+            if (hazard is { IsActive: true, Text: var text })
+                return Lose($"{text} Mount with fence=program, on all nodes alike.");
+            ListPaths();
+            if (ReadOwnKey(out _) is { IsHeld: false } absent)
+                return absent;
+            var paths = RegisterNewPaths();
+            if ((_loss ?? Reserve()) is { IsHeld: false } unreserved)
+                return unreserved;
+            return hazard is { } risk && paths.IsHeld ? new(ReservationState.Held, risk.Text) : paths;
+        }
     }
 
     /// <summary>Makes sure that a mount can never write to the disk again.</summary>
@@ -149,6 +202,10 @@ public sealed class DiskReservation : IDisposable
                 _hasFenced |= reply.Outcome == ScsiOutcome.Done;
                 if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
                     return Judge(reply, "does not remove a registration");
+
+                // Another node was faster, or every path that still works is new.
+                if (reply.Outcome == ScsiOutcome.Conflict && RegisterNewPaths() is { IsHeld: false } unregistered)
+                    return unregistered;
             }
 
             return new(ReservationState.Failed, $"{Name} registers the mount again and again.");
@@ -161,6 +218,10 @@ public sealed class DiskReservation : IDisposable
     {
         lock (_latch)
         {
+            _gate?.Repair = null;
+            ListPaths();
+            if (LeaveReplacedPaths() is { } left)
+                return left;
             for (int turn = 0; turn < MostTurns; turn++)
             {
                 var answer = LookNow(out var keys);
@@ -185,22 +246,34 @@ public sealed class DiskReservation : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        foreach (var path in _paths)
-            path.Dispose();
+        _gate?.Repair = null;
+        lock (_latch)
+            _source.Dispose();
     }
 
     /// <summary>The same ways to the disk, which stay this one's, for another key.</summary>
-    internal DiskReservation WithKey(ulong key) => new(Name, _paths, key);
+    internal DiskReservation WithKey(ulong key) => new(Name, _source, key);
 
     /// <summary>Reads who is registered, and whether all others are kept from writing.</summary>
     internal ReservationAnswer Read(out IReadOnlyList<ulong> keys, out bool isReserved)
     {
+        var answer = Read(out var found);
+        (keys, isReserved) = (found.Keys, found.Type != 0);
+        return answer;
+    }
+
+    /// <summary>Reads the registrations and the reservation.</summary>
+    internal ReservationAnswer Read(out DiskRegistrations found)
+    {
         lock (_latch)
         {
+            ListPaths();
             HeldReservation held = default;
-            var failure = ReadKeys(out keys) ?? ReadReservation(out held);
-            isReserved = !held.IsNone;
-            return failure is { } fault ? Judge(fault, "takes no persistent reservations") : new(ReservationState.Held);
+            var failure = ReadKeys(out var keys) ?? ReadReservation(out held);
+            found = new DiskRegistrations(Name, keys, held.Key, held.Type);
+            return failure is not { } fault ? new(ReservationState.Held) : Judge(
+                fault,
+                fault.Outcome == ScsiOutcome.Refused ? "takes no persistent reservations" : "does not respond");
         }
     }
 
@@ -209,30 +282,23 @@ public sealed class DiskReservation : IDisposable
     internal ReservationAnswer Enrol(IEnumerable<ulong> former)
     {
         lock (_latch)
+            return Probe() is { IsHeld: false } impossible ? impossible : RegisterEverywhere(former);
+    }
+
+    /// <summary>Removes the reservation and every host's registration.</summary>
+    internal ReservationAnswer Clear()
+    {
+        lock (_latch)
         {
-            if (ReadKeys(out _) is { } fault)
-                return Judge(fault, "takes no persistent reservations");
-            var failed = new List<string>();
-            var reply = default(ScsiReply);
-            foreach (var path in _paths)
-            {
-                reply = RegisterOn(path, ReserveAction.RegisterAnyway, _key);
-                if (reply.Outcome != ScsiOutcome.Done)
-                    failed.Add($"{path.Name}: {reply.Text}");
-            }
-
-            if (failed.Count == _paths.Count)
-                return Judge(reply, "does not register this machine");
-            foreach (ulong key in former.Where(key => key != _key))
-            {
-                if (Preempt(key) is { Outcome: not (ScsiOutcome.Done or ScsiOutcome.Conflict) } refused)
-                    return Judge(refused, "does not remove a registration");
-            }
-
-            return failed.Count == 0 ? new(ReservationState.Held) : new(
-                ReservationState.Held,
-                $"{Name} cannot be reached by all paths ({string.Join("; ", failed)}). If such a path comes back "
-                + "and is used, this node is cut off: mount again as soon as all paths are there.");
+            // Only a registered host may clear. If the command fails, the key that stays behind can be taken over.
+            var clearer = WithKey(LeftKey);
+            clearer.ListPaths();
+            if (clearer.RegisterEverywhere([]) is { IsHeld: false } unregistered)
+                return unregistered;
+            var reply = clearer.Send(ReserveAction.Clear, 0);
+            return reply.Outcome == ScsiOutcome.Done
+                ? new(ReservationState.Held)
+                : Judge(reply, "does not clear its registrations");
         }
     }
 
@@ -241,17 +307,51 @@ public sealed class DiskReservation : IDisposable
     {
         lock (_latch)
         {
+            ListPaths();
             return RegisterOnAll(ReserveAction.Register, 0) is { } reply
                 ? Judge(reply, "does not end the registration of this machine")
                 : new(ReservationState.Held);
         }
     }
 
+    private ReservationAnswer RegisterEverywhere(IEnumerable<ulong> former)
+    {
+        var failed = new List<string>();
+        var reply = NoPath;
+        foreach (var path in _paths)
+        {
+            reply = RegisterOn(path, ReserveAction.RegisterAnyway, _key);
+            if (reply.Outcome == ScsiOutcome.Done)
+                _ = _registered.Add(path);
+            else
+                failed.Add($"{path.Name}: {reply.Text}");
+        }
+
+        if (failed.Count == _paths.Count)
+            return Judge(reply, "does not register this machine");
+        foreach (ulong key in former.Where(key => key != _key))
+        {
+            if (Preempt(key) is { Outcome: not (ScsiOutcome.Done or ScsiOutcome.Conflict) } refused)
+                return Judge(refused, "does not remove a registration");
+        }
+
+        return Reached(failed);
+    }
+
     private ReservationAnswer LookNow(out IReadOnlyList<ulong> keys)
     {
+        ListPaths();
+        return ReadOwnKey(out keys) is { IsHeld: false } absent ? absent : Reserve();
+    }
+
+    private ReservationAnswer ReadOwnKey(out IReadOnlyList<ulong> keys)
+    {
+        keys = [];
+        if (_loss is { } loss)
+            return loss;
         if (ReadKeys(out keys) is { } fault)
             return Judge(fault, "does not say who is registered");
-        return keys.Contains(_key) ? Reserve() : Lost();
+        return keys.Contains(_key) ? new(ReservationState.Held) : Lost();
     }
 
     // Whoever holds it: what counts is that it is there, and stays.
@@ -262,12 +362,7 @@ public sealed class DiskReservation : IDisposable
             if (ReadReservation(out var held) is { } fault)
                 return Judge(fault, "does not say who has reserved it");
             if (!held.IsNone && !held.IsForRegistrants)
-            {
-                return new(
-                    ReservationState.Impossible,
-                    $"{Name} is reserved by another program (type {held.Type}). End that use first.");
-            }
-
+                return Foreign(held);
             if (!held.IsNone && held.Key != LeftKey)
                 return new(ReservationState.Held);
             var reply = held.IsNone ? Send(ReserveAction.Reserve, 0) : Preempt(LeftKey);
@@ -295,8 +390,18 @@ public sealed class DiskReservation : IDisposable
         return Send(ReserveAction.Preempt, key);
     }
 
-    private ReservationAnswer Lost() => new(
-        ReservationState.Lost, $"Other nodes have removed this one's registration on {Name}: they have cut it off.");
+    private ReservationAnswer Lost() =>
+        Lose($"Other nodes have removed this one's registration on {Name}: they have cut it off.");
+
+    // Final, even if the key turns up again.
+    private ReservationAnswer Lose(string text)
+    {
+        _gate?.Seal();
+        return _loss ??= new ReservationAnswer(ReservationState.Lost, text);
+    }
+
+    private ReservationAnswer Foreign(HeldReservation held) => new(
+        ReservationState.Impossible, $"{Name} is reserved by another program (type {held.Type}). End that use first.");
 
     private ReservationAnswer Judge(ScsiReply reply, string fault) => new(
         reply.Outcome == ScsiOutcome.Refused ? ReservationState.Impossible : ReservationState.Failed,
@@ -359,16 +464,20 @@ public sealed class DiskReservation : IDisposable
 
     private ScsiReply SendAnyWay(byte[] command, byte[] parameters, Span<byte> answer)
     {
-        var reply = default(ScsiReply);
-        for (int i = 0; i < _paths.Count; i++)
+        var failure = NoPath;
+        for (int i = 0; i < _paths.Count; i++, _working++)
         {
-            reply = Send(_paths[_working], command, parameters, answer);
-            if (reply.Outcome != ScsiOutcome.Failed)
+            _working %= _paths.Count;
+            var reply = Send(_paths[_working], command, parameters, answer);
+
+            // A conflict may only mean that this path is not registered.
+            if (reply.Outcome is not (ScsiOutcome.Failed or ScsiOutcome.Conflict))
                 return reply;
-            _working = (_working + 1) % _paths.Count;
+            if (failure.Outcome != ScsiOutcome.Conflict)
+                failure = reply;
         }
 
-        return reply;
+        return failure;
     }
 
     private static ScsiReply Send(IScsiPath path, byte[] command, byte[] parameters, Span<byte> answer)

@@ -1,7 +1,4 @@
 using System;
-using System.Collections.Generic;
-using System.IO;
-using System.Linq;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -10,64 +7,39 @@ namespace ScoutFs.Devices.Reservations;
 /// <summary>One way to a disk on Linux, by the kernel's SCSI generic interface.</summary>
 internal sealed class LinuxScsiPath : IScsiPath
 {
-    // A disk that takes longer is tried on another way; nobody waits longer for a fence than for a leader.
-    private const uint PatienceMs = 5000;
-
     private readonly SafeFileHandle _handle;
+    private readonly int _openError;
 
-    private LinuxScsiPath(string name, SafeFileHandle handle)
+    private LinuxScsiPath(string name, SafeFileHandle handle, int openError)
     {
         Name = name;
         _handle = handle;
+        _openError = openError;
+        IsStale = openError != 0;
     }
 
     /// <inheritdoc/>
     public string Name { get; }
 
-    /// <summary>Opens all ways to a disk.</summary>
-    /// <param name="device">The disk, or the multipath device that stands for all ways to it.</param>
-    /// <param name="paths">To be disposed of by the caller.</param>
-    /// <returns>Null; else a sentence that says why there are none.</returns>
-    public static string? Open(string device, out IReadOnlyList<IScsiPath> paths)
+    /// <summary>The device could not be opened or no longer exists, so it has to be opened again.</summary>
+    public bool IsStale { get; private set; }
+
+    /// <summary>Opens a path. If that fails, every command fails with the reason.</summary>
+    public static LinuxScsiPath Open(string name)
     {
-        paths = [];
-        if (!LinuxNative.TryGetStatus(device, out var status) || !status.IsBlockDevice)
-            return $"{device} is no disk.";
-        if (FindNames(device, Path.Combine("/sys/dev/block", status.OwnNumber), out var names) is { } refusal)
-            return refusal;
-        var opened = new List<IScsiPath>();
-        foreach (string name in names)
-        {
-            var handle = LinuxNative.Open(name, LinuxNative.OpenReadWrite | LinuxNative.OpenCloseOnExec);
-            if (handle.IsInvalid)
-            {
-                string text = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
-                opened.ForEach(static path => path.Dispose());
-                handle.Dispose();
-                return $"{name} cannot be opened ({text}).";
-            }
-
-            opened.Add(new LinuxScsiPath(name, handle));
-        }
-
-        paths = opened;
-        return null;
+        var handle = LinuxNative.Open(name, LinuxNative.OpenReadWrite | LinuxNative.OpenCloseOnExec);
+        return new LinuxScsiPath(name, handle, handle.IsInvalid ? Marshal.GetLastPInvokeError() : 0);
     }
 
     /// <inheritdoc/>
     public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
     {
+        if (_openError != 0)
+            return Fail(_openError);
         Span<byte> sense = stackalloc byte[64];
-        if (!LinuxNative.TrySendScsi(_handle, command, parameters, answer, sense, PatienceMs, out var reply))
-        {
-            int error = Marshal.GetLastPInvokeError();
-            string text = Marshal.GetPInvokeErrorMessage(error);
-
-            // The device is no SCSI disk, or this program may not send such commands.
-            bool isRefused = error is LinuxNative.Enotty or LinuxNative.Einval or LinuxNative.Eperm
-                or LinuxNative.Eacces;
-            return new ScsiReply(isRefused ? ScsiOutcome.Refused : ScsiOutcome.Failed, Text: text);
-        }
+        uint timeoutMs = (uint)DiskReservation.CommandTimeout.TotalMilliseconds;
+        if (!LinuxNative.TrySendScsi(_handle, command, parameters, answer, sense, timeoutMs, out var reply))
+            return Fail(Marshal.GetLastPInvokeError());
 
         // Without a status of the disk the way to it has failed. Older kernels tell of a conflict in both places.
         return reply is { Status: 0, HostStatus: not 0 }
@@ -78,29 +50,13 @@ internal sealed class LinuxScsiPath : IScsiPath
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
 
-    /// <summary>Names of all ways to a disk.</summary>
-    /// <param name="device">Its name, for messages.</param>
-    /// <param name="folder">What the kernel says of it: a directory as in /sys/dev/block.</param>
-    /// <param name="names">Names of devices.</param>
-    /// <returns>Null; else a sentence that says why it is not one disk.</returns>
-    internal static string? FindNames(string device, string folder, out IReadOnlyList<string> names)
+    private ScsiReply Fail(int error)
     {
-        names = [device];
-        if (File.Exists(Path.Combine(folder, "partition")))
-            return $"{device} is a partition, and reservations are for whole disks.";
-        string map = Path.Combine(folder, "dm", "uuid");
-        if (!File.Exists(map))
-            return null;
-        if (!File.ReadAllText(map).StartsWith("mpath-", StringComparison.Ordinal))
-            return $"{device} is a logical volume, and reservations are for whole disks.";
+        IsStale |= RawBlockDevice.IsRemovalOnLinux(error);
 
-        // A slash in a name is an exclamation mark there.
-        names =
-        [
-            .. Directory.GetFileSystemEntries(Path.Combine(folder, "slaves"))
-                .Select(static entry => "/dev/" + Path.GetFileName(entry).Replace('!', '/'))
-                .Order(StringComparer.Ordinal),
-        ];
-        return names.Count > 0 ? null : $"{device} has no path to its disk.";
+        // The device is no SCSI disk, or this program may not send such commands.
+        bool isRefused = error is LinuxNative.Enotty or LinuxNative.Einval or LinuxNative.Eperm or LinuxNative.Eacces;
+        return new ScsiReply(
+            isRefused ? ScsiOutcome.Refused : ScsiOutcome.Failed, Text: Marshal.GetPInvokeErrorMessage(error));
     }
 }

@@ -13,6 +13,9 @@ internal enum ReserveAction : byte
     /// <summary>Reserves the disk.</summary>
     Reserve = 1,
 
+    /// <summary>Removes the reservation and all registrations.</summary>
+    Clear = 3,
+
     /// <summary>Removes all registrations of a key, and takes its reservation over.</summary>
     Preempt = 4,
 
@@ -71,7 +74,7 @@ internal static class PersistentReserve
         command[1] = (byte)action;
 
         // Scope 0 is the whole disk. Registrations have neither scope nor type.
-        if (action is not (ReserveAction.Register or ReserveAction.RegisterAnyway))
+        if (action is not (ReserveAction.Register or ReserveAction.RegisterAnyway or ReserveAction.Clear))
             command[2] = WriteRegistrantsOnly;
         BinaryPrimitives.WriteUInt32BigEndian(command.AsSpan(5), ParameterBytes);
         return command;

@@ -42,18 +42,23 @@ internal static class WindowsReserve
     /// <param name="error">0: none.</param>
     /// <param name="answerBytes">Bytes that were answered.</param>
     /// <param name="text">The error in words.</param>
-    public static ScsiReply ReplyOf(int error, int answerBytes, string text)
+    /// <param name="isProbe">No command has succeeded on this disk yet.</param>
+    public static ScsiReply ReplyOf(int error, int answerBytes, string text, bool isProbe = false)
     {
         const int InvalidFunction = 1;
         const int NotReady = 21;
         const int NotSupported = 50;
         const int InvalidParameter = 87;
         const int Busy = 170;
+        const int IoDevice = 1117;
         return error switch
         {
             0 => new(ScsiOutcome.Done, answerBytes),
             Busy => new(ScsiOutcome.Conflict, Text: "reservation conflict"),
             InvalidFunction or NotSupported or InvalidParameter => new(ScsiOutcome.Refused, Text: text),
+
+            // Windows also reports a disk that lacks the command this way.
+            IoDevice when isProbe => new(ScsiOutcome.Refused, Text: text),
             NotReady => new(ScsiOutcome.Again, Text: text),
             _ => new(ScsiOutcome.Failed, Text: text),
         };

@@ -1,0 +1,63 @@
+using System;
+using System.Buffers.Binary;
+
+namespace ScoutFs.Devices;
+
+/// <summary>Control requests to a Windows disk that is in use.</summary>
+internal static class WindowsDiskControl
+{
+    private const uint ManageDataSet = 0x2d9404; // IOCTL_STORAGE_MANAGE_DATA_SET_ATTRIBUTES
+    private const uint GetCacheSettings = 0x740d4; // IOCTL_DISK_GET_CACHE_INFORMATION
+    private const byte WriteCacheProperty = 4; // StorageDeviceWriteCacheProperty
+
+    /// <summary>Tells a disk that a range is unused (TRIM, UNMAP).</summary>
+    /// <returns>0, or the Win32 error.</returns>
+    public static int Trim(IDiskAnswers disk, long offsetBytes, long countBytes)
+    {
+        const int HeaderBytes = 28;
+        const int RangeAt = 32;
+        const int RangeBytes = 16;
+        const int TrimAction = 1;
+        const uint NotAllocatedByFileSystem = 0x80000000;
+
+        // DEVICE_MANAGE_DATA_SET_ATTRIBUTES without a parameter block, then one aligned DEVICE_DATA_SET_RANGE.
+        Span<byte> request = stackalloc byte[RangeAt + RangeBytes];
+        request.Clear();
+        BinaryPrimitives.WriteInt32LittleEndian(request, HeaderBytes);
+        BinaryPrimitives.WriteInt32LittleEndian(request[4..], TrimAction);
+        BinaryPrimitives.WriteUInt32LittleEndian(request[8..], NotAllocatedByFileSystem);
+        BinaryPrimitives.WriteInt32LittleEndian(request[20..], RangeAt);
+        BinaryPrimitives.WriteInt32LittleEndian(request[24..], RangeBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(request[RangeAt..], offsetBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(request[(RangeAt + 8)..], countBytes);
+        return disk.Ask(ManageDataSet, request, [], out _);
+    }
+
+    /// <summary>Makes Windows read the disk's cache settings again.</summary>
+    /// <remarks>Windows sends FUA and flushes only to a disk that reported a write cache. A reserved disk may have
+    /// refused that query while this host was not registered.</remarks>
+    public static void RefreshWriteCache(IDiskAnswers disk) =>
+        _ = disk.Ask(GetCacheSettings, [], stackalloc byte[64], out _);
+
+    /// <summary>Returns a warning if Windows is set to drop the flushes of a disk, or null.</summary>
+    public static string? FindDroppedFlushes(string name, IDiskAnswers disk)
+    {
+        // STORAGE_WRITE_CACHE_PROPERTY.UserDefinedPowerProtection
+        const int PowerProtectionAt = 25;
+        Span<byte> answer = stackalloc byte[28];
+        int error = disk.Ask(
+            DiskFacts.QueryProperty, DiskFacts.PropertyQuery(WriteCacheProperty), answer, out int answerBytes);
+        return error != 0 || answerBytes <= PowerProtectionAt || answer[PowerProtectionAt] == 0
+            ? null
+            : $"Windows does not flush the write cache of {name}, so a power loss can corrupt the volume unless that "
+                + "cache is battery-backed. In Device Manager, clear \"Turn off Windows write-cache buffer flushing\" "
+                + "in the disk's policies.";
+    }
+
+    /// <summary>Returns a warning if a disk that is in use is online, or null.</summary>
+    public static string? FindOnline(string name, IDiskAnswers disk) =>
+        DiskFacts.ReadIsOffline(disk) == false && DiskFacts.ReadNumber(disk) is { } number
+            ? $"{name} was brought online while it is in use. {DiskRules.OnlineRisk} Take it offline: "
+                + $"\"{DiskRules.OfflineCommand(number)}\"."
+            : null;
+}
