@@ -8,18 +8,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>reservation</c>: machines with the Linux module beside nodes that mount with fence=scsi.</summary>
+/// <summary><c>reservation</c>: the SCSI persistent reservations that fence=scsi uses.</summary>
 internal static class ReservationCommands
 {
     /// <summary>Creates the group.</summary>
     public static Command Create()
     {
         var group = new CliCommand(
-            "reservation", "Lets a machine with the Linux kernel module fence, and be fenced, by the disks.")
+            "reservation", "Shows and clears SCSI reservations, and manages them for Linux kernel-module nodes.")
         {
-            Examples = { new("reservation join /dev/sdb /dev/sdc", "On each such machine, before it mounts") },
-            Notes = { "Nodes of this product need none of it: they mount with -o fence=scsi." },
+            Examples =
+            {
+                new("reservation show /dev/sdb /dev/sdc", "Which hosts may write to these disks"),
+                new("reservation join /dev/sdb /dev/sdc", "On each kernel-module node, before it mounts"),
+            },
+            Notes = { "Only kernel-module nodes need join, fence and leave. Others mount with -o fence=scsi." },
         };
+        group.Add(ReservationStateCommands.CreateShow());
+        group.Add(ReservationStateCommands.CreateClear());
         group.Add(CreateJoin());
         group.Add(CreateFence());
         group.Add(CreateLeave());
@@ -100,7 +106,8 @@ internal static class ReservationCommands
         return command;
     }
 
-    private static Func<ParseResult, (string Meta, string Data)> AddDisks(CliCommand command)
+    /// <summary>Adds the operands META and DATA, and returns how to read them.</summary>
+    internal static Func<ParseResult, (string Meta, string Data)> AddDisks(CliCommand command)
     {
         var (meta, data) = (CliArguments.Meta(), CliArguments.Data());
         command.Add(meta);
