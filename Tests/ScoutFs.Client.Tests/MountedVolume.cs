@@ -54,14 +54,9 @@ internal sealed class MountedVolume
         }
 
         _directory = Directory.CreateTempSubdirectory("scoutfs-client-").FullName;
-        foreach (string image in Images)
-        {
-            await using var file = new FileStream(image, FileMode.CreateNew);
-            file.SetLength(16L << 30);
-        }
-
         _ = Directory.CreateDirectory(MountPoint);
-        _ = await Programs.RunAsync(Programs.ScoutFs, "mkfs", "-A", "-Q", "0,127.0.0.1,5000", Images[0], Images[1]);
+        _ = await Programs.RunAsync(
+            Programs.ScoutFs, "mkfs", "--create", "16G", "-A", "-Q", "0,127.0.0.1,5000", Images[0], Images[1]);
         await MountAgainAsync();
     }
 

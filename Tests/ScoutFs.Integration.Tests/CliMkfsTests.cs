@@ -14,6 +14,28 @@ internal sealed partial class CliMkfsTests
     private const string Slot = "0,10.0.0.1,5000";
 
     [Test]
+    public async Task Mkfs_Create_MakesImagesOnceAndNeverOverwrites()
+    {
+        using var images = new CliImages();
+        string[] command = ["mkfs", "--create", "64G", "-f", "-Q", Slot, images.Meta, images.Data];
+        _ = (await CliRun.RunAsync(command)).Expect(0);
+        Assert.That(new FileInfo(images.Data).Length, Is.EqualTo(64L << 30));
+        byte[] head = await CliImages.HeadAsync(images.Data);
+        File.Delete(images.Meta);
+        Assert.That((await CliRun.RunAsync(command)).Expect(1).Error, Does.Contain("already exists"));
+        Assert.That(images.Names(), Is.EqualTo(new[] { "data.img" }));
+        Assert.That(await CliImages.HeadAsync(images.Data), Is.EqualTo(head));
+    }
+
+    [Test]
+    public async Task Mkfs_CreateWithABadSize_LeavesNoFiles([Values("1G", "1000", "0", "-1")] string size)
+    {
+        using var images = new CliImages();
+        _ = (await CliRun.RunAsync("mkfs", $"--create={size}", "-Q", Slot, images.Meta, images.Data)).Expect(1);
+        Assert.That(images.Names(), Is.Empty);
+    }
+
+    [Test]
     public async Task Mkfs_TwoSlots_PrintsTheReferencesText()
     {
         using var images = CliImages.Empty(64L << 30, 64L << 30);

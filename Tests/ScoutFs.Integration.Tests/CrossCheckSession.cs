@@ -177,8 +177,8 @@ internal sealed class CrossCheckSession : IAsyncDisposable
     private static async Task WriteSparseAsync(string path, VolumeEditorDevice device)
     {
         byte[] buffer = new byte[VolumeEditorDevice.ChunkBytes];
-        await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
-        file.SetLength(device.SizeBytes);
+        CliImages.SetLength(path, device.SizeBytes);
+        await using var file = new FileStream(path, FileMode.Open, FileAccess.Write);
         foreach (long offset in device.AllocatedOffsets())
         {
             int length = (int)Math.Min(buffer.Length, device.SizeBytes - offset);

@@ -1,6 +1,7 @@
 using System.IO;
 using System.Linq;
 using NUnit.Framework;
+using ScoutFs.Devices;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -105,11 +106,7 @@ internal sealed class OfflineTests
         string folder = Path.Combine(Path.GetDirectoryName(_volume.Meta)!, "old");
         _shell.Set("old", Directory.CreateDirectory(folder).FullName);
         foreach (string name in new[] { "meta", "data", "data2" })
-        {
-            using var file = File.Create(Path.Combine(folder, name));
-            file.SetLength(16L << 30);
-        }
-
+            BlockDevices.CreateImage(Path.Combine(folder, name), 16L << 30);
         _ = _shell.Run(
             "Initialize-ScoutFsVolume $old/meta $old/data -QuorumSlot '0,127.0.0.1,5000' -AllowSmall -FormatVersion 1 "
             + "-Confirm:$false");

@@ -3,6 +3,7 @@ using System.IO;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Devices;
 
 namespace ScoutFs.PowerShell.Tests;
 
@@ -74,8 +75,7 @@ internal sealed class TestVolume : IDisposable
     public static string MakeImage(string folder, string name)
     {
         string path = Path.Combine(folder, name);
-        using var file = File.Create(path);
-        file.SetLength(ImageBytes);
+        BlockDevices.CreateImage(path, ImageBytes);
         return path;
     }
 }

@@ -43,6 +43,8 @@ internal static class MkfsCommand
         {
             Description = "Allow devices of less than 64 GiB: for trials.",
         };
+        var create = CliNumbers.SizeOption("SIZE", "--create");
+        create.Description = "Create both devices as sparse image files of this size. They must not exist.";
         var json = CliJson.Option("Print what was created as one JSON document.");
         var command = new CliCommand(
             "mkfs",
@@ -52,15 +54,15 @@ internal static class MkfsCommand
             Examples =
             {
                 new("mkfs -Q 0,10.0.0.1,5000 /dev/sdb /dev/sdc", "A volume with one quorum member"),
-                new("mkfs -A -Q 0,127.0.0.1,5000 meta.img data.img", "A small one in image files, for trials"),
+                new("mkfs --create 64G -Q 0,127.0.0.1,5000 meta.img data.img", "One in new image files"),
             },
             Notes =
             {
-                "Devices and image files must exist and have 64 GiB or more each, unless -A is given; \"truncate -s 16G"
-                + " meta.img\" makes an empty image that takes no space.",
+                "Devices and image files must have 64 GiB or more each, unless -A is given. Image files that --create "
+                + "makes take space only as they are written.",
             },
         };
-        foreach (var option in new Option[] { slots, metaSize, dataSize, zone, version, force, small, json })
+        foreach (var option in new Option[] { slots, metaSize, dataSize, zone, version, force, small, create, json })
             command.Add(option);
         command.Add(meta);
         command.Add(data);
@@ -77,6 +79,7 @@ internal static class MkfsCommand
                 FormatVersion = parse.GetValue(version) ?? FormatConstants.MaxFormatVersion,
                 AllowSmall = parse.GetValue(small),
             }),
+            parse.GetValue(create),
             parse.GetValue(force),
             parse.GetValue(json),
             cancellationToken));
@@ -97,11 +100,19 @@ internal static class MkfsCommand
         string metaPath,
         string dataPath,
         FormatRequest request,
+        ulong? createBytes,
         bool isForced,
         bool isJson,
         CancellationToken cancellationToken)
     {
         RequireTwoDevices(metaPath, dataPath);
+        using var images = new MkfsImages();
+        if (createBytes is { } sizeBytes)
+        {
+            images.Create(metaPath, sizeBytes);
+            images.Create(dataPath, sizeBytes);
+        }
+
         await using var meta = await CliDevices.OpenForWritingAsync(metaPath, cancellationToken);
         await using var data = await CliDevices.OpenForWritingAsync(dataPath, cancellationToken);
         var metaHeld = await CliSignatures.FindAsync(meta, cancellationToken);
@@ -139,6 +150,7 @@ internal static class MkfsCommand
             throw new VolumeException(FsError.Io, failure.Message + RawBlockDevice.ReasonOf(meta, data));
         }
 
+        images.Keep();
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, plan, metaPath, dataPath));
         else
@@ -175,7 +187,7 @@ internal static class MkfsCommand
             return;
         console.Note(
             $"{device.Name} still has marks of what it held ({CliSignatures.TextOf(left)}), which may mislead other "
-            + "programs. \"wipefs -a\" before mkfs removes them.");
+            + $"programs. To remove them, erase it before mkfs: {CliSignatures.EraseAdvice}.");
     }
 
     private static void Print(CliConsole console, FormatPlan plan, string metaPath, string dataPath)

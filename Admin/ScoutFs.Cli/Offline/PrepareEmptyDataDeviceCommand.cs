@@ -93,7 +93,8 @@ internal static class PrepareEmptyDataDeviceCommand
         throw new VolumeException(
             FsError.ForeignSignature,
             $"{data.Name} already holds something: {CliSignatures.TextOf(found)}. Check the path; if nothing of it is "
-            + "needed, erase it first (\"wipefs -a\" for other filesystems, or zeros over its first MiB).");
+            + $"needed, erase it first: {CliSignatures.EraseAdvice}. For a ScoutFs device, write zeros over its "
+            + "first MiB.");
     }
 
     private static async Task<int> PrepareAsync(

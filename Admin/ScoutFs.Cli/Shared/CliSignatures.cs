@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -13,6 +14,11 @@ namespace ScoutFs.Cli.Shared;
 /// <summary>What devices hold before a command writes to them.</summary>
 internal static class CliSignatures
 {
+    /// <summary>How to erase partition tables and other filesystems on this operating system.</summary>
+    public static string EraseAdvice => OperatingSystem.IsWindows()
+        ? "bring the disk online, run \"Clear-Disk -Number N -RemoveData -RemoveOEM\", and take it offline again"
+        : "run \"wipefs -a\"";
+
     /// <summary>Finds what a device holds.</summary>
     /// <exception cref="VolumeException">It cannot be read.</exception>
     public static async Task<IReadOnlyList<DeviceSignature>> FindAsync(

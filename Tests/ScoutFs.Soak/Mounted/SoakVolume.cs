@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Devices;
 
 namespace ScoutFs.Soak.Mounted;
 
@@ -57,12 +58,8 @@ internal sealed class SoakVolume
     public void Create(params string[] slots)
     {
         _ = Directory.CreateDirectory(MountPoint);
-        foreach (var (path, sizeBytes) in new[] { (Meta, MetaBytes), (Data, DataBytes) })
-        {
-            using var file = new FileStream(path, FileMode.CreateNew);
-            file.SetLength(sizeBytes);
-        }
-
+        BlockDevices.CreateImage(Meta, MetaBytes);
+        BlockDevices.CreateImage(Data, DataBytes);
         var quorum = slots.DefaultIfEmpty("0,127.0.0.1,5000").SelectMany(static slot => new[] { "-Q", slot });
         _ = _programs.Run(_scoutfs, ["mkfs", "-A", .. quorum, Meta, Data]);
     }

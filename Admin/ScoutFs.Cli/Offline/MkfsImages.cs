@@ -1,0 +1,40 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using ScoutFs.Devices;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cli.Offline;
+
+/// <summary>The image files that <c>mkfs --create</c> makes. They are deleted again unless mkfs succeeds.</summary>
+internal sealed class MkfsImages : IDisposable
+{
+    private readonly List<string> _created = [];
+
+    /// <summary>Creates a sparse image file.</summary>
+    /// <exception cref="VolumeException">It exists, or cannot be created.</exception>
+    public void Create(string path, ulong sizeBytes)
+    {
+        if (Path.Exists(path))
+        {
+            throw new VolumeException(
+                FsError.Exists, $"{path} already exists. Choose another name, or leave out --create to format it.");
+        }
+
+        if (sizeBytes > long.MaxValue)
+            throw new VolumeException(FsError.Invalid, $"No file can have {sizeBytes} bytes. Give a smaller size.");
+        BlockDevices.CreateImage(path, (long)sizeBytes);
+        _created.Add(path);
+
+        // Read access to an image is read access to every file of the volume.
+        if (!OperatingSystem.IsWindows())
+            File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+    }
+
+    /// <summary>The files now hold a volume.</summary>
+    public void Keep() => _created.Clear();
+
+    /// <inheritdoc/>
+    public void Dispose() => _created.ForEach(File.Delete);
+}
