@@ -28,6 +28,7 @@ internal static class Program
             case CreateRates.Verb: return await CreateRates.RunAsync(args[1..]);
             case NodeRates.Verb: return await NodeRates.RunAsync(args[1..]);
             case LockRates.Verb: return await LockRates.RunAsync();
+            case BuildComparison.Verb: return await BuildComparison.RunAsync(args[1..]);
             case WindowsRates.Verb: return await WindowsRates.RunAsync(args[1..]);
         }
 

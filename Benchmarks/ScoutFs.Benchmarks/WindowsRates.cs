@@ -61,44 +61,60 @@ internal static class WindowsRates
         int rounds = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : DefaultRounds;
         _part = args.Length > 1 ? args[1] : "";
         var (meta, data) = await TestNode.FormatAsync(1_000_000, 30_000_000);
-        var node = await TestNode.StartAsync(meta, data);
-        _ = await node.Fs.SetAttributesAsync(
-            FormatConstants.RootIno, new AttributeChanges { Permissions = 0x1ff }, None);
         SimulatedHost.Install();
-        var mount = await WinFspMount.StartAsync(
-            node.Fs, new WinFspOptions { MountPoint = "X:" }, NullLogger.Instance, None);
         for (int round = 1; round <= rounds; round++)
         {
             Console.WriteLine($"round {round}");
-            _calls = new NtCalls(mount.Host);
-            Measure(mount.Host.FileSystem(), $@"\{round}");
+            string folder = $@"\{round}";
+            string[] names = [.. Enumerable.Range(0, Files).Select(i => string.Create(
+                CultureInfo.InvariantCulture, $@"{FolderOf(folder, i / FilesPerDirectory)}\file {i}.txt"))];
+            await WithMountAsync(files => Measure(files, folder, names));
+            await WithMountAsync(files => Print(
+                "open, close after mounting", Files, 4, i => Close(files, Open(files, names[i], ReadAccess))));
         }
 
-        Console.WriteLine("median of the later half of the rounds, for a second of processor time");
+        Console.WriteLine(BuildComparison.ResultsHeading);
         foreach (var (what, rates) in Rates)
             Figures.Print($"  {what,-28} {Figures.Median([.. rates.Skip(rates.Count / 2)]),11:n0}");
-        await mount.DisposeAsync();
-        await node.UnmountAsync();
         return 0;
+
+        async Task WithMountAsync(Action<FileSystemBase> work)
+        {
+            var node = await TestNode.StartAsync(meta, data);
+            _ = await node.Fs.SetAttributesAsync(
+                FormatConstants.RootIno, new AttributeChanges { Permissions = 0x1ff }, None);
+            var mount = await WinFspMount.StartAsync(
+                node.Fs, new WinFspOptions { MountPoint = "X:" }, NullLogger.Instance, None);
+            _calls = new NtCalls(mount.Host);
+            work(mount.Host.FileSystem());
+            await mount.DisposeAsync();
+            await node.UnmountAsync();
+        }
     }
 
-    private static void Measure(FileSystemBase files, string folder)
+    private static string FolderOf(string parent, int number) =>
+        string.Create(CultureInfo.InvariantCulture, $@"{parent}\folder {number}");
+
+    private static void Measure(FileSystemBase files, string folder, string[] names)
     {
         Close(files, Create(files, folder, FileSystemBase.FILE_DIRECTORY_FILE));
         string[] folders = new string[Files / FilesPerDirectory];
         for (int i = 0; i < folders.Length; i++)
         {
-            folders[i] = string.Create(CultureInfo.InvariantCulture, $@"{folder}\folder {i}");
+            folders[i] = FolderOf(folder, i);
             Close(files, Create(files, folders[i], FileSystemBase.FILE_DIRECTORY_FILE));
         }
 
-        string[] names = new string[Files];
-        for (int i = 0; i < names.Length; i++)
-            names[i] = string.Create(CultureInfo.InvariantCulture, $@"{folders[i / FilesPerDirectory]}\file {i}.txt");
-
+        // WinFsp passes the name of a single-name listing in upper case.
+        string[] patterns = Array.ConvertAll(names, name => name[(name.LastIndexOf('\\') + 1)..].ToUpperInvariant());
         Print("create, close", Files, 4, i => Close(files, Create(files, names[i], NoDirectory)), isNeeded: true);
+        Expect(files.Flush(null, null, out _));
         Print("open, close", Files, 4, i => Close(files, Open(files, names[i], ReadAccess)));
         Print("open, close again", Files, 4, i => Close(files, Open(files, names[i], ReadAccess)));
+        Print("open, attributes, close", Files, 5, i => ReadAttributes(files, names[i]));
+        Print("open, list one name, close", Files, 5, i => ListOne(files, folders[i / FilesPerDirectory], patterns[i]));
+        Print("open, overwrite, close", Files, 5, i => Overwrite(files, names[i]));
+        Expect(files.Flush(null, null, out _));
         Print("attributes by name", Files, 1, i => Look(files, names[i]));
         object small = Open(files, names[0], WriteAccess);
         Print("attributes of an open file", Files * 5, 1, _ => Expect(files.GetFileInfo(null, small, out var _)));
@@ -154,15 +170,39 @@ internal static class WindowsRates
         return file!;
     }
 
+    // GetFileAttributes.
+    private static void ReadAttributes(FileSystemBase files, string path)
+    {
+        object file = Open(files, path, Rights.ReadAttributes);
+        Expect(files.GetFileInfo(null, file, out _));
+        Close(files, file);
+    }
+
+    // FindFirstFile without wildcards.
+    private static void ListOne(FileSystemBase files, string folder, string name)
+    {
+        object directory = Open(files, folder, ReadAccess);
+        Expect(files.GetDirInfoByName(null, directory, name, out _, out _));
+        Close(files, directory);
+    }
+
+    // CreateFile with CREATE_ALWAYS.
+    private static void Overwrite(FileSystemBase files, string path)
+    {
+        object file = Open(files, path, WriteAccess);
+        Expect(files.OverwriteEx(null, file, 0, false, 0, 0, 0, out _));
+        Close(files, file, AccessTimeFlag | FileSystemBase.CleanupSetAllocationSize);
+    }
+
     private static void Look(FileSystemBase files, string path)
     {
         byte[]? descriptor = [];
         Expect(files.GetSecurityByName(path, out _, ref descriptor));
     }
 
-    private static void Close(FileSystemBase files, object file)
+    private static void Close(FileSystemBase files, object file, uint flags = AccessTimeFlag)
     {
-        files.Cleanup(null, file, null, AccessTimeFlag);
+        files.Cleanup(null, file, null, flags);
         files.Close(null, file);
     }
 

@@ -1,0 +1,89 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Benchmarks;
+
+/// <summary>Runs today's <see cref="WindowsRates"/> on an earlier build of the product and on this one, in alternating
+/// processes, and prints the ratios of the medians.</summary>
+internal static class BuildComparison
+{
+    /// <summary>First argument that chooses this program.</summary>
+    public const string Verb = "windows-against";
+
+    /// <summary>The line that precedes the results of a run: a name and a rate on each line.</summary>
+    public const string ResultsHeading = "median of the later half of the rounds, per second of CPU time";
+
+    private const string ProgramFile = "ScoutFs.Benchmarks.dll";
+
+    /// <summary>Runs: <c>windows-against DIRECTORY PAIRS [ROUNDS [PART]]</c>. The directory holds this program as the
+    /// earlier commit built it.</summary>
+    public static async Task<int> RunAsync(string[] args)
+    {
+        if (args.Length < 2 || !File.Exists(Path.Combine(args[0], ProgramFile))
+            || !int.TryParse(args[1], CultureInfo.InvariantCulture, out int pairs))
+        {
+            await Console.Error.WriteLineAsync(
+                $"Usage: {Verb} DIRECTORY PAIRS [ROUNDS [PART]]; DIRECTORY contains the earlier {ProgramFile}.");
+            return 2;
+        }
+
+        var earlier = Directory.CreateTempSubdirectory();
+        try
+        {
+            foreach (string file in Directory.EnumerateFiles(args[0]))
+                File.Copy(file, Path.Combine(earlier.FullName, Path.GetFileName(file)));
+            File.Copy(
+                Path.Combine(AppContext.BaseDirectory, ProgramFile), Path.Combine(earlier.FullName, ProgramFile), true);
+            List<(string What, double Rate)> before = [], after = [];
+            for (int pair = 1; pair <= pairs; pair++)
+            {
+                Figures.Print($"pair {pair} of {pairs}");
+                before.AddRange(await MeasureAsync(earlier.FullName, args[2..]));
+                after.AddRange(await MeasureAsync(AppContext.BaseDirectory, args[2..]));
+            }
+
+            Figures.Print($"  {"per second of CPU time",-28} {"before",11} {"after",11}  CPU time, after / before");
+            foreach (string what in after.Select(static line => line.What).Distinct())
+            {
+                var (old, now) = (MedianOf(before, what), MedianOf(after, what));
+                Figures.Print($"  {what,-28} {old,11:n0} {now,11:n0}  {old / now:f2}");
+            }
+
+            return 0;
+        }
+        finally
+        {
+            earlier.Delete(recursive: true);
+        }
+    }
+
+    private static double MedianOf(List<(string What, double Rate)> lines, string what) =>
+        Figures.Median([.. lines.Where(line => line.What == what).Select(static line => line.Rate)]);
+
+    private static async Task<IEnumerable<(string What, double Rate)>> MeasureAsync(string directory, string[] args)
+    {
+        var start = new ProcessStartInfo("dotnet", [Path.Combine(directory, ProgramFile), WindowsRates.Verb, .. args])
+        {
+            RedirectStandardOutput = true,
+
+            // As in scoutfsd.
+            Environment = { ["DOTNET_TieredPGO"] = "0" },
+        };
+        using var process = Process.Start(start)!;
+        string output = await process.StandardOutput.ReadToEndAsync();
+        await process.WaitForExitAsync();
+        if (process.ExitCode != 0)
+            throw new InvalidOperationException($"The benchmark in {directory} exited with {process.ExitCode}.");
+        return output.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+            .SkipWhile(static line => line != ResultsHeading)
+            .Skip(1)
+            .Select(static line => (
+                line[..line.LastIndexOf(' ')].TrimEnd(),
+                double.Parse(line[line.LastIndexOf(' ')..], CultureInfo.InvariantCulture)));
+    }
+}
