@@ -1,5 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
+using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
@@ -10,9 +11,6 @@ internal static unsafe partial class CallerToken
 {
     [ThreadStatic]
     private static IntPtr _current;
-
-    /// <summary>S-1-5-32-544.</summary>
-    private static ReadOnlySpan<byte> Administrators => [1, 2, 0, 0, 0, 0, 0, 5, 32, 0, 0, 0, 32, 2, 0, 0];
 
     /// <summary>Token of the request that this thread handles; 0: none.</summary>
     public static IntPtr Current
@@ -28,7 +26,7 @@ internal static unsafe partial class CallerToken
         // Without a token Windows would answer for this process.
         if (_current == 0 || !OperatingSystem.IsWindows())
             return false;
-        fixed (byte* administrators = Administrators)
+        fixed (byte* administrators = Sid.Administrators)
             return CheckTokenMembership(_current, administrators, out int isMember) != 0 && isMember != 0;
     }
 

@@ -9,11 +9,17 @@ namespace ScoutFs.Driver.WinFsp.Security;
 /// <para>Linux asks one class alone: who owns a file gets what the owner gets, even if everybody else gets more.
 /// Windows adds up all entries that concern somebody. So what later classes give, and a class does not, is denied right
 /// behind the class's own entry; usual modes need no such entry.</para>
+/// <para>Windows has no umask, and the primary group of nearly every user is Domain Users or None. Inheritable entries
+/// therefore never give CREATOR GROUP write access, and give it to Everyone only if a default ACL says so. A setgid
+/// directory passes its group permissions on to its own group.</para>
 /// <para>Pure, any thread.</para>
 /// </remarks>
 internal static class PosixDescriptor
 {
     private const uint Sticky = 0x200;
+    private const uint SetGid = 0x400;
+    private const uint GroupPermissions = 0x38;
+    private const uint WritePermission = 2;
 
     // Two entries for each class, and again for what is passed on.
     private const int FixedBytes = 1024;
@@ -39,8 +45,12 @@ internal static class PosixDescriptor
         {
             const byte flags = AclEntry.InheritsAll | AclEntry.InheritOnly;
             AddClasses(
-                ref entries, item.Mode, defaultAcl, isDirectory, isSticky, flags, Sid.CreatorOwner, Sid.CreatorGroup,
-                ids);
+                ref entries, item.Mode & ~WritePermission, defaultAcl, isDirectory, isSticky, flags, Sid.CreatorOwner,
+                (item.Mode & SetGid) != 0 ? group : Sid.CreatorGroup, ids);
+
+            // The root of a volume that an earlier release made on Windows has only this group and mode.
+            if (group.AsSpan().SequenceEqual(Sid.Administrators) && (item.Mode & GroupPermissions) == GroupPermissions)
+                entries.Add(AclEntry.Allow, AclEntry.InheritsAll, AccessRights.All, Sid.Administrators);
         }
 
         byte inherits = isDirectory ? AclEntry.InheritsAll : (byte)0;
@@ -115,7 +125,8 @@ internal static class PosixDescriptor
         }
 
         // Whoever is in several groups gets what any of them gets.
-        entries.Add(AclEntry.Allow, flags, RightsOf(ofGroup, isDirectory, !isSticky), group);
+        uint allowed = group.SequenceEqual(Sid.CreatorGroup) ? ofGroup & ~WritePermission : ofGroup;
+        entries.Add(AclEntry.Allow, flags, RightsOf(allowed, isDirectory, !isSticky), group);
         foreach (ref readonly var entry in named)
         {
             if (entry.Tag == PosixAclEntry.TagGroup)

@@ -28,6 +28,12 @@ internal static class Sid
     /// <summary>The system itself.</summary>
     public static byte[] LocalSystem { get; } = Of(5, 18);
 
+    /// <summary>BUILTIN\Administrators.</summary>
+    public static byte[] Administrators { get; } = Of(5, 32, 544);
+
+    /// <summary>BUILTIN\Users.</summary>
+    public static byte[] Users { get; } = Of(5, 32, 545);
+
     /// <summary>Makes one.</summary>
     public static byte[] Of(byte authority, params ReadOnlySpan<uint> numbers)
     {

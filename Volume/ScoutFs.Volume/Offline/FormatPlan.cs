@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
@@ -33,6 +34,9 @@ public sealed record FormatRequest
 
     /// <summary>Who may do what with the root directory: 0755, as Linux mkfs has it.</summary>
     public uint RootPermissions { get; init; } = 0x1ed;
+
+    /// <summary>Xattrs of the root directory, without tags, each small enough for one item.</summary>
+    public IReadOnlyList<NewXattr> RootXattrs { get; init; } = [];
 }
 
 /// <summary>Something the user should know about a plan.</summary>
@@ -89,6 +93,9 @@ public sealed record FormatPlan
     /// <summary>Who may do what with the root directory.</summary>
     public uint RootPermissions { get; private init; }
 
+    /// <summary>Xattrs of the root directory.</summary>
+    public IReadOnlyList<NewXattr> RootXattrs { get; private init; } = [];
+
     /// <summary>What the user should know, in the order to be printed.</summary>
     public IReadOnlyList<FormatNote> Notes { get; private init; } = [];
 
@@ -131,6 +138,7 @@ public sealed record FormatPlan
             Created = now,
             RootOwner = request.RootOwner,
             RootPermissions = request.RootPermissions,
+            RootXattrs = request.RootXattrs,
             Notes = notes,
         };
     }

@@ -1,9 +1,11 @@
 using System;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
@@ -90,6 +92,7 @@ public static class Formatter
             Uid = plan.RootOwner.Uid,
             Gid = plan.RootOwner.Gid,
             NextReaddirPos = 2,
+            NextXattrId = (ulong)plan.RootXattrs.Count,
         };
         inode.Atime = inode.Ctime = inode.Mtime = inode.Crtime = TimespecOf(plan.Created);
         int bytes = plan.FormatVersion == 1 ? InodeItem.Version1Bytes : InodeItem.Version2Bytes;
@@ -98,7 +101,18 @@ public static class Formatter
         var builder = new BtreeBlockBuilder(block, level: 0);
         Invariant.Require(builder.TryAdd(Keys.MetaSeqIndex(0, FormatConstants.RootIno), BlockSeq, 0, default));
         Invariant.Require(builder.TryAdd(Keys.Inode(FormatConstants.RootIno), BlockSeq, 0, value));
+        foreach (var (key, xattr) in plan.RootXattrs.Select(RootXattrItem).OrderBy(static item => item.Key))
+            Invariant.Require(builder.TryAdd(key, BlockSeq, 0, xattr));
         builder.Finish(plan.Fsid, FsRootBlkno, BlockSeq);
+    }
+
+    private static (ItemKey Key, byte[] Value) RootXattrItem(NewXattr xattr, int id)
+    {
+        Invariant.Require(Xattrs.PartsOf(xattr.Name.Length, xattr.Value.Length) == 1);
+        var header = new XattrHeader { ValLen = (ushort)xattr.Value.Length, NameLen = (byte)xattr.Name.Length };
+        return (
+            Keys.Xattr(FormatConstants.RootIno, XattrName.Hash(xattr.Name), (ulong)id, 0),
+            [.. Disk.Bytes(in header), .. xattr.Name, .. xattr.Value]);
     }
 
     private static void FillFreeTree(Span<byte> block, ulong fsid, ulong blkno, (ulong Start, ulong Count) extent)

@@ -1,9 +1,11 @@
 using System;
 using System.CommandLine;
+using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline;
@@ -14,9 +16,6 @@ namespace ScoutFs.Cli.Offline.Files;
 /// <summary>What commands have in common that change paths of a volume one after the other.</summary>
 internal static class VolumeChanges
 {
-    // Of the identifier S-1-5-32-544, as every front end for Windows maps it.
-    private const uint WindowsAdministrators = 544;
-
     /// <summary>PATH..., one or more.</summary>
     public static Argument<string[]> PathsArgument(string description)
     {
@@ -68,10 +67,8 @@ internal static class VolumeChanges
         if (!OperatingSystem.IsWindows())
             return request with { RootOwner = User() };
 
-        // Users of Windows have no numbers. What an administrator makes is the group's; what others make only they see.
-        return Environment.IsPrivilegedProcess
-            ? request with { RootOwner = (0, WindowsAdministrators), RootPermissions = 0x1fd }
-            : request with { RootPermissions = 0x3ff };
+        using var user = WindowsIdentity.GetCurrent();
+        return DataVolumeAcl.ApplyTo(request, Environment.IsPrivilegedProcess ? null : user.User?.Value);
     }
 
     private static (uint Uid, uint Gid) User() =>

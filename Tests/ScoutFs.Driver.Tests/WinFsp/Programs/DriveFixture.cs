@@ -31,13 +31,20 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
 
     protected const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
-    private WinFspMount _mount = null!;
+    /// <summary>The drive.</summary>
+    protected WinFspMount Mount { get; private set; } = null!;
+
+    /// <summary>How it is mounted.</summary>
+    protected virtual WinFspOptions Options => new() { MountPoint = "X:", IsCached = isCached };
+
+    /// <summary>Mode that the root gets, so that the callers of tests may create files; null: none.</summary>
+    protected virtual uint? RootPermissions => 0x1ff;
 
     /// <summary>Calls of the kernel.</summary>
     protected NtCalls Kernel { get; private set; } = null!;
 
     /// <summary>What WinFsp calls.</summary>
-    protected Fsp.FileSystemBase Callbacks => _mount.Host.FileSystem();
+    protected Fsp.FileSystemBase Callbacks => Mount.Host.FileSystem();
 
     /// <summary>Calls of programs.</summary>
     protected Win32Calls Calls { get; private set; } = null!;
@@ -45,12 +52,12 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
     [SetUp]
     public async Task MountDriveAsync()
     {
-        // A new volume is root's alone.
-        _ = await Fs.SetAttributesAsync(Root, new AttributeChanges { Permissions = 0x1ff }, None);
+        if (RootPermissions is not null)
+            _ = await Fs.SetAttributesAsync(Root, new AttributeChanges { Permissions = RootPermissions }, None);
         SimulatedHost.Install();
-        _mount = await WinFspMount.StartAsync(
+        Mount = await WinFspMount.StartAsync(
             Fs,
-            new WinFspOptions { MountPoint = "X:", IsCached = isCached },
+            Options,
             NullLogger.Instance,
             static host =>
             {
@@ -61,7 +68,7 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
             None,
             SimulatedHost.IsOfAdministrator,
             SimulatedHost.DisableCache);
-        Kernel = new NtCalls(_mount.Host);
+        Kernel = new NtCalls(Mount.Host);
         Calls = new Win32Calls(Kernel);
     }
 
@@ -70,12 +77,12 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
     {
         Kernel.Activity.WaitUntilSettled();
         (int stray, int late) = (Kernel.StrayAnswers, Kernel.LateWrites);
-        await _mount.DisposeAsync();
+        await Mount.DisposeAsync();
         Assert.That((stray, late), Is.EqualTo((0, 0)));
     }
 
     /// <summary>Takes the drive away while programs use it.</summary>
-    protected ValueTask UnmountAsync() => _mount.DisposeAsync();
+    protected ValueTask UnmountAsync() => Mount.DisposeAsync();
 
     protected uint TryOpen(
         string name, out NtFile? file, uint access = Rights.AllRead, FileMode mode = FileMode.Open,
