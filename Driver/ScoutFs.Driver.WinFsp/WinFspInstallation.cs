@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics;
 using System.IO;
 using System.Reflection;
 using System.Runtime.InteropServices;
@@ -6,6 +7,7 @@ using System.Runtime.Loader;
 using Fsp;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32;
+using ScoutFs.Driver.WinFsp.Hosting;
 
 namespace ScoutFs.Driver.WinFsp;
 
@@ -18,8 +20,8 @@ public static class WinFspInstallation
     private const string RegistryKey = @"HKEY_LOCAL_MACHINE\SOFTWARE\WOW6432Node\WinFsp";
     private const string AssemblyName = "winfsp-msil";
 
-    // Older ones can lose files and stand still.
-    private static readonly Version OldestVersion = new(2, 2);
+    /// <summary>The release that <see cref="FindFault(ILogger)"/> accepted; null before that.</summary>
+    public static WinFspRelease? Release { get; private set; }
 
     /// <summary>Where WinFsp is installed; null: nowhere.</summary>
     public static string? FindFolder() => OperatingSystem.IsWindows()
@@ -46,17 +48,21 @@ public static class WinFspInstallation
 
         string folder = Path.Combine(root, "bin");
         string file = Path.Combine(folder, AssemblyName + ".dll");
-        string architecture = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "a64" : "x64";
+        string library = Path.Combine(folder, NativeCalls.LibraryFile);
         try
         {
             if (System.Reflection.AssemblyName.GetAssemblyName(file).Name != AssemblyName)
                 throw new BadImageFormatException($"{file} is another assembly.");
             if (OperatingSystem.IsWindows())
-                _ = NativeLibrary.Load(Path.Combine(folder, $"winfsp-{architecture}.dll"));
+                _ = NativeLibrary.Load(library);
             context.Resolving += (loader, name) => Resolve(loader, name, file);
-            if (readVersion() is var version && version >= OldestVersion)
-                return null;
-            return Unsuitable(log, $"Version {version} is older than {OldestVersion}.");
+            var release = new WinFspRelease(readVersion(), ReadBuild(library));
+            if (!release.IsSupported)
+                return Unsuitable(log, $"Version {release} is older than {WinFspRelease.Oldest}.");
+            if (!release.HasFixes)
+                log.WinFspVulnerable(release);
+            Release = release;
+            return null;
         }
         catch (Exception exception) when (exception is IOException or DllNotFoundException)
         {
@@ -68,6 +74,9 @@ public static class WinFspInstallation
             return Unsuitable(log, (exception.InnerException ?? exception).Message);
         }
     }
+
+    private static int ReadBuild(string library) =>
+        File.Exists(library) ? FileVersionInfo.GetVersionInfo(library).FileBuildPart : 0;
 
     private static string Missing(ILogger log, string reason)
     {

@@ -12,6 +12,22 @@ internal static partial class WinFspMessages
     [LoggerMessage(1003, LogLevel.Error, "{Fault}")]
     public static partial void WinFspUnsuitable(this ILogger log, string fault);
 
+    [LoggerMessage(
+        1010,
+        LogLevel.Warning,
+        "WinFsp {Release} has known vulnerabilities (CVE-2026-3006, CVE-2026-7162) and can deadlock when a change "
+        + "notification races with a rename. Notifications are therefore off: directory watchers and mapped files do "
+        + "not see changes by archive agents or other nodes. Upgrade to WinFsp 2.2 (Beta 2 or later) from "
+        + "https://winfsp.dev")]
+    public static partial void WinFspVulnerable(this ILogger log, WinFspRelease release);
+
+    [LoggerMessage(
+        1011,
+        LogLevel.Warning,
+        "{MountPoint} is mounted without kernel_cache, which needs change notifications. Upgrade to WinFsp 2.2 (Beta 2 "
+        + "or later) to use it")]
+    public static partial void KernelCacheDisabled(this ILogger log, string mountPoint);
+
     [LoggerMessage(3104, LogLevel.Warning, "{Path} was to be deleted and stays: {Status}")]
     public static partial void DeletionFailed(this ILogger log, string path, NtStatus status);
 
@@ -82,7 +98,7 @@ internal static partial class WinFspMessages
         3211,
         LogLevel.Warning,
         "Share modes cannot be read from this version of WinFsp: programs of this node keep nobody on other nodes "
-        + "from their files. With WinFsp 2.2 they do")]
+        + "from their files. With WinFsp 2.1 or 2.2 they do")]
     public static partial void ShareModesUnknown(this ILogger log);
 
     [LoggerMessage(3901, LogLevel.Critical, "A request met a broken invariant; the mount is isolated")]

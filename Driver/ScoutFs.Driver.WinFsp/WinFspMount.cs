@@ -169,6 +169,13 @@ public sealed class WinFspMount : IAsyncDisposable
                 $"The root of the volume cannot be read ({FsErrorTable.TextOf(error)}). Check the volume.");
         }
 
+        // Without notifications Windows would keep data and attributes that an archive agent has replaced.
+        if (options.IsCached && !options.SendsNotifications)
+        {
+            log.KernelCacheDisabled(options.MountPoint);
+            options = options with { IsCached = false };
+        }
+
         var directory = options.UsesDirectoryIds
             ? await options.ReadDirectory(cancellationToken)
             : DirectoryIds.None;
@@ -198,17 +205,9 @@ public sealed class WinFspMount : IAsyncDisposable
 
         if (options.UsesDirectoryIds)
             mount._reading = mount.ReadDirectoryAgainAsync(options.ReadDirectory, time);
-        mount._notifier = new ChangeNotifier(mount._host);
-        mount._operations.Changed = mount._notifier.Add;
-        mount._operations.Linked = path => mount._notifier.AddName(path, isDirectory: false);
-        if (mount._operations.Elsewhere is { } elsewhere)
-        {
-            elsewhere.Changed = mount._notifier.Add;
-            elsewhere.Added = mount._notifier.AddName;
-            elsewhere.Removed = mount._notifier.AddRemoval;
-            elsewhere.Begin();
-        }
-
+        if (options.SendsNotifications)
+            mount.StartNotifications();
+        mount._operations.Elsewhere?.Begin();
         return mount;
     }
 
@@ -263,6 +262,18 @@ public sealed class WinFspMount : IAsyncDisposable
     {
         lock (_latch)
             return new ValueTask(_unmounting ??= Task.Run(UnmountAsync));
+    }
+
+    private void StartNotifications()
+    {
+        var notifier = _notifier = new ChangeNotifier(_host);
+        _operations.Changed = notifier.Add;
+        _operations.Linked = path => notifier.AddName(path, isDirectory: false);
+        if (_operations.Elsewhere is not { } elsewhere)
+            return;
+        elsewhere.Changed = notifier.Add;
+        elsewhere.Added = notifier.AddName;
+        elsewhere.Removed = notifier.AddRemoval;
     }
 
     // Who had no number yesterday may have one today.

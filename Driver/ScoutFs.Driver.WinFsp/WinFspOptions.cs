@@ -26,6 +26,10 @@ public sealed record WinFspOptions
     /// is lost when the machine fails. Only where no other node changes the volume.</summary>
     public bool IsCached { get; init; }
 
+    /// <summary>Windows is notified of changes by archive agents and other nodes. False where that can deadlock:
+    /// see <see cref="WinFspRelease.HasFixes"/>.</summary>
+    public bool SendsNotifications { get; init; } = true;
+
     /// <summary>Other nodes may have the volume, too.</summary>
     public bool IsShared { get; init; }
 

@@ -53,7 +53,7 @@ public sealed class WinFspInstallationTests
     [Test]
     public void WinFsp_ThatIsUnsuitable_IsEvent1003()
     {
-        Assert.That(EventOf(Installed, new Version(2, 1)), Is.EqualTo(1003));
+        Assert.That(EventOf(Installed, new Version(2, 0)), Is.EqualTo(1003));
         string root = Path.Combine(TestContext.CurrentContext.WorkDirectory, Guid.NewGuid().ToString("n"));
         string file = Path.Combine(Directory.CreateDirectory(Path.Combine(root, "bin")).FullName, FileName);
         File.WriteAllText(file, "no program");
@@ -61,6 +61,16 @@ public sealed class WinFspInstallationTests
         File.Copy(typeof(WinFspMount).Assembly.Location, file, overwrite: true);
         Assert.That(EventOf(root), Is.EqualTo(1003), "another assembly");
         Directory.Delete(root, recursive: true);
+    }
+
+    [Test]
+    public void WinFsp_StableVersion21_IsAcceptedWithAWarning()
+    {
+        var log = new EventLog();
+        var context = new AssemblyLoadContext("unused", isCollectible: true);
+        Assert.That(WinFspInstallation.FindFault(Installed, context, static () => new Version(2, 1), log), Is.Null);
+        Assert.That(log.Events.Single(), Is.EqualTo(1010));
+        Assert.That(WinFspInstallation.Release, Is.EqualTo(new WinFspRelease(new Version(2, 1))));
     }
 
     private static bool IsCompiled(MethodInfo method) => !method.IsAbstract && !method.ContainsGenericParameters

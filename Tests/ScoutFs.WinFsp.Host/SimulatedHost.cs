@@ -55,6 +55,17 @@ public static class SimulatedHost
     /// <summary>Stands for a look at the share mode of a request to open. To be called by Open and CreateEx.</summary>
     public static System.IO.FileShare GetShareMode() => (System.IO.FileShare)CreateDispatch.CurrentShare;
 
+    /// <summary>Gives a mounted volume the notify/rename deadlock of WinFsp before 2.2 Beta 2.</summary>
+    public static void AddNotifyDeadlock(FileSystemHost host) => VolumeOf(host).HasNotifyDeadlock = true;
+
+    /// <summary>Ends that deadlock, so that a test can unmount: the worker takes over the session's hold.</summary>
+    public static void BreakNotifyDeadlock(FileSystemHost host)
+    {
+        var volume = VolumeOf(host);
+        volume.HasNotifyDeadlock = false;
+        volume.Renames.Exit();
+    }
+
     /// <summary>Takes the driver away under a mounted volume, which has to be unmounted all the same.</summary>
     public static void StopDriver(FileSystemHost host) => VolumeOf(host).StopDispatcher(isNormal: false);
 

@@ -8,6 +8,10 @@ namespace ScoutFs.Driver.WinFsp.Hosting;
 /// <summary>What WinFsp's native library can do and its assembly does not offer.</summary>
 internal static unsafe class NativeCalls
 {
+    /// <summary>File name of WinFsp's native library.</summary>
+    public static string LibraryFile =>
+        RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "winfsp-a64.dll" : "winfsp-x64.dll";
+
     /// <summary>Has the system write out what it keeps of a drive's files; once they are taken from it, it cannot.
     /// </summary>
     /// <param name="mountPoint">"X:" or "\\.\X:".</param>
@@ -34,16 +38,15 @@ internal static unsafe class NativeCalls
     {
         if (fileSystem == 0)
             return true;
-        string architecture = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "a64" : "x64";
 
         // WinFsp's own assembly has loaded it.
-        var library = NativeLibrary.Load($"winfsp-{architecture}.dll");
+        var library = NativeLibrary.Load(LibraryFile);
         var setGuard = (delegate* unmanaged<IntPtr, IntPtr, IntPtr, void>)NativeLibrary.GetExport(
             library, "FspFileSystemSetOperationGuardF");
         setGuard(fileSystem, 0, 0);
 
         // Requests lie in memory as that version has them; with another one a program may hear of a collision.
-        if (FileSystemHost.Version() is not { Major: 2, Minor: 2 })
+        if (!new WinFspRelease(FileSystemHost.Version()).HasKnownRequestLayout)
             return false;
         CreationRetry.Install(
             (delegate* unmanaged<IntPtr, byte*, byte*, int>)NativeLibrary.GetExport(library, "FspFileSystemOpCreate"));

@@ -64,6 +64,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
         {
             MountPoint = isForAll ? $@"\\.\{plan.MountPoint}" : plan.MountPoint,
             IsShared = plan.Options.IsCluster,
+            SendsNotifications = WinFspInstallation.Release is { HasFixes: true },
             DomainSid = MachineDomain.FindSid(),
             ReadDirectory = DomainDirectory.ReadAsync,
         };

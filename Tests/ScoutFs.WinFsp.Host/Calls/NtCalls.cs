@@ -38,6 +38,9 @@ public sealed partial class NtCalls
     /// <summary>Buffers that the file system wrote to after it had answered: there should be none.</summary>
     public int LateWrites => _volume.ReturnedBuffers.CountChanged();
 
+    /// <summary>How often the file system has called NotifyBegin.</summary>
+    public int NotifySessions => _volume.NotifySessions;
+
     /// <summary>NtCreateFile: opens or creates a file, a directory, a stream, or the volume.</summary>
     /// <param name="name">"\??\X:\dir\file", or a name relative to the root.</param>
     public IoResult Create(string name, CreateParameters parameters, out NtFile? file)

@@ -55,6 +55,13 @@ internal sealed class SimulatedVolume : MountedVolume
     /// <summary>Called when somebody begins to unmount the volume.</summary>
     public Action? Unmounting { get; set; }
 
+    /// <summary>The driver is older than 2.2 Beta 2: its notification worker waits behind a rename that was queued
+    /// after NotifyBegin, and that rename waits for the worker.</summary>
+    public bool HasNotifyDeadlock { get; set; }
+
+    /// <summary>Calls of NotifyBegin so far.</summary>
+    public int NotifySessions { get; private set; }
+
     public TimeProvider Time { get; }
 
     public uint AllocationUnit { get; }
@@ -113,11 +120,21 @@ internal sealed class SimulatedVolume : MountedVolume
 
     /// <summary>A rename that is under way is taken to last longer than anybody waits.</summary>
     public override int NotifyBegin(uint timeoutMs)
-        => Renames.TryEnterShared() ? STATUS_SUCCESS : STATUS_CANT_WAIT;
+    {
+        NotifySessions++;
+        return Renames.TryEnterShared() ? STATUS_SUCCESS : STATUS_CANT_WAIT;
+    }
 
     public override int NotifyEnd()
     {
-        _notices.Post(Renames.Exit);
+        _notices.Post(() =>
+        {
+            if (HasNotifyDeadlock)
+                Renames.EnterShared();
+            if (HasNotifyDeadlock)
+                Renames.Exit();
+            Renames.Exit();
+        });
         return STATUS_SUCCESS;
     }
 
