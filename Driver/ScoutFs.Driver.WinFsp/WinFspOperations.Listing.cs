@@ -65,22 +65,13 @@ internal sealed partial class WinFspOperations
     public async ValueTask<Answer<(string Name, FileFacts Facts)>> FindEntryAsync(
         OpenFile file, string name, CancellationToken cancellationToken)
     {
-        var (error, parent) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
-        if (error != FsError.None)
-            return StatusMap.Of(error);
-
-        // The system asks in upper case, whatever the program has written. So a name that stands there like that is not
-        // more meant than an older one.
-        (error, _) = await _names.GetIndexAsync(file.Ino, parent, cancellationToken);
-        if (error != FsError.None)
-            return StatusMap.Of(error);
         byte[] buffer = RentName();
-        var found = await _names.FindAsync(file.Ino, name.AsMemory(), buffer, false, cancellationToken);
-        byte[] own = buffer[..found.NameBytes];
+        var found = await _names.FindListedAsync(file.Ino, name, buffer, cancellationToken);
+        bool isDotName = buffer[0] == '.';
         ReturnName(buffer);
         if (found.Error != FsError.None)
             return StatusMap.Of(found.Error);
-        var (status, facts) = await DescribeAsync(found.Ino, found.Item, file.Ino, own[0] == '.', cancellationToken);
+        var (status, facts) = await DescribeAsync(found.Ino, found.Item, file.Ino, isDotName, cancellationToken);
         return new Answer<(string, FileFacts)>(status, (found.Spelling ?? name, facts));
     }
 

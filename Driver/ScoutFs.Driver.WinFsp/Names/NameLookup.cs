@@ -37,9 +37,6 @@ internal sealed class NameLookup
     /// <summary>Bytes that a buffer for names has, at least.</summary>
     public const int BufferBytes = FormatConstants.MaxNameBytes;
 
-    // Times that a name is searched again which was renamed while it was looked at.
-    private const int Attempts = 5;
-
     private readonly FileSystem _fs;
     private readonly NameMap _map;
     private readonly UpcaseTable _upcase;
@@ -96,6 +93,44 @@ internal sealed class NameLookup
             : await FindOtherwiseAsync(directory, missing, spelling, buffer, isOpening, cancellationToken);
     }
 
+    /// <summary>As <see cref="FindAsync"/>, for an existing name in its exact spelling that needs no wait.</summary>
+    /// <returns>False: nothing was taken into use.</returns>
+    public bool TryFindExact(
+        ulong directory, ReadOnlySpan<char> spelling, byte[] buffer, bool isOpening, out FoundName found)
+    {
+        int bytes = _map.Encode(spelling, buffer.AsSpan(0, BufferBytes));
+        if (bytes > 0 && !MayBeHidden(directory, spelling)
+            && _fs.TryFindName(directory, buffer.AsMemory(0, bytes), isOpening, out var done)
+            && done.Error == FsError.None)
+        {
+            found = new FoundName(FsError.None, done.Ino, done.Item, done.NextPos, bytes);
+            return true;
+        }
+
+        found = default;
+        return false;
+    }
+
+    /// <summary>Finds an entry for a listing. WinFsp asks in upper case, whatever the application wrote, so an exact
+    /// match has no precedence over an older name.</summary>
+    /// <param name="directory">Directory.</param>
+    /// <param name="spelling">The name as Windows gives it.</param>
+    /// <param name="buffer">Receives the name on disk; <see cref="BufferBytes"/> at least.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    public async ValueTask<FoundName> FindListedAsync(
+        ulong directory, string spelling, byte[] buffer, CancellationToken cancellationToken)
+    {
+        var (error, parent) = await _fs.GetAttributesAsync(directory, cancellationToken);
+        if (error != FsError.None)
+            return new FoundName(error);
+        (error, var index) = await GetIndexAsync(directory, parent, cancellationToken);
+        if (error != FsError.None)
+            return new FoundName(error);
+        return index is null || spelling.Contains('~', StringComparison.Ordinal)
+            ? await FindAsync(directory, spelling.AsMemory(), buffer, false, cancellationToken)
+            : await FindOldestAsync(directory, index, spelling.AsMemory(), buffer, false, cancellationToken);
+    }
+
     /// <summary>Where a name would come that is new whatever its case, without a look at the directory.</summary>
     /// <returns>The position that the directory gives to its next name if that was the last in the index; 0: it takes a
     /// look-up.</returns>
@@ -120,25 +155,24 @@ internal sealed class NameLookup
         bool isOpening,
         CancellationToken cancellationToken)
     {
-        for (int attempt = 0; attempt < Attempts; attempt++)
+        var (error, entry) = await FindMangledAsync(directory, spelling, cancellationToken);
+        if (error != FsError.None)
+            return new FoundName(error);
+        if (entry.Name is not null)
         {
-            var (error, entry) = await FindMangledAsync(directory, spelling, cancellationToken);
-            if (error == FsError.None && entry.Name is null)
-                (error, entry) = await FindOldestAsync(directory, missing.Item, spelling, cancellationToken);
-            if (error != FsError.None || entry.Name is null)
-                return error == FsError.None ? missing : new FoundName(error);
-            entry.Name.CopyTo(buffer, 0);
-            var found = await _fs.FindNameAsync(
-                directory, buffer.AsMemory(0, entry.Name.Length), isOpening, cancellationToken);
-            if (found.Error == FsError.NotFound)
-                continue;
-            string own = _map.Decode(entry.Name);
-            if (own.Length != spelling.Length || !_upcase.AreEqual(own, spelling.Span))
-                own = MangledSpelling(spelling.Span, own, entry.Pos);
-            return new FoundName(found.Error, found.Ino, found.Item, missing.NextPos, entry.Name.Length, own);
+            (error, var at) = await _fs.FindAtAsync(directory, entry.Pos, buffer, isOpening, cancellationToken);
+            if (error != FsError.NotFound)
+            {
+                string own = MangledSpelling(spelling.Span, _map.Decode(entry.Name), entry.Pos);
+                return new FoundName(error, at.Ino, at.Item, missing.NextPos, at.NameBytes, own);
+            }
         }
 
-        return missing;
+        (error, var index) = await GetIndexAsync(directory, missing.Item, cancellationToken);
+        if (error != FsError.None || index is null)
+            return error == FsError.None ? missing : new FoundName(error);
+        var found = await FindOldestAsync(directory, index, spelling, buffer, isOpening, cancellationToken);
+        return found.Error == FsError.NotFound ? missing : found with { NextPos = missing.NextPos };
     }
 
     /// <summary>How Windows sees an entry of a listing.</summary>
@@ -169,7 +203,7 @@ internal sealed class NameLookup
     // Several names have the hash: only who reads them knows whether it is the oldest that is asked for.
     private bool MayBeHidden(ulong directory, ReadOnlySpan<char> spelling)
     {
-        if (_indexes?.Find(directory) is not { } index)
+        if (HidingStamp == 0 || _indexes?.Find(directory) is not { } index)
             return false;
         ulong hash = _upcase.Hash(spelling);
         ulong first = index.FindAfter(hash, 0);
@@ -193,21 +227,42 @@ internal sealed class NameLookup
         return false;
     }
 
-    private async ValueTask<(FsError Error, ListedEntry Entry)> FindOldestAsync(
-        ulong directory, InodeItem parent, ReadOnlyMemory<char> spelling, CancellationToken cancellationToken)
+    private async ValueTask<FoundName> FindOldestAsync(
+        ulong directory,
+        FoldIndex index,
+        ReadOnlyMemory<char> spelling,
+        byte[] buffer,
+        bool isOpening,
+        CancellationToken cancellationToken)
     {
-        var (error, index) = await GetIndexAsync(directory, parent, cancellationToken);
-        if (error != FsError.None || index is null)
-            return (error, default);
         ulong hash = _upcase.Hash(spelling.Span);
-        for (ulong at = index.FindAfter(hash, 0); at != 0; at = index.FindAfter(hash, at))
+        for (ulong pos = index.FindAfter(hash, 0); pos != 0; pos = index.FindAfter(hash, pos))
         {
-            (error, var entry) = await ReadEntryAsync(directory, at, cancellationToken);
-            if (error != FsError.None || (entry.Name is not null && IsSpelled(entry.Name, spelling.Span)))
-                return (error, entry);
+            var (error, found) = await _fs.FindAtAsync(directory, pos, buffer, isOpening, cancellationToken);
+            if (error == FsError.NotFound)
+            {
+                // A rename may just have replaced the entry by one at a later position.
+                (error, var parent) = await _fs.GetAttributesAsync(directory, cancellationToken);
+                if (error != FsError.None)
+                    return new FoundName(error);
+                (error, var current) = await GetIndexAsync(directory, parent, cancellationToken);
+                index = current ?? index;
+                if (error == FsError.None)
+                    continue;
+            }
+
+            if (error != FsError.None)
+                return new FoundName(error);
+            string own = _map.Decode(buffer.AsSpan(0, found.NameBytes));
+            if (_upcase.AreEqual(own, spelling.Span))
+                return new FoundName(error, found.Ino, found.Item, 0, found.NameBytes, own);
+
+            // Another name with the same hash.
+            if (isOpening)
+                _fs.Close(found.Ino, hasNoLinks: false);
         }
 
-        return (FsError.None, default);
+        return new FoundName(FsError.NotFound);
     }
 
     private async ValueTask<(FsError Error, ListedEntry Entry)> FindMangledAsync(

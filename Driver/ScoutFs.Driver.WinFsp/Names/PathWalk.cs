@@ -42,9 +42,12 @@ internal static class PathParts
     public static int NameStart(string path) => path.LastIndexOf('\\') + 1;
 
     /// <summary>Where it ends: before a stream's.</summary>
-    public static int NameEnd(string path)
+    public static int NameEnd(string path) => NameEnd(path, NameStart(path));
+
+    /// <summary>The same, where its start is known.</summary>
+    public static int NameEnd(string path, int start)
     {
-        int colon = path.IndexOf(':', NameStart(path));
+        int colon = path.IndexOf(':', start);
         return colon < 0 ? path.Length : colon;
     }
 
@@ -61,12 +64,20 @@ internal static class PathParts
 /// <para>Links are not followed: the system does that and asks again. Any thread.</para>
 /// <para>Where a path of directories has led is kept for as long as it cannot lead elsewhere, since most files that are
 /// opened lie beside others.</para>
+/// <para>WinFsp looks every path up twice on one thread, to check access and to open. Each thread therefore keeps its
+/// last result, which is valid until anything on the volume changes.</para>
 /// </remarks>
 internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache traits)
 {
     private const int KeptDirectories = 1024;
 
     private readonly KnownDirectory?[] _kept = new KnownDirectory?[KeptDirectories];
+
+    // Identifies this walk in results that threads keep, without keeping the mount alive.
+    private readonly object _identity = new();
+
+    [ThreadStatic]
+    private static LastLookup? _last;
 
     // Directory: where a path leads that ends with a backslash. Spelling: that path in its own spelling.
     private sealed record KnownDirectory(string Path, ulong Ino, string Spelling, long PathStamp, long HidingStamp);
@@ -76,37 +87,41 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache trait
     /// <param name="buffer">Receives the last name on disk; <see cref="NameLookup.BufferBytes"/> at least.</param>
     /// <param name="isOpening">Takes what is found into use.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    public async ValueTask<FoundPath> FollowAsync(
-        string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken)
+    public ValueTask<FoundPath> FollowAsync(
+        string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken) =>
+        TryFollow(path, buffer, isOpening, out var found)
+            ? new(found)
+            : FollowSlowAsync(path, buffer, isOpening, cancellationToken);
+
+    /// <summary>As <see cref="FollowAsync"/>, for an existing name in its exact spelling that needs no wait.</summary>
+    /// <returns>False: nothing was taken into use; call <see cref="FollowAsync"/>.</returns>
+    public bool TryFollow(string path, byte[] buffer, bool isOpening, out FoundPath found)
     {
-        int end = PathParts.NameEnd(path);
-        if (end <= 1)
-            return await FindRootAsync(path, isOpening, cancellationToken);
-        int start = PathParts.NameStart(path);
-        var directory = FindKept(path.AsSpan(0, start));
-        if (directory is null)
+        var last = _last ??= new LastLookup();
+        long hidingStamp = names.HidingStamp;
+        if (last.Owner == _identity && last.HidingStamp == hidingStamp && last.Path == path
+            && fs.TryRepeatLookup(last.ChangeStamp, last.Found.Ino, isOpening))
         {
-            (var status, directory) = await FollowDirectoriesAsync(path[..start], buffer, cancellationToken);
-            if (directory is null)
-                return new FoundPath { Status = status, Path = "" };
+            last.Name.AsSpan(0, last.Found.NameBytes).CopyTo(buffer);
+            found = last.Found;
+            return true;
         }
 
-        var found = await names.FindAsync(
-            directory.Ino, path.AsMemory(start, end - start), buffer, isOpening, cancellationToken);
-        bool isSpelledSo = found.Spelling is null && ReferenceEquals(directory.Path, directory.Spelling);
-        return new FoundPath
+        long changeStamp = fs.ChangeStamp;
+        int start = PathParts.NameStart(path);
+        int end = PathParts.NameEnd(path, start);
+        if (end <= 1 || FindKept(path.AsSpan(0, start)) is not { } directory
+            || !names.TryFindExact(directory.Ino, path.AsSpan(start, end - start), buffer, isOpening, out var name))
         {
-            Status = StatusMap.Of(found.Error),
-            Directory = directory.Ino,
-            NextPos = found.NextPos,
-            Ino = found.Ino,
-            Item = found.Item,
-            NameBytes = found.NameBytes,
-            Path = isSpelledSo
-                ? path
-                : string.Concat(
-                    directory.Spelling, found.Spelling ?? path.AsSpan(start, end - start), path.AsSpan(end)),
-        };
+            found = default;
+            return false;
+        }
+
+        found = Join(path, directory, name);
+        (last.Owner, last.Path, last.ChangeStamp, last.HidingStamp) = (_identity, path, changeStamp, hidingStamp);
+        last.Found = found;
+        buffer.AsSpan(0, name.NameBytes).CopyTo(last.Name);
+        return true;
     }
 
     /// <summary>Finds the directory for a name that is surely new, which most are that are created.</summary>
@@ -132,6 +147,47 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache trait
                     ? path
                     : string.Concat(directory.Spelling, path.AsSpan(start)),
             };
+    }
+
+    private async ValueTask<FoundPath> FollowSlowAsync(
+        string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken)
+    {
+        int end = PathParts.NameEnd(path);
+        if (end <= 1)
+            return await FindRootAsync(path, isOpening, cancellationToken);
+        int start = PathParts.NameStart(path);
+        var directory = FindKept(path.AsSpan(0, start));
+        if (directory is null)
+        {
+            (var status, directory) = await FollowDirectoriesAsync(path[..start], buffer, cancellationToken);
+            if (directory is null)
+                return new FoundPath { Status = status, Path = "" };
+        }
+
+        return Join(path, directory, await names.FindAsync(
+            directory.Ino, path.AsMemory(start, end - start), buffer, isOpening, cancellationToken));
+    }
+
+    private static FoundPath Join(string path, KnownDirectory directory, in FoundName found)
+    {
+        if (found.Spelling is not null || !ReferenceEquals(directory.Path, directory.Spelling))
+        {
+            int start = directory.Path.Length;
+            int end = PathParts.NameEnd(path, start);
+            path = string.Concat(
+                directory.Spelling, found.Spelling ?? path.AsSpan(start, end - start), path.AsSpan(end));
+        }
+
+        return new FoundPath
+        {
+            Status = StatusMap.Of(found.Error),
+            Directory = directory.Ino,
+            NextPos = found.NextPos,
+            Ino = found.Ino,
+            Item = found.Item,
+            NameBytes = found.NameBytes,
+            Path = path,
+        };
     }
 
     private async ValueTask<FoundPath> FindRootAsync(
@@ -189,5 +245,15 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache trait
         var directory = new KnownDirectory(path, ino, spelled, pathStamp, hidingStamp);
         Volatile.Write(ref _kept[SlotOf(path)], directory);
         return (NtStatus.Success, directory);
+    }
+
+    private sealed class LastLookup
+    {
+        public readonly byte[] Name = new byte[NameLookup.BufferBytes];
+        public object? Owner;
+        public string? Path;
+        public long ChangeStamp;
+        public long HidingStamp;
+        public FoundPath Found;
     }
 }

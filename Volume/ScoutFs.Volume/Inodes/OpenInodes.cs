@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using System.Threading;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -32,7 +33,7 @@ public sealed class OpenInodes
     public void Open(ulong ino)
     {
         lock (_gate)
-            _counts[ino] = _counts.GetValueOrDefault(ino) + 1;
+            CollectionsMarshal.GetValueRefOrAddDefault(_counts, ino, out _)++;
     }
 
     /// <summary>Whether the inode is in use.</summary>
@@ -82,7 +83,7 @@ public sealed class OpenInodes
         isUnlinked = false;
         lock (_gate)
         {
-            bool isOpen = _counts.TryGetValue(ino, out int count);
+            bool isOpen = _counts.Remove(ino, out int count);
             Invariant.Require(isOpen && count >= uses);
             if (count > uses)
             {
@@ -90,7 +91,6 @@ public sealed class OpenInodes
                 return false;
             }
 
-            _ = _counts.Remove(ino);
             isUnlinked = _unlinked.Remove(ino);
             return true;
         }

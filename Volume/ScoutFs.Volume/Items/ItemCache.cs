@@ -39,16 +39,23 @@ public sealed class ItemCache
     // Pages grow with their values, and keep what they have grown to.
     private const long MaxFreeBytes = 16 << 20;
 
+    // A split this close to the end of a page leaves the page full: the keys are probably ascending.
+    private const int TailSlots = 8;
+    private const int FingerBits = 6;
+
     private readonly Counters _counters;
     private readonly Stack<ItemPage> _freePages = new();
     private readonly List<ItemPage> _dirtyPages = [];
+
+    // The page that was last used for each kind of key: an operation alternates between a few such places.
+    private readonly ItemPage?[] _fingers = new ItemPage?[1 << FingerBits];
+    private long _changeStamp;
     private long _dirtyMemoryBytes;
     private long _freeBytes;
     private long _pathStamp;
     private ItemNode? _root;
     private ItemPage? _first;
     private ItemPage? _clockHand;
-    private ItemPage? _lastUsed;
 
     /// <summary>Creates an empty cache.</summary>
     public ItemCache(Counters counters) => _counters = counters;
@@ -71,6 +78,10 @@ public sealed class ItemCache
     /// <summary>Stays the same as long as every path of directories leads where it did; read without the gate,
     /// too.</summary>
     public long PathStamp => Volatile.Read(ref _pathStamp);
+
+    /// <summary>Stays the same as long as no item changes and no lock is given up; read without the gate, too.
+    /// </summary>
+    public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
     /// <summary>Notes that a directory has lost a name, or that there is more to say about one that had it.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
@@ -146,6 +157,7 @@ public sealed class ItemCache
         bool isFound = TryLocate(key, out var page, out int index);
         Invariant.Require(isFound && page.Slots[index].Key == key && page.Slots[index].Exists);
         _counters.AddGated(Counter.ItemDelete);
+        NoteChange();
         if (page.Slots[index].Has(ItemState.Persistent))
             Write(key, seq, default, ItemState.Deletion);
         else
@@ -244,6 +256,7 @@ public sealed class ItemCache
     {
         // From now on other mounts may change what was known here.
         ChangePaths();
+        NoteChange();
         _counters.AddGated(Counter.ItemInvalidate);
         while (TryLocate(start, out var page, out int index) && page.Slots[index].Key <= end)
         {
@@ -359,16 +372,36 @@ public sealed class ItemCache
 
     private ItemPage? FindPage(in ItemKey key)
     {
-        var last = _lastUsed;
-        if (last is { Count: > 0 } && key >= last.Slots[0].Key && key <= last.Slots[last.Count - 1].Key)
+        ulong kind = ((key.First.Value / FormatConstants.LockGroupSize) << 16) + ((ulong)key.Zone << 8) + key.Type;
+        ref var finger = ref _fingers[(kind * 0x9e3779b97f4a7c15) >> (64 - FingerBits)];
+        if (finger is { } last && key < last.RouteEnd && key >= last.RouteStart)
             return last;
+        return finger = Descend(key);
+    }
+
+    // Removing other pages can only widen the range of a page, so what is noted here holds until the page splits.
+    private ItemPage? Descend(in ItemKey key)
+    {
         _counters.AddGated(Counter.ItemPageRbtreeWalk);
+        var (start, end) = (ItemKey.Min, ItemKey.Max);
         object? child = _root;
         while (child is ItemNode node)
-            child = node.Children[node.IndexFor(key)];
-        _lastUsed = (ItemPage?)child;
-        return _lastUsed;
+        {
+            int index = node.IndexFor(key);
+            if (index > 0)
+                start = node.Keys[index];
+            if (index + 1 < node.Count)
+                end = node.Keys[index + 1];
+            child = node.Children[index];
+        }
+
+        if (child is not ItemPage page)
+            return null;
+        (page.RouteStart, page.RouteEnd) = (start, end);
+        return page;
     }
+
+    private void NoteChange() => Volatile.Write(ref _changeStamp, _changeStamp + 1);
 
     private static void Step(ref ItemPage page, ref int index)
     {
@@ -408,6 +441,8 @@ public sealed class ItemCache
 
     private void Write(in ItemKey key, ulong seq, ReadOnlySpan<byte> value, ItemState kind)
     {
+        NoteChange();
+
         // One search: the successor that says what is known of the gap is right behind the place to insert at.
         var page = FindPage(key) ?? AddFirstPage(key);
         int index = page.LowerBound(key);
@@ -568,8 +603,10 @@ public sealed class ItemCache
     {
         _counters.AddGated(Counter.ItemPageSplit);
         var right = TakePage();
-        int from = index == page.Count ? page.Count : page.Count / 2;
+        int from = index >= page.Count - TailSlots ? index : page.Count / 2;
         long before = right.Values.Length;
+        if (from == page.Count)
+            right.ReserveLike(page);
         page.MoveTail(from, right);
         MemoryBytes += right.Values.Length - before;
         if (right.DirtyCount > 0)
@@ -631,8 +668,6 @@ public sealed class ItemCache
             next.Previous = page.Previous;
         if (_clockHand == page)
             _clockHand = page.Next;
-        if (_lastUsed == page)
-            _lastUsed = null;
         RemoveChild(page.Parent!, page);
         MemoryBytes -= page.MemoryBytes;
         page.Clear();

@@ -67,13 +67,19 @@ internal sealed class ItemPage
     /// <summary>Entries in a full page.</summary>
     public const int Capacity = 64;
 
-    private const int FirstValueBytes = 4096;
+    private const int ValueGranuleBytes = 512;
 
     /// <summary>Entries, the first <see cref="Count"/> of them in use.</summary>
     public readonly ItemSlot[] Slots = new ItemSlot[Capacity];
 
-    /// <summary>Values; grows by doubling.</summary>
-    public byte[] Values = new byte[FirstValueBytes];
+    /// <summary>Values; grows on demand.</summary>
+    public byte[] Values = [];
+
+    /// <summary>First key of a range that the index is known to route to this page.</summary>
+    public ItemKey RouteStart;
+
+    /// <summary>End of that range, exclusive; the least key: no range is known.</summary>
+    public ItemKey RouteEnd;
 
     /// <summary>Entries in use.</summary>
     public int Count;
@@ -103,7 +109,7 @@ internal sealed class ItemPage
     public ItemNode? Parent;
 
     /// <summary>Memory it takes, in bytes.</summary>
-    public int MemoryBytes => Values.Length + (Capacity * Unsafe.SizeOf<ItemSlot>()) + 160;
+    public int MemoryBytes => Values.Length + (Capacity * Unsafe.SizeOf<ItemSlot>()) + 224;
 
     /// <summary>The entry's value.</summary>
     public Span<byte> Value(int index)
@@ -119,6 +125,10 @@ internal sealed class ItemPage
     {
         int low = 0;
         int high = Count;
+
+        // New inodes, entries and index items come in ascending order.
+        if (high > 0 && ItemKey.Compare(Slots[high - 1].Key, key) < 0)
+            return high;
         while (low < high)
         {
             int middle = (low + high) >>> 1;
@@ -181,6 +191,7 @@ internal sealed class ItemPage
     /// <summary>Moves the entries from an index on to an empty page.</summary>
     public void MoveTail(int from, ItemPage target)
     {
+        RouteEnd = default;
         for (int i = from; i < Count; i++)
         {
             ref var slot = ref Slots[i];
@@ -198,6 +209,14 @@ internal sealed class ItemPage
         target.IsAccessed = IsAccessed;
     }
 
+    /// <summary>Gives an empty page space for as many values as a full neighbour has.</summary>
+    public void ReserveLike(ItemPage full)
+    {
+        int bytes = full.ValueEnd - full.DeadBytes;
+        if (Values.Length < bytes)
+            Values = NewValues(bytes + (bytes / 16));
+    }
+
     /// <summary>Empties the page for its next use.</summary>
     public void Clear()
     {
@@ -210,6 +229,7 @@ internal sealed class ItemPage
         Next = null;
         DirtyIndex = -1;
         Parent = null;
+        RouteEnd = default;
     }
 
     private int Append(ReadOnlySpan<byte> value)
@@ -222,14 +242,14 @@ internal sealed class ItemPage
         return offset;
     }
 
-    // Compacts when a quarter would come free, else doubles.
+    private static byte[] NewValues(int bytes) =>
+        GC.AllocateUninitializedArray<byte>((bytes + ValueGranuleBytes - 1) & -ValueGranuleBytes);
+
+    // Compacts when a quarter would come free, else grows to twice what is needed.
     private void MakeRoom(int bytes)
     {
-        int live = ValueEnd - DeadBytes;
-        int size = Values.Length;
-        while (live + bytes > size - (size / 4))
-            size *= 2;
-        var values = new byte[size];
+        int needed = ValueEnd - DeadBytes + bytes;
+        byte[] values = NewValues(needed > Values.Length - (Values.Length / 4) ? needed * 2 : Values.Length);
         int end = 0;
         for (int i = 0; i < Count; i++)
         {

@@ -38,6 +38,9 @@ public sealed partial class FileSystem
     /// xattrs.</summary>
     public long PathStamp => _runner.Items.PathStamp;
 
+    /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
+    public long ChangeStamp => _runner.Items.ChangeStamp + _runner.AccessTimes.ChangeStamp;
+
     /// <summary>Cuts the mount off at once, because something in it is broken (engine §11.6, §11.7).</summary>
     /// <param name="reason">A full sentence, for the user.</param>
     public void Isolate(string reason) => _mount.Isolate(reason);
@@ -53,6 +56,44 @@ public sealed partial class FileSystem
         var (error, done) = await _runner.RunAsync(
             new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null), cancellationToken);
         return new NameFound(error, done.Ino, done.Item, done.NextPos);
+    }
+
+    /// <summary>As <see cref="FindNameAsync"/>, if that needs no wait.</summary>
+    /// <returns>False: nothing was done.</returns>
+    public bool TryFindName(ulong directory, ReadOnlyMemory<byte> name, bool isOpening, out LookupOperation found)
+    {
+        found = new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null);
+        return _runner.TryRead(ref found);
+    }
+
+    /// <summary>Finds the entry at a position of a directory.</summary>
+    /// <param name="directory">Directory.</param>
+    /// <param name="pos">Position.</param>
+    /// <param name="name">Receives its name; 255 bytes at least.</param>
+    /// <param name="isOpening">Takes the inode into use.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>None, NotFound, NotDirectory, Corrupt, Io.</returns>
+    public ValueTask<(FsError Error, LookupAtOperation Found)> FindAtAsync(
+        ulong directory, ulong pos, Memory<byte> name, bool isOpening, CancellationToken cancellationToken) =>
+        _runner.RunAsync(
+            new LookupAtOperation(directory, pos, name, isOpening ? _mount.OpenInodes : null), cancellationToken);
+
+    /// <summary>Repeats an earlier lookup without searching.</summary>
+    /// <param name="stamp"><see cref="ChangeStamp"/> from before that lookup.</param>
+    /// <param name="ino">Inode that it found.</param>
+    /// <param name="isOpening">Takes the inode into use.</param>
+    /// <returns>False: its result may be stale, and nothing was done.</returns>
+    public bool TryRepeatLookup(long stamp, ulong ino, bool isOpening)
+    {
+        if (!isOpening)
+            return stamp == ChangeStamp && !IsIsolated;
+        lock (_runner.Gate)
+        {
+            if (stamp != ChangeStamp || IsIsolated)
+                return false;
+            _mount.OpenInodes.Open(ino);
+            return true;
+        }
     }
 
     /// <summary>Creates as <see cref="CreateAsync"/> does, and takes the inode into use.</summary>

@@ -55,11 +55,12 @@ public sealed partial class FileSystem : IDisposable
 
     /// <summary>Reads an inode.</summary>
     /// <returns>None, NotFound, Corrupt, Io.</returns>
-    public async ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(
-        ulong ino, CancellationToken cancellationToken)
+    public ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(ulong ino, CancellationToken cancellationToken)
     {
-        var (error, done) = await _runner.RunAsync(new GetInodeOperation(ino), cancellationToken);
-        return (error, done.Item);
+        var operation = new GetInodeOperation(ino);
+        return _runner.TryRead(ref operation)
+            ? new((operation.Error, operation.Item))
+            : GetAttributesSlowAsync(ino, cancellationToken);
     }
 
     /// <summary>Looks a name up.</summary>
@@ -439,6 +440,13 @@ public sealed partial class FileSystem : IDisposable
     public void Dispose() => _dataReader.Dispose();
 
     private int MaxPieceBytes => Math.Min(WriteOperation.MaxBytes, _mount.Data.Buffers.MaxWriteBytes);
+
+    private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesSlowAsync(
+        ulong ino, CancellationToken cancellationToken)
+    {
+        var (error, done) = await _runner.RunAsync(new GetInodeOperation(ino), cancellationToken);
+        return (error, done.Item);
+    }
 
     // As much at a time as a transaction takes; staged when a version is given.
     private async ValueTask<(FsError Error, int Written)> WritePiecesAsync(

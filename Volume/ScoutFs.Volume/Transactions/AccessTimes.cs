@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Threading;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Transactions;
@@ -34,6 +35,10 @@ public sealed class AccessTimes
     private const long DaySec = 86_400;
 
     private readonly Dictionary<ulong, (Timespec Time, ulong Version)> _times = [];
+    private long _changeStamp;
+
+    /// <summary>Grows whenever a read moves a time; read without the gate, too.</summary>
+    public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
     /// <summary>Which reads count.</summary>
     public AccessTimeRule Rule { get; set; }
@@ -61,7 +66,10 @@ public sealed class AccessTimes
             _ => false,
         };
         if (isDue && (_times.Count < MaxInodes || _times.ContainsKey(ino)))
+        {
             _times[ino] = (now, item.Version);
+            Volatile.Write(ref _changeStamp, _changeStamp + 1);
+        }
     }
 
     /// <summary>Puts the time in force into an inode that was just read from its item.</summary>

@@ -114,6 +114,27 @@ public sealed class OperationRunner
         return new((error != FsError.None ? error : operation.Error, operation));
     }
 
+    /// <summary>Runs an operation that only reads, in place, if it needs no wait. That saves the copies of the
+    /// operation that <see cref="RunAsync"/> makes.</summary>
+    /// <returns>True: it has ended, with its own error. False: call <see cref="RunAsync"/> with a new one.</returns>
+    public bool TryRead<T>(ref T operation)
+        where T : struct, IOperation
+    {
+        var error = FsError.None;
+        lock (Gate)
+        {
+            var context = Begin(null);
+            if (!Attempt(ref operation, context, ref error))
+            {
+                context.Finish();
+                _contexts.Push(context);
+                return false;
+            }
+        }
+
+        return error == FsError.None;
+    }
+
     private async ValueTask<(FsError Error, T Operation)> RunSlowAsync<T>(
         T operation, OperationContext context, ClusterLock? borrowed, CancellationToken cancellationToken)
         where T : struct, IOperation
