@@ -44,6 +44,23 @@ public sealed class Win32CallsTests
     [TearDown]
     public void Unmount() => _host.Dispose();
 
+    [TestCase(0xC0000000u, Success)]
+    [TestCase(Rights.Append, 87u)]
+    public void CreateFile_Unbuffered_RefusesOnlyExplicitAppendAccess(uint access, uint expected)
+        => Assert.That(
+            _calls.CreateFile(@"X:\a.txt", access, FileShare.None, FileMode.Open, out _, OpenFlags.NoBuffering),
+            Is.EqualTo(expected));
+
+    [Test]
+    public void CreateFile_ThroughJunction_OpensTheTarget()
+    {
+        _calls = new Win32Calls(new NtCalls(_host) { FollowsJunctions = true });
+        Assert.That(Touch(@"X:\junction\new.txt", FileMode.CreateNew), Is.EqualTo(Success));
+        Assert.That(Touch(@"X:\dir\new.txt", FileMode.CreateNew), Is.EqualTo(FileExists));
+        Assert.That(_calls.FindFiles(@"X:\junction\new.*", out var found), Is.EqualTo(Success));
+        Assert.That(found.Select(file => file.Name), Is.EqualTo(new[] { "new.txt" }));
+    }
+
     [Test]
     public void CreateFile_Modes_DoAsNamed()
     {

@@ -26,6 +26,9 @@ public sealed partial class NtCalls
     /// <summary>Who makes the calls.</summary>
     public Caller Caller { get; set; } = new();
 
+    /// <summary>Follows junctions, as Windows does. The I/O manager of the recordings does not.</summary>
+    public bool FollowsJunctions { get; init; }
+
     /// <summary>Tells when nothing goes on in the volume.</summary>
     public CallActivity Activity => _volume.Activity;
 
@@ -100,7 +103,7 @@ public sealed partial class NtCalls
         return (isSynchronous && (access & Rights.Synchronize) == 0) ||
             (options & Synchronous) == Synchronous ||
             ((options & FILE_DELETE_ON_CLOSE) != 0 && (access & Rights.Delete) == 0) ||
-            ((options & FILE_NO_INTERMEDIATE_BUFFERING) != 0 && (access & Rights.Append) != 0) ||
+            ((options & FILE_NO_INTERMEDIATE_BUFFERING) != 0 && (parameters.Access & Rights.Append) != 0) ||
             (isDirectory && (options & NotForDirectories) != 0) ||
             (isDirectory && parameters.Disposition is not
                 (Disposition.Create or Disposition.Open or Disposition.OpenIf));
@@ -145,9 +148,15 @@ public sealed partial class NtCalls
             status = _volume.Opener.Open(request, out file, out outcome, out byte[] reparseData);
             if (status != STATUS_REPARSE)
                 return status;
-            if (ReparseBuffer.TagOf(reparseData) != ReparseBuffer.SymbolicLinkTag)
+            bool isRelative = false;
+            string? target = ReparseBuffer.TagOf(reparseData) switch
+            {
+                ReparseBuffer.SymbolicLinkTag => ReparseBuffer.LinkTarget(reparseData, out isRelative),
+                ReparseBuffer.JunctionTag when FollowsJunctions => ReparseBuffer.JunctionTarget(reparseData, path),
+                _ => null,
+            };
+            if (target is null)
                 return STATUS_IO_REPARSE_TAG_NOT_HANDLED;
-            string target = ReparseBuffer.LinkTarget(reparseData, out bool isRelative);
             if (!isRelative && (status = FindPath(target, null, out target)) < 0)
                 return status;
             request = request with { Path = target };

@@ -9,10 +9,13 @@ namespace ScoutFs.WinFsp.Host.Wrapper;
 public static class ReparseBuffer
 {
     public const uint SymbolicLinkTag = 0xA000000C;
+    public const uint JunctionTag = 0xA0000003;
 
     private const int HeaderLength = 8;
     private const int GuidLength = 16;
     private const int LinkPathAt = 20;
+    private const int JunctionPathAt = 16;
+    private const int UnparsedLengthAt = 6;
 
     public static uint TagOf(ReadOnlySpan<byte> buffer) => BinaryPrimitives.ReadUInt32LittleEndian(buffer);
 
@@ -47,6 +50,24 @@ public static class ReparseBuffer
         int offset = BinaryPrimitives.ReadUInt16LittleEndian(buffer[8..]);
         int length = BinaryPrimitives.ReadUInt16LittleEndian(buffer[10..]);
         return MemoryMarshal.Cast<byte, char>(buffer.Slice(LinkPathAt + offset, length)).ToString();
+    }
+
+    /// <summary>Copies reparse data and adds how many characters of the path follow the reparse point.</summary>
+    public static byte[] WithUnparsedLength(byte[] buffer, int length)
+    {
+        byte[] copy = [.. buffer];
+        BinaryPrimitives.WriteUInt16LittleEndian(copy.AsSpan(UnparsedLengthAt), (ushort)(length * sizeof(char)));
+        return copy;
+    }
+
+    /// <summary>The target of a junction, followed by the unparsed rest of the path that led to it.</summary>
+    public static string JunctionTarget(ReadOnlySpan<byte> buffer, string path)
+    {
+        int rest = BinaryPrimitives.ReadUInt16LittleEndian(buffer[UnparsedLengthAt..]) / sizeof(char);
+        int offset = BinaryPrimitives.ReadUInt16LittleEndian(buffer[8..]);
+        int length = BinaryPrimitives.ReadUInt16LittleEndian(buffer[10..]);
+        string target = MemoryMarshal.Cast<byte, char>(buffer.Slice(JunctionPathAt + offset, length)).ToString();
+        return rest == 0 ? target : target.TrimEnd('\\') + path[^rest..];
     }
 
     /// <summary>Makes the data of a symbolic link.</summary>

@@ -41,7 +41,7 @@ internal sealed class ReparseResolver(FileSystemBase files)
                 return STATUS_REPARSE_POINT_NOT_RESOLVED;
             if (ReparseBuffer.TagOf(data) != ReparseBuffer.SymbolicLinkTag)
             {
-                answer = data;
+                answer = ReparseBuffer.WithUnparsedLength(data, path.Length - end);
                 return STATUS_REPARSE;
             }
 

@@ -41,7 +41,7 @@ internal sealed class ForwardingServer(FileSystemHost host)
         lock (_processes)
         {
             if (!_processes.TryGetValue(caller.ProcessId, out var known))
-                known = (new ForwardedProcess(new NtCalls(host) { Caller = caller }), 0);
+                known = (new ForwardedProcess(new NtCalls(host) { Caller = caller, FollowsJunctions = true }), 0);
             _processes[caller.ProcessId] = (known.Process, known.Connections + 1);
             return known.Process;
         }
