@@ -23,6 +23,11 @@ internal sealed class SelfTestRun(
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromSeconds(10);
 
+    private readonly List<Task> _abandoned = [];
+
+    // The check after whose timeout the volume did not respond at all.
+    private string? _hungIn;
+
     private string TimedOut => $"timed out after {settings.Timeout.TotalSeconds} s";
 
     /// <summary>Creates the scratch directory, runs the checks, and removes the directory whatever happens.</summary>
@@ -35,7 +40,7 @@ internal sealed class SelfTestRun(
         bool isFinished = false;
         try
         {
-            if (await AttemptAsync(_ => scratch.Create(), settings.Timeout, cancellationToken) is { } setup)
+            if (await AttemptAsync(_ => scratch.Create(), cancellationToken) is { } setup)
             {
                 throw new ToldFailureException(
                     setup is TimeoutException
@@ -50,7 +55,7 @@ internal sealed class SelfTestRun(
         }
         finally
         {
-            if (await AttemptAsync(_ => scratch.Remove(), settings.Timeout, CancellationToken.None) is { } failure)
+            if (await CleanUpAsync(scratch) is { } failure)
             {
                 string detail = $"cannot remove {scratch.ShownPath}; delete it manually: {Describe(failure, scratch)}";
                 if (isFinished)
@@ -67,21 +72,19 @@ internal sealed class SelfTestRun(
         Action<int> progress,
         CancellationToken cancellationToken)
     {
-        string? hungSince = null;
         for (int index = 0; index < checks.Count; index++)
         {
             progress(index);
             var check = checks[index];
-            if (hungSince is not null)
+            if (_hungIn is not null)
             {
-                report(new CheckResult(check.Name, CheckOutcome.Skipped, $"not run: the volume hung in {hungSince}"));
+                report(new CheckResult(check.Name, CheckOutcome.Skipped, $"not run: the volume hung in {_hungIn}"));
                 continue;
             }
 
             long start = time.GetTimestamp();
             IReadOnlyList<Measurement> measurements = [];
-            var failure = await AttemptAsync(
-                token => measurements = Run(check, scratch, token), settings.Timeout, cancellationToken);
+            var failure = await AttemptAsync(token => measurements = Run(check, scratch, token), cancellationToken);
             var outcome = failure is null
                 ? CheckOutcome.Passed
                 : (failure as CheckStoppedException)?.Outcome ?? CheckOutcome.Failed;
@@ -93,9 +96,21 @@ internal sealed class SelfTestRun(
 
             // Without this probe a hung volume would cost one timeout for every remaining check.
             if (failure is TimeoutException
-                && await AttemptAsync(_ => scratch.Probe(), settings.Timeout, cancellationToken) is TimeoutException)
-                hungSince = check.Name;
+                && await AttemptAsync(_ => scratch.Probe(), cancellationToken) is TimeoutException)
+                _hungIn = check.Name;
         }
+    }
+
+    private async Task<Exception?> CleanUpAsync(ScratchDirectory scratch)
+    {
+        // Work that was only slow stops at its next step and closes its files, so that they can be removed.
+        if (_abandoned.Count > 0 && _hungIn is null)
+        {
+            var grace = settings.Timeout < GracePeriod ? settings.Timeout : GracePeriod;
+            _ = await Task.WhenAny(Task.WhenAll(_abandoned), Task.Delay(grace, time));
+        }
+
+        return await AttemptAsync(_ => scratch.Remove(), CancellationToken.None);
     }
 
     private List<Measurement> Run(Check check, ScratchDirectory scratch, CancellationToken token)
@@ -130,8 +145,7 @@ internal sealed class SelfTestRun(
     };
 
     // Returns what the work threw, a TimeoutException, or null.
-    private async Task<Exception?> AttemptAsync(
-        Action<CancellationToken> work, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<Exception?> AttemptAsync(Action<CancellationToken> work, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
         using var stop = new CancellationTokenSource();
@@ -155,14 +169,12 @@ internal sealed class SelfTestRun(
         thread.Start();
         try
         {
-            return await done.Task.WaitAsync(timeout, time, cancellationToken);
+            return await done.Task.WaitAsync(settings.Timeout, time, cancellationToken);
         }
         catch (Exception exception) when (exception is TimeoutException or OperationCanceledException)
         {
-            // Work that is only slow stops at its next step and closes its files, so that they can be removed.
             await stop.CancelAsync();
-            var grace = timeout < GracePeriod ? timeout : GracePeriod;
-            _ = await Task.WhenAny(done.Task, Task.Delay(grace, time, CancellationToken.None));
+            _abandoned.Add(done.Task);
             cancellationToken.ThrowIfCancellationRequested();
             return exception;
         }

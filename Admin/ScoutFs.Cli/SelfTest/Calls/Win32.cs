@@ -2,7 +2,6 @@ using System;
 using System.IO;
 using System.Runtime.InteropServices;
 using System.Text;
-using System.Threading;
 using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Cli.SelfTest.Calls;
@@ -125,8 +124,8 @@ internal static class Win32
     /// <summary>Locks a byte range without waiting.</summary>
     public static bool TryLock(SafeFileHandle file, int offset, int length, bool isExclusive)
     {
-        var position = new NativeOverlapped { OffsetLow = offset };
-        return LockFile(file, isExclusive ? 3 : 1, 0, length, 0, ref position);
+        nint[] overlapped = [0, 0, offset, 0];
+        return LockFile(file, isExclusive ? 3 : 1, 0, length, 0, overlapped);
     }
 
     /// <summary>The root directory of the volume that holds a path. Fails the check on error.</summary>
@@ -145,6 +144,12 @@ internal static class Win32
 
     [DllImport(Library, EntryPoint = "WriteFile", SetLastError = true)]
     public static extern bool WriteFile(SafeFileHandle file, byte[] buffer, int size, out int done, nint overlapped);
+
+    [DllImport(Library, EntryPoint = "SetFilePointerEx", SetLastError = true)]
+    public static extern bool SetFilePointer(SafeFileHandle file, long offset, out long position, SeekOrigin origin);
+
+    [DllImport(Library, EntryPoint = "SetEndOfFile", SetLastError = true)]
+    public static extern bool SetEndOfFile(SafeFileHandle file);
 
     [DllImport(Library, EntryPoint = "MoveFileExW", CharSet = CharSet.Unicode, SetLastError = true)]
     public static extern bool MoveFile(string from, string to, uint flags);
@@ -235,7 +240,7 @@ internal static class Win32
 
     [DllImport(Library, EntryPoint = "LockFileEx", SetLastError = true)]
     private static extern bool LockFile(
-        SafeFileHandle file, int flags, int reserved, int length, int lengthHigh, ref NativeOverlapped position);
+        SafeFileHandle file, int flags, int reserved, int length, int lengthHigh, nint[] overlapped);
 
     [DllImport(Library, EntryPoint = "GetVolumePathNameW", CharSet = CharSet.Unicode, SetLastError = true)]
     private static extern bool GetVolumePathName(string path, [Out] char[] root, int length);

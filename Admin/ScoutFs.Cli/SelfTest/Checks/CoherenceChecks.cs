@@ -32,6 +32,7 @@ internal static class CoherenceChecks
             BothWays("coherence.share-modes", test =>
                 WindowsSharingChecks.Modes(test.PathOf("f"), test.SecondPathOf("f"), isExhaustive: false)),
             BothWays("coherence.share-protection", test => WindowsSharingChecks.Protection(test.Root, test.SecondRoot)),
+            BothWays("coherence.delete-renamed", DeleteRenamed),
             BothWays("coherence.notify", test => WindowsFileChecks.Notifications(test, test.SecondRoot)),
         ];
     }
@@ -165,6 +166,25 @@ internal static class CoherenceChecks
         }
 
         Expect.Listing(test.SecondRoot, ["g"], "listing after the last close");
+    }
+
+    // A delete through a handle concerns that handle's file, whatever has its name by now.
+    private static void DeleteRenamed(CheckContext test)
+    {
+        OsFiles.Put(test.PathOf("f"), [1]);
+        bool isAccepted;
+        using (var old = Expect.Opened(Win32.Open(test.SecondPathOf("f"), Win32.Read | Win32.Delete), "open"))
+        {
+            Expect.Succeeds(OsFiles.Rename(test.PathOf("f"), test.PathOf("rotated")), "rename of an open file");
+            OsFiles.Put(test.PathOf("f"), [2]);
+            isAccepted = Win32.SetDeletePending(old, isPending: true);
+        }
+
+        Expect.Contents(test.PathOf("f"), [2], "new file after a delete through the handle of the old one");
+        bool isDeleted = !File.Exists(test.PathOf("rotated"));
+        Expect.That(isDeleted == isAccepted, isAccepted ? "an accepted delete did nothing" : "a refused delete worked");
+        if (!isAccepted)
+            throw CheckStoppedException.Limit("a file that another node renamed cannot be deleted by an old handle");
     }
 
     private static void Mapped(CheckContext test)

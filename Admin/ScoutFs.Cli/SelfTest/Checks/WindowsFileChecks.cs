@@ -256,6 +256,12 @@ internal static class WindowsFileChecks
             Expect.Fails(Win32.SetAllocation(file, tooMuch), "allocation of more than the free space", refusals);
             ExpectSpaceKept("a refused allocation");
             Expect.Contents(file, [1], "file after a refused allocation");
+
+            // A filesystem whose files are sparse may grant this.
+            Expect.Succeeds(Win32.SetFilePointer(file, tooMuch, out _, SeekOrigin.Begin), "SetFilePointerEx");
+            bool isExtended = Win32.SetEndOfFile(file);
+            ExpectSpaceKept("an oversized SetEndOfFile");
+            Expect.Equal(RandomAccess.GetLength(file), isExtended ? tooMuch : 1, "size after SetEndOfFile");
         }
 
         Expect.NotOpened(Ntdll.Open(test.PathOf("g"), creates: true, tooMuch), "oversized create", refusals);

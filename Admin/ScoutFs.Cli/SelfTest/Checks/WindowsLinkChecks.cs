@@ -10,12 +10,16 @@ internal static class WindowsLinkChecks
 {
     private const uint SymbolicLinkTag = 0xa000000c;
     private const uint JunctionTag = 0xa0000003;
+    private const uint SetReparsePoint = 0x900a4;
 
     public static Check[] All =>
     [
         new("links.symbolic", ToFile),
         new("links.symbolic-directory", ToDirectory),
         new("links.junction", Junction),
+        new("links.hidden", Hidden),
+        new("links.reparse-point-with-data", ReparsePointWithContents),
+        new("streams.link", StreamOfLink),
     ];
 
     private static void ToFile(CheckContext test)
@@ -73,6 +77,44 @@ internal static class WindowsLinkChecks
         Expect.Contents(test.PathOf("target/f"), [1], "target after the junction was removed");
     }
 
+    private static void Hidden(CheckContext test)
+    {
+        string link = test.PathOf("link");
+        CreateLink(link, "missing", SymbolicLinkTag, isDirectory: false);
+        Expect.Succeeds(Win32.SetFileAttributes(link, FileAttributes.Hidden), "SetFileAttributes of a link");
+        ExpectKind(link, FileAttributes.None, "hidden link");
+        if (!File.GetAttributes(link).HasFlag(FileAttributes.Hidden))
+            throw CheckStoppedException.Limit("a symbolic link cannot be hidden");
+    }
+
+    // Filter drivers keep their own reparse points on files with data. Nothing interprets this tag.
+    private static void ReparsePointWithContents(CheckContext test)
+    {
+        byte[] bytes = test.Bytes(5000);
+        byte[] buffer = [.. BitConverter.GetBytes(0x7e57), 4, 0, 0, 0, .. test.Bytes(16 + 4)];
+        OsFiles.Put(test.PathOf("f"), bytes);
+        using var file = Expect.Opened(Win32.Open(test.PathOf("f"), Win32.ReadWrite, flags: Win32.OpenItself), "open");
+        bool isSet = Win32.Control(file, SetReparsePoint, buffer);
+        Expect.Contents(file, bytes, "file after FSCTL_SET_REPARSE_POINT");
+        Expect.Equal(File.GetAttributes(file).HasFlag(FileAttributes.ReparsePoint), isSet, "reparse point attribute");
+        if (!isSet)
+            throw CheckStoppedException.Limit("a file with data cannot get a reparse point");
+    }
+
+    private static void StreamOfLink(CheckContext test)
+    {
+        string path = test.PathOf("link:s");
+        OsFiles.Put(test.PathOf("f"), []);
+        CreateLink(test.PathOf("link"), "f", SymbolicLinkTag, isDirectory: false);
+        using var stream = Win32.Open(path, Win32.ReadWrite, mode: FileMode.CreateNew, flags: Win32.OpenItself);
+        Expect.Missing(test.PathOf("f:s"), "stream of the link's target");
+        if (stream.IsInvalid)
+            throw CheckStoppedException.Limit("a symbolic link cannot have streams");
+        RandomAccess.Write(stream, [1], 0);
+        using var again = Expect.Opened(Win32.Open(path, Win32.Read, flags: Win32.OpenItself), "open of the stream");
+        Expect.Contents(again, [1], "stream of a link");
+    }
+
     private static void SkipOnNetworkDrive(CheckContext test)
     {
         string path = Win32.Extended(test.Root)[4..];
@@ -92,7 +134,6 @@ internal static class WindowsLinkChecks
     // The steps of CreateSymbolicLink and mklink /J; Win32 has no call for the latter.
     private static void CreateLink(string path, string target, uint tag, bool isDirectory)
     {
-        const uint SetReparsePoint = 0x900a4;
         bool isPermitted = tag == JunctionTag || Ntdll.EnableSymbolicLinks();
         if (isDirectory)
             OsFiles.MakeDirectory(path);
