@@ -50,6 +50,7 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
     private static SslClientAuthenticationOptions OptionsFor(QuorumSlot to, ClusterCredentials credentials) => new()
     {
         ClientCertificateContext = credentials.Context,
+        CertificateChainPolicy = credentials.CreateChainPolicy(),
         RemoteCertificateValidationCallback = (_, certificate, _, _) =>
             credentials.FaultOf(certificate, to.AddressText) is not { } fault
                 ? true

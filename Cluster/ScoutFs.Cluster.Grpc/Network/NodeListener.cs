@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
@@ -110,27 +111,27 @@ internal sealed class NodeListener : IAsyncDisposable
         return app;
     }
 
-    private static HttpsConnectionAdapterOptions OptionsFor(ClusterCredentials credentials, NetworkJournal journal) =>
+    // Given only a certificate, Kestrel would build its chain with network lookups.
+    private static TlsHandshakeCallbackOptions OptionsFor(ClusterCredentials credentials, NetworkJournal journal) =>
         new()
         {
-            ServerCertificate = credentials.Certificate,
             HandshakeTimeout = NetworkTiming.Connect,
-
-            // Kestrel's own way of asking for certificates tells nobody when there is none.
-            ClientCertificateMode = ClientCertificateMode.NoCertificate,
-            OnAuthenticate = (connection, options) =>
+            OnConnection = context => ValueTask.FromResult(new SslServerAuthenticationOptions
             {
-                options.ClientCertificateRequired = true;
-                options.AllowTlsResume = false;
-                options.RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+                ServerCertificateContext = credentials.Context,
+                CertificateChainPolicy = credentials.CreateChainPolicy(),
+                ApplicationProtocols = [SslApplicationProtocol.Http2],
+                ClientCertificateRequired = true,
+                AllowTlsResume = false,
+                RemoteCertificateValidationCallback = (_, certificate, _, _) =>
                 {
                     if (credentials.FaultOf(certificate, address: null) is not { } fault)
                         return true;
-                    Explain(connection);
-                    journal.Refuse(AddressOf(connection), fault);
+                    Explain(context.Connection);
+                    journal.Refuse(AddressOf(context.Connection), fault);
                     return false;
-                };
-            },
+                },
+            }),
         };
 
     private static async Task WatchAsync(

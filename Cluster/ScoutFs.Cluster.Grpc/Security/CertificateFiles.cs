@@ -4,10 +4,21 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
+
+/// <summary>What a private key is loaded for.</summary>
+internal enum KeyUse
+{
+    /// <summary>Signing certificates, or nothing at all.</summary>
+    Signing,
+
+    /// <summary>TLS connections.</summary>
+    Tls,
+}
 
 /// <summary>Reads certificates and keys as people save them: PEM in any encoding and line ends, DER, PFX.</summary>
 /// <remarks>Whatever cannot be used is a <see cref="VolumeException"/> that names the file and says why.</remarks>
@@ -34,7 +45,7 @@ internal static class CertificateFiles
             return X509Certificate2.GetCertContentType(bytes) switch
             {
                 X509ContentType.Cert => X509CertificateLoader.LoadCertificate(bytes),
-                X509ContentType.Pkcs12 => WithoutKey(LoadPfx(path, bytes, password: null)),
+                X509ContentType.Pkcs12 => WithoutKey(LoadPfx(path, bytes, password: null, KeyUse.Signing)),
                 var type => throw new VolumeException(
                     FsError.Invalid, NotReadable(path, "certificate", type.ToString())),
             };
@@ -45,13 +56,14 @@ internal static class CertificateFiles
     /// <param name="path">PEM, DER or PFX.</param>
     /// <param name="keyPath">PEM or DER; null: the key is in the same file.</param>
     /// <param name="password">Of the key or the PFX; null: none.</param>
-    public static X509Certificate2 ReadWithKey(string path, string? keyPath, string? password)
+    /// <param name="use">Decides where Windows keeps the key.</param>
+    public static X509Certificate2 ReadWithKey(string path, string? keyPath, string? password, KeyUse use)
     {
         byte[] bytes = ReadBytes(path);
         string? pem = TextOf(bytes);
         if (keyPath is null && pem is null)
         {
-            var pfx = Guard(path, "PFX file", () => LoadPfx(path, bytes, password));
+            var pfx = Guard(path, "PFX file", () => LoadPfx(path, bytes, password, use));
             return pfx.HasPrivateKey
                 ? pfx
                 : throw new VolumeException(
@@ -61,20 +73,31 @@ internal static class CertificateFiles
         using var certificate = ReadCertificate(path);
         string keyFile = keyPath ?? path;
         using var key = ReadKey(keyFile, password);
-        return Guard(keyFile, "key", () => Join(certificate, key, path, keyFile));
+        return Guard(keyFile, "key", () => Join(certificate, key, path, keyFile, use));
     }
 
-    /// <summary>Makes a certificate whose key also Windows uses for connections.</summary>
-    public static X509Certificate2 MakeUsable(X509Certificate2 certificate)
+    /// <summary>Returns where an imported key is kept.</summary>
+    /// <remarks>Schannel cannot use keys that exist only in this process's memory. A user's key store needs the
+    /// profile and DPAPI secret that an ssh login with a public key lacks; the machine's store does not.</remarks>
+    public static X509KeyStorageFlags StorageFor(KeyUse use, bool isWindows, bool isPrivileged) =>
+        !isWindows ? X509KeyStorageFlags.DefaultKeySet
+        : use == KeyUse.Signing ? X509KeyStorageFlags.EphemeralKeySet
+        : isPrivileged ? X509KeyStorageFlags.MachineKeySet
+        : X509KeyStorageFlags.UserKeySet;
+
+    private static X509KeyStorageFlags StorageFor(KeyUse use) =>
+        StorageFor(use, OperatingSystem.IsWindows(), Environment.IsPrivilegedProcess);
+
+    private static X509Certificate2 MakeUsable(X509Certificate2 certificate, KeyUse use)
     {
-        // The system's TLS there wants keys that it keeps itself.
-        if (!OperatingSystem.IsWindows())
+        if (!OperatingSystem.IsWindows() || use == KeyUse.Signing)
             return new X509Certificate2(certificate);
-        return X509CertificateLoader.LoadPkcs12(certificate.Export(X509ContentType.Pkcs12), password: null);
+        return X509CertificateLoader.LoadPkcs12(
+            certificate.Export(X509ContentType.Pkcs12), password: null, StorageFor(use));
     }
 
     private static X509Certificate2 Join(
-        X509Certificate2 certificate, AsymmetricAlgorithm key, string path, string keyPath)
+        X509Certificate2 certificate, AsymmetricAlgorithm key, string path, string keyPath, KeyUse use)
     {
         try
         {
@@ -84,7 +107,7 @@ internal static class CertificateFiles
                 RSA rsa => certificate.CopyWithPrivateKey(rsa),
                 _ => throw new CryptographicException("Its kind is not known here."),
             };
-            return MakeUsable(joined);
+            return MakeUsable(joined, use);
         }
         catch (ArgumentException)
         {
@@ -137,12 +160,12 @@ internal static class CertificateFiles
         }
     }
 
-    private static X509Certificate2 LoadPfx(string path, byte[] bytes, string? password)
+    private static X509Certificate2 LoadPfx(string path, byte[] bytes, string? password, KeyUse use)
     {
         try
         {
             // Windows keeps the key for as long as the certificate is in use.
-            return X509CertificateLoader.LoadPkcs12(bytes, password, X509KeyStorageFlags.Exportable);
+            return X509CertificateLoader.LoadPkcs12(bytes, password, X509KeyStorageFlags.Exportable | StorageFor(use));
         }
         catch (CryptographicException) when (X509Certificate2.GetCertContentType(bytes) == X509ContentType.Pkcs12)
         {
@@ -161,12 +184,17 @@ internal static class CertificateFiles
     {
         try
         {
+            TrustedPaths.Require(path, "certificate or key file");
             using var file = File.OpenRead(path);
             if (file.Length > MostBytes)
                 throw new VolumeException(FsError.Invalid, $"{path} is too large to be a certificate or a key.");
             byte[] bytes = new byte[file.Length];
             file.ReadExactly(bytes);
             return bytes.Length > 0 ? bytes : throw new VolumeException(FsError.Invalid, $"{path} is empty.");
+        }
+        catch (UntrustedPathException exception)
+        {
+            throw new VolumeException(FsError.AccessDenied, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -2,10 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Net;
-using System.Runtime.Versioning;
-using System.Security.AccessControl;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -20,7 +19,6 @@ public sealed class CertificateFolder
 {
     private const string AuthorityName = "authority";
     private const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const UnixFileMode PrivateFolder = PrivateFile | UnixFileMode.UserExecute;
 
     private readonly string _path;
 
@@ -83,7 +81,8 @@ public sealed class CertificateFolder
                 FsError.Exists, $"{_path} has a certificate for {name} already; --force replaces it.");
         }
 
-        using var authority = CertificateFiles.ReadWithKey(AuthorityPath, AuthorityKeyPath, password: null);
+        using var authority = CertificateFiles.ReadWithKey(
+            AuthorityPath, AuthorityKeyPath, password: null, KeyUse.Signing);
         using var certificate = ClusterCertificates.CreateNode(authority, name, addresses, now, life);
         Write(name, certificate, replaces);
         return X509CertificateLoader.LoadCertificate(certificate.RawData);
@@ -109,14 +108,15 @@ public sealed class CertificateFolder
         using var key = certificate.GetECDsaPrivateKey()!;
         try
         {
-            if (OperatingSystem.IsWindows())
-                _ = Directory.CreateDirectory(_path);
-            else
-                _ = Directory.CreateDirectory(_path, PrivateFolder);
+            TrustedPaths.CreateDirectory(_path, "certificate folder", isPrivate: true);
 
             // The key first: a certificate is never there without it.
             WriteFile(KeyPathOf(name), key.ExportPkcs8PrivateKeyPem(), replaces);
             WriteFile(CertificatePathOf(name), certificate.ExportCertificatePem(), replaces);
+        }
+        catch (UntrustedPathException exception)
+        {
+            throw new VolumeException(FsError.AccessDenied, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -131,7 +131,7 @@ public sealed class CertificateFolder
         if (replaces)
             File.Delete(path);
         using var file = OperatingSystem.IsWindows()
-            ? CreateOnWindows(path)
+            ? PrivateAcl.CreateFile(path)
             : new FileStream(path, new FileStreamOptions
             {
                 Mode = FileMode.CreateNew,
@@ -140,27 +140,5 @@ public sealed class CertificateFolder
             });
         file.Write(Encoding.ASCII.GetBytes(pem + "\n"));
         file.Flush(flushToDisk: true);
-    }
-
-    [SupportedOSPlatform("windows")]
-    private static FileStream CreateOnWindows(string path)
-    {
-        var security = new FileSecurity();
-
-        // Nothing is inherited: only those who may use the nodes of this machine.
-        security.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
-        foreach (var user in NodePipes.Trusted())
-        {
-            security.AddAccessRule(
-                new FileSystemAccessRule(user, FileSystemRights.FullControl, AccessControlType.Allow));
-        }
-
-        return new FileInfo(path).Create(
-            FileMode.CreateNew,
-            FileSystemRights.FullControl,
-            FileShare.None,
-            bufferSize: 4096,
-            FileOptions.None,
-            security);
     }
 }

@@ -23,7 +23,11 @@ public sealed class ClusterCredentials : IDisposable
         Certificate = certificate;
         _authority = authority;
         Fsid = fsid;
-        Context = SslStreamCertificateContext.Create(certificate, additionalCertificates: null, offline: true);
+        Context = SslStreamCertificateContext.Create(
+            certificate,
+            additionalCertificates: null,
+            offline: true,
+            SslCertificateTrust.CreateForX509Collection(new X509Certificate2Collection(authority)));
     }
 
     /// <summary>The volume they are for.</summary>
@@ -38,7 +42,7 @@ public sealed class ClusterCredentials : IDisposable
     /// <summary>The node's certificate with its key.</summary>
     internal X509Certificate2 Certificate { get; }
 
-    /// <summary>The same for connections that this node makes.</summary>
+    /// <summary>The same for both ends of TLS connections; built without network lookups.</summary>
     internal SslStreamCertificateContext Context { get; }
 
     /// <summary>Reads a node's files, and makes sure that others will accept them.</summary>
@@ -56,7 +60,7 @@ public sealed class ClusterCredentials : IDisposable
         X509Certificate2? certificate = null;
         try
         {
-            certificate = CertificateFiles.ReadWithKey(certificatePath, keyPath, password);
+            certificate = CertificateFiles.ReadWithKey(certificatePath, keyPath, password, KeyUse.Tls);
             var credentials = new ClusterCredentials(certificate, authority, fsid);
             if (credentials.FaultOf(certificate, address: null) is not { } fault)
                 return credentials;
@@ -92,6 +96,17 @@ public sealed class ClusterCredentials : IDisposable
         return null;
     }
 
+    /// <summary>Returns a policy that trusts only the volume's CA and downloads nothing.</summary>
+    /// <remarks>Without one, SslStream builds a chain against the system's roots before it calls the validation
+    /// callback. That fetches URLs named by the peer's certificate, and on Windows the list of trusted roots.</remarks>
+    internal X509ChainPolicy CreateChainPolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        CustomTrustStore = { _authority },
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -101,11 +116,7 @@ public sealed class ClusterCredentials : IDisposable
 
     private string? FaultOfChain(X509Certificate2 certificate)
     {
-        using var chain = new X509Chain();
-        chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-        _ = chain.ChainPolicy.CustomTrustStore.Add(_authority);
-        chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-        chain.ChainPolicy.DisableCertificateDownloads = true;
+        using var chain = new X509Chain { ChainPolicy = CreateChainPolicy() };
         try
         {
             if (chain.Build(certificate))
