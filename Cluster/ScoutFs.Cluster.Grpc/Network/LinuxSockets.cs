@@ -12,6 +12,9 @@ internal static class LinuxSockets
     private const int WindowsMaxRetransmission = 5;
     private const int Probes = 3;
 
+    // Windows before version 1703, and so Server 2016, always sends this many and refuses TCP_KEEPCNT.
+    private const int FixedWindowsProbes = 10;
+
     /// <summary>Silence for <see cref="NetworkTiming.LinuxSilence"/> ends the connection, whether something is under
     /// way or not.</summary>
     public static void Prepare(Socket socket)
@@ -19,13 +22,31 @@ internal static class LinuxSockets
         int silenceSeconds = (int)NetworkTiming.LinuxSilence.TotalSeconds;
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, silenceSeconds - Probes);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 1);
-        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
+        SetKeepAlive(silenceSeconds, (name, number) => socket.SetSocketOption(SocketOptionLevel.Tcp, name, number));
         Span<byte> value = stackalloc byte[sizeof(int)];
         bool isWindows = OperatingSystem.IsWindows();
         BinaryPrimitives.WriteInt32LittleEndian(value, isWindows ? silenceSeconds : silenceSeconds * 1000);
         socket.SetRawSocketOption(
             (int)SocketOptionLevel.Tcp, isWindows ? WindowsMaxRetransmission : LinuxUserTimeout, value);
+    }
+
+    /// <summary>Times the keep-alive probes so that the last one fails when the silence is over.</summary>
+    /// <param name="silenceSeconds">How long the peer may be silent.</param>
+    /// <param name="setOption">Sets an option of the TCP level.</param>
+    public static void SetKeepAlive(int silenceSeconds, Action<SocketOptionName, int> setOption)
+    {
+        int probes = Probes;
+        try
+        {
+            setOption(SocketOptionName.TcpKeepAliveRetryCount, probes);
+        }
+        catch (SocketException exception) when (exception.SocketErrorCode is SocketError.ProtocolOption
+            or SocketError.InvalidArgument)
+        {
+            probes = FixedWindowsProbes;
+        }
+
+        setOption(SocketOptionName.TcpKeepAliveTime, silenceSeconds - probes);
+        setOption(SocketOptionName.TcpKeepAliveInterval, 1);
     }
 }
