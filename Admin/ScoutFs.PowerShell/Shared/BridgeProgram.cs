@@ -27,8 +27,7 @@ internal static class BridgeProgram
         var places = new List<string> { Path.Combine(moduleFolder, "..", "..") };
         if (isWindows && InstallFolder(session) is { } installed)
             places.Add(installed);
-        places.AddRange((Environment.GetEnvironmentVariable("PATH") ?? "")
-            .Split([Path.PathSeparator], StringSplitOptions.RemoveEmptyEntries));
+        places.AddRange(SearchPath.Split(Environment.GetEnvironmentVariable("PATH") ?? "", isWindows));
         return places.Select(place => Path.Combine(place, name)).FirstOrDefault(File.Exists)
             ?? throw new ScoutFsException(
                 "ProgramNotFound",
