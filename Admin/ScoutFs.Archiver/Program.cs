@@ -7,6 +7,8 @@ using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
 using ScoutFs.Volume.Offline;
 
@@ -21,6 +23,7 @@ internal static class Program
 
     private static async Task<int> Main(string[] args)
     {
+        using var encoding = Utf8Console.Enter();
         using var signals = new EndSignals();
         var parse = CreateRoot().Parse(args);
         if (parse.Errors.Count > 0)
@@ -47,6 +50,10 @@ internal static class Program
         catch (NodeException exception)
         {
             return await FailAsync(exception, exception.ExitCode);
+        }
+        catch (UntrustedPathException exception)
+        {
+            return await FailAsync(exception, ExitCodes.Usage);
         }
         catch (Exception exception) when (exception is StoreException or VolumeCallException or DamagedCopyException
             or IOException or UnauthorizedAccessException)

@@ -37,6 +37,7 @@ internal static class Program
 
     private static async Task<int> Main(string[] args)
     {
+        using var encoding = Utf8Console.Enter();
         CliSearchPath.Complete();
         args = ProgramArguments.Restore(args);
         var console = CliConsole.OfProcess();

@@ -46,7 +46,7 @@ public sealed class MountRecords
 
     /// <summary>Records of this user.</summary>
     public static MountRecords OfMachine() => new(
-        Path.Combine(StateDirectory.Path, "mounts"), BootId.Read(), HostIdentity.Read());
+        StateDirectory.Prepare("mounts"), BootId.Read(), HostIdentity.Read());
 
     /// <summary>Records a mount of this process durably, before it takes its volume.</summary>
     /// <returns>To be disposed when the volume was left cleanly, or the process ends; null where locks do not

@@ -167,7 +167,10 @@ sealed class NodeAdminClient : IDisposable
         using var client = new NodeAdminClient(path);
         try
         {
-            return new FoundNode(path, await client.GetStatusAsync(cancellationToken), "");
+            var status = await client.GetStatusAsync(cancellationToken);
+            return NodeSockets.MayServe(path, status.MountPoint)
+                ? new FoundNode(path, status, "")
+                : new FoundNode(path, null, $"Ignoring the node at {path}: its user has no mount where it claims one.");
         }
         catch (NodeAdminException exception)
         {

@@ -131,7 +131,7 @@ internal sealed class NodeChannel : IDisposable
         try
         {
             await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
-            if (!NodeSockets.IsTrusted(socket))
+            if (!NodeSockets.IsTrusted(socket, path))
                 throw new UnauthorizedAccessException($"{path} belongs to another user.");
             return new NetworkStream(socket, ownsSocket: true);
         }

@@ -8,6 +8,9 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+#if !SCOUTFS_CLIENT
+using ScoutFs.Cluster.Grpc.Permissions;
+#endif
 
 namespace ScoutFs.Cluster.Grpc;
 
@@ -15,7 +18,7 @@ namespace ScoutFs.Cluster.Grpc;
 /// <remarks>
 /// <para>One socket a node, in a directory that only its user may enter: <c>/run/scoutfs</c> for root,
 /// <c>$XDG_RUNTIME_DIR/scoutfs</c> for others, <c>scoutfs-UID</c> below the temporary one where there is none. On
-/// Windows it is a named pipe, <c>\\.\pipe\scoutfs-NAME</c>.</para>
+/// Windows it is a named pipe (<see cref="NodePipes"/>).</para>
 /// <para>A socket appears under its name only when somebody listens. One that refuses connections is therefore left
 /// over from a killed node; it is removed under the lock of its directory, so that no new one is hit.</para>
 /// </remarks>
@@ -30,9 +33,6 @@ static class NodeSockets
     private const string Suffix = ".sock";
     private const string LockName = ".lock";
 
-    // sun_path of Linux, less its end.
-    private const int MaxPathBytes = 107;
-
     // Enough to recognise a mount point.
     private const int MaxNameLetters = 40;
 
@@ -40,8 +40,13 @@ static class NodeSockets
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;
 
+#if !SCOUTFS_CLIENT
+    // sun_path of Linux, less its end.
+    private const int MaxPathBytes = 107;
+
     private const UnixFileMode PrivateDirectory =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+#endif
 
     /// <summary>Name of the node of a mount point, when it has none from the configuration:
     /// "mnt-archive-1f3a22b0".</summary>
@@ -63,7 +68,8 @@ static class NodeSockets
         OperatingSystem.IsWindows() ? NodePipes.PathOf(name) : Path.Combine(OwnDirectories().First(), name + Suffix);
 
     /// <summary>Sockets of the nodes that run on this machine and that this user may ask; root may ask all.</summary>
-    /// <remarks>Removes what killed nodes have left.</remarks>
+    /// <remarks>Removes what this user's killed nodes have left. Root changes nothing in the directories of other
+    /// users, who could redirect it with symbolic links.</remarks>
     public static IReadOnlyList<string> List()
     {
         if (OperatingSystem.IsWindows())
@@ -75,7 +81,7 @@ static class NodeSockets
             {
                 if (IsListening(path))
                     found.Add(path);
-                else
+                else if (!IsOfAnotherUser(path))
                     RemoveStale(path);
             }
         }
@@ -83,6 +89,23 @@ static class NodeSockets
         return found;
     }
 
+    /// <summary>A sentence for users who cannot see the nodes of root or of administrators; otherwise null.</summary>
+    public static string? FindPrivilegeHint()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return NodePipes.IsElevationNeeded()
+                ? "Volumes of the service and of administrators need elevation: use \"Run as administrator\"."
+                : null;
+        }
+
+        return !Environment.IsPrivilegedProcess
+            && ReadLines("/proc/net/unix").Any(line => line.Contains($" {RootDirectory}/", StringComparison.Ordinal))
+                ? "Volumes that root has mounted need root privileges: use sudo."
+                : null;
+    }
+
+#if !SCOUTFS_CLIENT
     /// <summary>Makes the directory of a socket, for its user only, if it does not exist.</summary>
     /// <exception cref="IOException">It cannot be made, belongs to somebody else, or the path is too long.</exception>
     public static void MakeDirectory(string socketPath)
@@ -97,9 +120,12 @@ static class NodeSockets
             // Somebody's choice; the socket itself is private.
             if (!Directory.Exists(directory))
                 throw new DirectoryNotFoundException($"There is no directory {directory} for the socket.");
+            TrustedPaths.RequireExistingPart(Path.Combine(directory, LockName), "socket lock file");
             return;
         }
 
+        if (Environment.IsPrivilegedProcess)
+            TrustedPaths.CreateDirectory(directory, "socket directory", isPrivate: true);
         var made = Directory.CreateDirectory(directory, PrivateDirectory);
         try
         {
@@ -113,6 +139,7 @@ static class NodeSockets
             throw new IOException($"{directory} belongs to another user; remove it.", exception);
         }
     }
+#endif
 
     /// <summary>Gives a socket that listens already its name, unless another node listens there.</summary>
     /// <param name="boundPath">Where it was bound, in the same directory.</param>
@@ -131,6 +158,9 @@ static class NodeSockets
     public static bool IsListening(string path)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+
+        // A blocking connect would wait without limit for a listener whose queue is full.
+        socket.Blocking = false;
         try
         {
             socket.Connect(new UnixDomainSocketEndPoint(path));
@@ -143,16 +173,62 @@ static class NodeSockets
         }
     }
 
-    /// <summary>Whether the process at the other end runs for this user or for root; root trusts all.</summary>
+    /// <summary>Whether the process at the other end runs for this user or for root. Root also trusts the user
+    /// whose directory the socket is in, and any process behind a socket elsewhere.</summary>
     /// <remarks>Anybody may make a directory below the temporary one first.</remarks>
-    internal static bool IsTrusted(Socket socket)
+    internal static bool IsTrusted(Socket socket, string path)
     {
-        if (!OperatingSystem.IsLinux() || Environment.IsPrivilegedProcess)
+        uint? expected = !OperatingSystem.IsLinux() ? null
+            : Environment.IsPrivilegedProcess ? UserOf(Path.GetDirectoryName(path))
+            : GetEffectiveUserId();
+        if (expected is null)
             return true;
         Span<int> credentials = stackalloc int[3];
         _ = socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(credentials));
         uint user = (uint)credentials[1];
-        return user == 0 || user == GetEffectiveUserId();
+        return user == 0 || user == expected;
+    }
+
+    /// <summary>Whether a node may be believed about its mount point. Any user can run a program that answers like a
+    /// node, so root believes another user's node only if the kernel lists that user's mount there.</summary>
+    internal static bool MayServe(string path, string mountPoint)
+    {
+        if (!IsOfAnotherUser(path))
+            return true;
+        string escaped = string.Concat(mountPoint.Select(letter => letter is ' ' or '\t' or '\n' or '\\'
+            ? "\\" + Convert.ToString(letter, 8).PadLeft(3, '0')
+            : letter.ToString()));
+        string[]? top = ReadLines("/proc/self/mounts").Select(line => line.Split(' '))
+            .LastOrDefault(fields => fields.Length > 3 && fields[1] == escaped);
+        string owner = string.Create(CultureInfo.InvariantCulture, $"user_id={UserOf(Path.GetDirectoryName(path))}");
+        return top is not null && top[3].Split(',').Contains(owner);
+    }
+
+    private static bool IsOfAnotherUser(string path) => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
+        && UserOf(Path.GetDirectoryName(path)) is not null;
+
+    // The UID in the name of a user's socket directory; null for other directories, and root has none of these.
+    private static uint? UserOf(string? directory)
+    {
+        string temporary = Path.Combine(Path.GetTempPath(), "scoutfs-");
+        string? number = directory?.Split('/') is ["", "run", "user", var name, "scoutfs"] ? name
+            : directory?.StartsWith(temporary, StringComparison.Ordinal) == true ? directory[temporary.Length..]
+            : null;
+        return uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out uint uid) && uid != 0
+            ? uid
+            : null;
+    }
+
+    private static string[] ReadLines(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path).Split('\n');
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
     }
 
     private static void RemoveStale(string path)
@@ -226,7 +302,8 @@ static class NodeSockets
             return [];
         var runtimes = Directory.Exists("/run/user") ? Directory.GetDirectories("/run/user") : [];
         return runtimes.Select(runtime => Path.Combine(runtime, "scoutfs"))
-            .Concat(Directory.GetDirectories(Path.GetTempPath(), "scoutfs-*"));
+            .Concat(Directory.GetDirectories(Path.GetTempPath(), "scoutfs-*"))
+            .Where(directory => UserOf(directory) is not null);
     }
 
     [DllImport("libc", EntryPoint = "geteuid")]

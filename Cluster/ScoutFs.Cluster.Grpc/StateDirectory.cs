@@ -1,4 +1,8 @@
 using System;
+#if !SCOUTFS_CLIENT
+using System.IO;
+using ScoutFs.Cluster.Grpc.Permissions;
+#endif
 
 namespace ScoutFs.Cluster.Grpc;
 
@@ -20,6 +24,33 @@ static class StateDirectory
     public static string ConfigurationFile => OperatingSystem.IsWindows()
         ? OfMachine("scoutfs.json")
         : "/etc/scoutfs/scoutfs.json";
+
+#if !SCOUTFS_CLIENT
+    /// <summary>Returns a subdirectory of <see cref="Path"/>, after creating it if that is possible.</summary>
+    /// <exception cref="UntrustedPathException">This process is privileged, and other accounts can change the
+    /// subdirectory or have left files in it.</exception>
+    public static string Prepare(string name) => Prepare(Path, name);
+
+    /// <summary>The same below any directory.</summary>
+    internal static string Prepare(string state, string name)
+    {
+        const string Role = "state directory";
+        string path = System.IO.Path.Combine(state, name);
+        try
+        {
+            TrustedPaths.CreateDirectory(path, Role, isPrivate: true);
+            TrustedPaths.RequireOwnEntries(path, "*", Role);
+        }
+        catch (Exception exception) when (exception is IOException
+            or (UnauthorizedAccessException and not UntrustedPathException))
+        {
+            // On a read-only filesystem there is no state, which callers cope with.
+            TrustedPaths.Require(path, Role);
+        }
+
+        return path;
+    }
+#endif
 
     /// <summary>On Windows: where administrators and the service keep such things.</summary>
     internal static string OfMachine(string name) => In(Environment.SpecialFolder.CommonApplicationData, name);

@@ -12,6 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service.Archive;
 
 namespace ScoutFs.Service;
@@ -46,9 +47,33 @@ internal sealed class NodeHost : IAsyncDisposable
     public static async Task<NodeHost> StartAsync(
         NodePlan plan, VolumeNode node, TimeProvider time, ILoggerProvider log, CancellationToken cancellationToken)
     {
+        // Older clients know a privileged node by a pipe name that any user can take first. It is optional.
+        if (OperatingSystem.IsWindows() && NodePipes.AliasOf(plan.SocketPath) is { } alias)
+        {
+            try
+            {
+                return await StartAsync(plan, alias, node, time, log, cancellationToken);
+            }
+            catch (NodeException)
+            {
+                // Any other cause fails the second attempt too.
+            }
+        }
+
+        return await StartAsync(plan, alias: null, node, time, log, cancellationToken);
+    }
+
+    private static async Task<NodeHost> StartAsync(
+        NodePlan plan,
+        string? alias,
+        VolumeNode node,
+        TimeProvider time,
+        ILoggerProvider log,
+        CancellationToken cancellationToken)
+    {
         // Under another name until it listens: who finds a socket that refuses takes it for one left over.
         string boundPath = OperatingSystem.IsWindows() ? plan.SocketPath : $"{plan.SocketPath}.{Environment.ProcessId}";
-        var host = new NodeHost(Build(plan, boundPath, node, time, log), plan.SocketPath);
+        var host = new NodeHost(Build(plan, boundPath, alias, node, time, log), plan.SocketPath);
         try
         {
             if (!OperatingSystem.IsWindows())
@@ -73,7 +98,8 @@ internal sealed class NodeHost : IAsyncDisposable
         catch (Exception exception)
         {
             await host.DisposeAsync();
-            if (exception is IOException or UnauthorizedAccessException or SocketException)
+            if (exception is IOException or SocketException
+                or (UnauthorizedAccessException and not UntrustedPathException))
             {
                 string port = plan.MetricsAddress is { } address ? $" and {address}" : "";
                 throw new NodeException(
@@ -96,7 +122,7 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        NodePlan plan, string boundPath, VolumeNode node, TimeProvider time, ILoggerProvider log)
+        NodePlan plan, string boundPath, string? alias, VolumeNode node, TimeProvider time, ILoggerProvider log)
     {
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -121,6 +147,8 @@ internal sealed class NodeHost : IAsyncDisposable
                 options.ListenNamedPipe(NodePipes.NameOf(boundPath), listen => listen.Protocols = HttpProtocols.Http2);
             else
                 options.ListenUnixSocket(boundPath, listen => listen.Protocols = HttpProtocols.Http2);
+            if (alias is not null)
+                options.ListenNamedPipe(NodePipes.NameOf(alias), listen => listen.Protocols = HttpProtocols.Http2);
             if (plan.MetricsAddress is { } address)
                 options.Listen(address, listen => listen.Protocols = HttpProtocols.Http1);
         });

@@ -7,6 +7,7 @@ using NLog.Extensions.Logging;
 using NLog.Targets;
 using NLog.Targets.Wrappers;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service.Windows;
 using ILogger = Microsoft.Extensions.Logging.ILogger;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
@@ -19,6 +20,7 @@ namespace ScoutFs.Service;
 internal sealed class NodeLog : IDisposable
 {
     private const int QueuedLines = 10_000;
+    private const string Role = "log directory";
 
     // The volume's id is known when it is mounted; before, the name says which it is.
     private const string Layout =
@@ -33,6 +35,7 @@ internal sealed class NodeLog : IDisposable
     /// <param name="settings">Valid settings.</param>
     /// <param name="hasConsole">Also to standard error.</param>
     /// <exception cref="NodeException">The directory cannot be written.</exception>
+    /// <exception cref="UntrustedPathException">Unprivileged accounts can change the directory.</exception>
     public NodeLog(string name, LogSettings settings, bool hasConsole)
     {
         string directory = settings.Directory.Length > 0 ? settings.Directory : StateDirectory.LogPath;
@@ -40,10 +43,14 @@ internal sealed class NodeLog : IDisposable
         string old = Path.Combine(directory, "old", name);
         try
         {
-            _ = Directory.CreateDirectory(old);
+            TrustedPaths.CreateDirectory(directory, Role);
+            TrustedPaths.RequireOwnEntries(directory, name + ".log", Role);
+            TrustedPaths.CreateDirectory(old, Role);
+            TrustedPaths.RequireOwnEntries(old, "*", Role);
             using var probe = new FileStream(FilePath, FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        catch (Exception exception) when (exception is IOException
+            or (UnauthorizedAccessException and not UntrustedPathException))
         {
             throw new NodeException(
                 $"The log {FilePath} cannot be written: {exception.Message} Set logging.directory in "

@@ -6,8 +6,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Devices;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
@@ -20,6 +22,8 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
+        using var encoding = Utf8Console.Enter();
+
         // The first signal ends it cleanly, the second without regard to who still uses the mount.
         using var stop = new CancellationTokenSource();
         using var force = new CancellationTokenSource();
@@ -43,6 +47,11 @@ internal static class Program
         {
             reporter.Attach(arguments.ReadyFd);
             return Refuse(exception.Message, exception.ExitCode);
+        }
+        catch (UntrustedPathException exception)
+        {
+            reporter.Attach(arguments.ReadyFd);
+            return Refuse(exception.Message, ExitCodes.Usage);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -92,11 +101,11 @@ internal static class Program
         {
             return await MountAsync(arguments, plan, reporter, log, logger, stop, force);
         }
-        catch (NodeException exception)
+        catch (Exception exception) when (exception is NodeException or UntrustedPathException)
         {
             logger.NotMounted(exception.Message);
             reporter.Fail(exception.Message);
-            return exception.ExitCode;
+            return (exception as NodeException)?.ExitCode ?? ExitCodes.Usage;
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {

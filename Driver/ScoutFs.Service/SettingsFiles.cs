@@ -5,6 +5,7 @@ using System.Linq;
 using System.Net;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Permissions;
 
 namespace ScoutFs.Service;
 
@@ -18,6 +19,7 @@ internal static class SettingsFiles
     /// <param name="machineFile">Given by the user, so it must exist; null: <see cref="MachineFile"/>, if there is
     /// one.</param>
     /// <exception cref="NodeException">Something in them is not possible.</exception>
+    /// <exception cref="UntrustedPathException">Unprivileged accounts can change the machine's file.</exception>
     public static ServiceSettings Read(string? machineFile)
     {
         var files = new List<string> { Path.Combine(AppContext.BaseDirectory, "appsettings.json") };
@@ -25,7 +27,12 @@ internal static class SettingsFiles
             throw new NodeException($"There is no configuration file {machineFile}.", ExitCodes.Usage);
         string file = Path.GetFullPath(machineFile ?? MachineFile);
         if (File.Exists(file))
+        {
+            // appsettings.json is part of the program, and as trusted as the program's other files.
+            TrustedPaths.Require(file, "configuration file");
             files.Add(file);
+        }
+
         return Read(new SettingsReader(files));
     }
 

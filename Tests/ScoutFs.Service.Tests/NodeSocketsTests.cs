@@ -1,5 +1,9 @@
+using System;
 using System.IO;
+using System.Linq;
 using System.Net.Sockets;
+using System.Threading;
+using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc;
 
@@ -40,6 +44,43 @@ public sealed class NodeSocketsTests
 
         using var late = Listen(path + ".3");
         Assert.That(NodeSockets.TryPublish(path + ".3", path), Is.False);
+    }
+
+    [Test]
+    public void IsListening_FullQueue_ReturnsImmediately()
+    {
+        string path = Path.Combine(_directory, "a.sock");
+        using var socket = Listen(path);
+        socket.Listen(backlog: 1);
+        for (int i = 0; i < 5; i++)
+            Assert.That(NodeSockets.IsListening(path), Is.True);
+    }
+
+    [Test]
+    public async Task FindAll_DirectoryOfAnotherUser_IsNeitherChangedNorBelieved()
+    {
+        if (!Environment.IsPrivilegedProcess)
+            Assert.Ignore("Needs root.");
+
+        // Named after a UID that no account has.
+        string theirs = Path.Combine(Path.GetTempPath(), $"scoutfs-{4_000_000_000L + Environment.ProcessId}");
+        await using var service = await TestService.StartAsync();
+        _ = Directory.CreateSymbolicLink(theirs, _directory);
+        try
+        {
+            _ = File.CreateSymbolicLink(Path.Combine(theirs, "claim.sock"), service.Plan.SocketPath);
+            _ = File.CreateSymbolicLink(Path.Combine(theirs, ".lock"), Path.Combine(_directory, "created"));
+            await File.WriteAllTextAsync(Path.Combine(theirs, "stale.sock"), "");
+            var found = await NodeAdminClient.FindAllAsync(CancellationToken.None);
+            var claim = found.Single(node => node.SocketPath == Path.Combine(theirs, "claim.sock"));
+            Assert.That(claim.Status, Is.Null);
+            Assert.That(claim.Failure, Does.Contain("its user has no mount"));
+            Assert.That(Directory.GetFiles(_directory), Has.Length.EqualTo(3).And.Some.EndsWith("stale.sock"));
+        }
+        finally
+        {
+            Directory.Delete(theirs);
+        }
     }
 
     [Test]

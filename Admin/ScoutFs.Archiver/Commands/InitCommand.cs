@@ -7,6 +7,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
@@ -73,14 +75,11 @@ internal static class InitCommand
         if (isNew && store is null)
             throw new NodeException("Say where the archive is to be, too.", ExitCodes.Usage);
         if (isNew)
-        {
-            _ = Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            await File.WriteAllBytesAsync(file, Describe(volume!, store!, endpoint, region), cancellationToken);
-        }
-
+            TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
             using var opened = ArchiverConfiguration.Read(file).Store.Open();
+            (opened as DirectoryStore)?.Protect();
             bool isBegun = await StoreMark.MakeAsync(opened, cancellationToken);
             string what = isBegun ? "Began an archive in" : "There is an archive in";
             Console.WriteLine($"{what} {opened.Name}; the configuration is {file}. \"scoutfs-archiver run\" archives.");

@@ -3,6 +3,7 @@ using System.IO;
 using System.Linq;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Settings;
@@ -29,6 +30,7 @@ internal static class ArchiverConfiguration
                 $"There is no configuration file {path}. \"scoutfs-archiver init\" writes one.", ExitCodes.Usage);
         }
 
+        TrustedPaths.Require(path, "configuration file");
         var reader = new SettingsReader(Path.Combine(AppContext.BaseDirectory, "archiver-defaults.json"), path);
         var settings = Read(reader);
         reader.RequireNoOthers();

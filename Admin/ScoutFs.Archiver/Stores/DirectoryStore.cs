@@ -4,9 +4,11 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Security.AccessControl;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Cluster.Grpc.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -45,7 +47,7 @@ internal sealed class DirectoryStore : IObjectStore
     /// <exception cref="StoreException">It does not exist.</exception>
     public DirectoryStore(string root)
     {
-        _root = Path.GetFullPath(root);
+        _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
         // When the disk of an archive is not mounted, its directory would be made on another one.
         if (!Directory.Exists(_root))
@@ -178,6 +180,14 @@ internal sealed class DirectoryStore : IObjectStore
         }
     }
 
+    /// <summary>On Windows, gives the copies that exist already the ACL that new ones get.</summary>
+    public void Protect()
+    {
+        var copies = new DirectoryInfo(PathOf(ArchiveKeys.Volumes.TrimEnd('/')));
+        if (OperatingSystem.IsWindows() && copies.Exists && IsOnLocalDrive())
+            copies.SetAccessControl(PrivateAcl.Create<DirectorySecurity>());
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _flushing.Dispose();
 
@@ -208,6 +218,10 @@ internal sealed class DirectoryStore : IObjectStore
     }
 
     private string PathOf(string key) => Path.Combine(_root, key.Replace('/', Path.DirectorySeparatorChar));
+
+    // A file server knows SYSTEM as a computer account, which a private ACL would lock out.
+    private bool IsOnLocalDrive() =>
+        !_root.StartsWith(@"\\", StringComparison.Ordinal) && new DriveInfo(_root).DriveType != DriveType.Network;
 
     private byte[]? ReadMark()
     {
@@ -249,10 +263,12 @@ internal sealed class DirectoryStore : IObjectStore
             return;
         string above = Path.GetDirectoryName(directory)!;
         MakeDirectory(above);
-        if (OperatingSystem.IsWindows())
-            _ = Directory.CreateDirectory(directory);
-        else
+        if (!OperatingSystem.IsWindows())
             _ = Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
+        else if (above == _root && IsOnLocalDrive())
+            new DirectoryInfo(directory).Create(PrivateAcl.Create<DirectorySecurity>());
+        else
+            _ = Directory.CreateDirectory(directory);
         _written[above] = true;
         _known[directory] = true;
     }
@@ -291,7 +307,7 @@ internal sealed class DirectoryStore : IObjectStore
                 await file.FlushAsync(cancellationToken);
                 await Task.Run(() => DurableFiles.Flush(file.SafeFileHandle), cancellationToken);
                 await file.DisposeAsync();
-                File.Move(_unfinished, _path, overwrite: true);
+                DurableFiles.Rename(_unfinished, _path);
                 _file = null;
                 _store._written[Path.GetDirectoryName(_path)!] = true;
             }

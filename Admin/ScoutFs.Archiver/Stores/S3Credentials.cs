@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
+using ScoutFs.Cluster.Grpc.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -36,6 +37,7 @@ internal static class S3Credentials
                     : $"The keys of the S3 store are missing. Set {Id} and {Secret}, or write them to {path}.");
         }
 
+        TrustedPaths.Require(path, "S3 credentials file");
         var profiles = new SharedCredentialsFile(path);
         return profiles.TryGetProfile(profile, out var found)
             && found.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } options

@@ -64,12 +64,17 @@ internal static class StatusCommand
         CliConsole console, string? mountPoint, bool isJson, CancellationToken cancellationToken)
     {
         var nodes = await FindAsync(console, mountPoint, cancellationToken);
+        string? hint = mountPoint is null ? NodeSockets.FindPrivilegeHint() : null;
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, nodes));
+        else if (nodes.Count == 0 && hint is not null)
+            console.Print("No volume is mounted by this user.");
         else if (nodes.Count == 0)
             console.Print("No volume is mounted. \"scoutfs up\" mounts one, and creates it the first time.");
         foreach (var status in isJson ? [] : nodes)
             Print(console, status);
+        if (hint is not null)
+            console.Note(hint);
         return 0;
     }
 
@@ -157,7 +162,10 @@ internal static class StatusCommand
 
     /// <summary>Refuses a directory at which nothing is mounted.</summary>
     public static VolumeException NotMounted(string mountPoint) => new(
-        FsError.NotFound, $"No volume is mounted at {mountPoint}. \"scoutfs status\" shows those that are.");
+        FsError.NotFound,
+        NodeSockets.FindPrivilegeHint() is { } hint
+            ? $"No volume is mounted at {mountPoint} by this user. {hint}"
+            : $"No volume is mounted at {mountPoint}. \"scoutfs status\" shows those that are.");
 
     private static void Print(CliConsole console, NodeStatus status)
     {

@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -59,7 +60,12 @@ internal static class SetupCommand
                 new("setup --firewall add --ports 5000", "Let other nodes in, on port 5000 alone"),
                 new("setup --stop-service", "Leave all volumes, as before an upgrade"),
             },
-            Notes = { "Needs the rights of an administrator." },
+            Notes =
+            {
+                "Needs the rights of an administrator.",
+                "--configuration and --restart-service also secure the service's folder: whatever other users could "
+                + "have written there is renamed to NAME.untrusted-ID.",
+            },
         };
         command.Add(firewall);
         command.Add(ports);
@@ -84,8 +90,8 @@ internal static class SetupCommand
 
             if (parse.GetValue(stop))
                 await StopAsync(console, cancellationToken);
-            if (parse.GetValue(configuration) is { } file)
-                CopyConfiguration(console, file);
+            if (parse.GetValue(configuration) is not null || parse.GetValue(restart))
+                PrepareFolder(console, StateDirectory.ConfigurationFile, parse.GetValue(configuration));
             if (parse.GetValue(restart))
                 await RestartAfterFailureAsync(cancellationToken);
             if (parse.GetValue(firewall) is { } change)
@@ -93,6 +99,23 @@ internal static class SetupCommand
             return 0;
         });
         return command;
+    }
+
+    /// <summary>Secures the folder of the configuration, and copies a file there unless a trusted one exists.</summary>
+    /// <param name="console">Receives notes.</param>
+    /// <param name="target">The service's configuration file.</param>
+    /// <param name="file">The file to copy; null: none.</param>
+    internal static void PrepareFolder(CliConsole console, string target, string? file)
+    {
+        // First, so that a wrong name changes nothing. The copy does not get the source's owner or ACL.
+        byte[]? contents = file is null ? null : File.ReadAllBytes(file);
+        MachineFolder.Secure(Path.GetDirectoryName(target)!, console.Note);
+        if (contents is null)
+            return;
+        if (File.Exists(target))
+            console.Note($"{target} stays as it is; {file} was not copied.");
+        else
+            TrustedPaths.WriteNewFile(target, "configuration file", contents);
     }
 
     [SupportedOSPlatform("windows")]
@@ -125,19 +148,6 @@ internal static class SetupCommand
                 $"The service {ServiceName} was told to end and has not in {StopLimit.TotalMinutes} minutes. It goes "
                 + "on by itself; \"scoutfs status\" says what its volumes wait for.");
         }
-    }
-
-    private static void CopyConfiguration(CliConsole console, string file)
-    {
-        string target = StateDirectory.ConfigurationFile;
-        if (File.Exists(target))
-        {
-            console.Note($"{target} stays as it is; {file} was not copied.");
-            return;
-        }
-
-        _ = Directory.CreateDirectory(Path.GetDirectoryName(target)!);
-        File.Copy(file, target);
     }
 
     // The table of Windows Installer for this has never worked as documented.

@@ -4,6 +4,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
+using System.Runtime.InteropServices;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Offline;
@@ -38,11 +40,16 @@ internal static class SystemTool
     {
         // By its full path: the installer runs this with all rights, and programs are looked for in other places first.
         string path = Path.Combine(Environment.SystemDirectory, command[0]);
+
+        // The tool's own console has the OEM code page, while that of this process has UTF-8.
+        var encoding = CodePagesEncodingProvider.Instance.GetEncoding((int)GetOEMCP()) ?? Encoding.UTF8;
         var start = new ProcessStartInfo(path, command.Skip(1))
         {
             CreateNoWindow = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardOutputEncoding = encoding,
+            StandardErrorEncoding = encoding,
         };
         try
         {
@@ -58,4 +65,8 @@ internal static class SystemTool
             throw new VolumeException(FsError.NotFound, $"{path} cannot be started: {exception.Message}");
         }
     }
+
+    [DllImport("kernel32")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern uint GetOEMCP();
 }

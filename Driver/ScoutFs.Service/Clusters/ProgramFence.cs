@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 
@@ -63,7 +64,9 @@ internal sealed class ProgramFence : IFenceAgent
                 $"{_path}, which fence_program names, is no program: \"chmod +x {_path}\".", ExitCodes.Usage);
         }
 
-        return Task.CompletedTask;
+        return FindDistrust() is { } distrust
+            ? throw new NodeException(distrust, ExitCodes.Usage)
+            : Task.CompletedTask;
     }
 
     /// <inheritdoc/>
@@ -83,6 +86,9 @@ internal sealed class ProgramFence : IFenceAgent
 
     private async Task<FenceAnswer> RunAsync(FenceRequest request, CancellationToken cancellationToken)
     {
+        // Permissions can have changed since the mount.
+        if (FindDistrust() is { } distrust)
+            return new FenceAnswer(false, distrust);
         using var process = new Process { StartInfo = StartOf(request) };
         using var patience = new CancellationTokenSource(_patience, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
@@ -123,8 +129,23 @@ internal sealed class ProgramFence : IFenceAgent
             + (said.Length > 0 ? $": {said}" : "."));
     }
 
+    private string? FindDistrust()
+    {
+        try
+        {
+            TrustedPaths.RequireProgram(_path, "fence program");
+            return null;
+        }
+        catch (UntrustedPathException exception)
+        {
+            return exception.Message;
+        }
+    }
+
     private ProcessStartInfo StartOf(FenceRequest request) => new(_path)
     {
+        // cmd.exe looks for commands in the current directory first, and users can write to the root of a drive.
+        WorkingDirectory = OperatingSystem.IsWindows() ? Path.GetDirectoryName(_path) : null,
         RedirectStandardInput = true,
         RedirectStandardOutput = true,
         RedirectStandardError = true,
