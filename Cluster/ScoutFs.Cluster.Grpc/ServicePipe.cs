@@ -17,7 +17,7 @@ public static class ServicePipe
 
     /// <summary>The pipe. No node has this name, because a volume name cannot begin with a dot.</summary>
     [SupportedOSPlatform("windows")]
-    public static string Path => NodePipes.PathOf(".service");
+    public static string Path => NodePipes.PathOf(".service", isPrivileged: true);
 
     /// <summary>Connects to the service.</summary>
     /// <returns>Null if no service runs, or if this user may not use it.</returns>

@@ -1,6 +1,10 @@
+using System;
+using System.IO;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Setup;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests;
 
@@ -12,6 +16,22 @@ internal sealed class SetupCommandTests
     [TestCase("'open'", "setup", "--firewall", "open")]
     public async Task Setup_WithoutSense_IsRefused(string diagnostic, params string[] args) =>
         (await CliRun.RunAsync(args)).ExpectUsageError("setup", diagnostic);
+
+    [TestCase("echo planted >m/c.json; chown 65534 m/c.json", "given")]
+    [TestCase("echo planted >m/c.json; chown 65534 m", "given")]
+    [TestCase("echo earlier >m/c.json", "earlier")]
+    public void Configuration_WhereOneExists_ReplacesOnlyAPlantedOne(string before, string expected)
+    {
+        if (!RootFolder.IsAvailable)
+            Assert.Ignore("Needs root on Linux.");
+        using var folder = new RootFolder();
+        _ = folder.Run("mkdir m; echo given >given; chmod 666 given; " + before);
+        var console = new CliConsole(Stream.Null, TextWriter.Null, false, false, TimeProvider.System);
+        SetupCommand.PrepareFolder(console, folder.PathOf("m/c.json"), folder.PathOf("given"));
+        Assert.That(
+            folder.Run("cat m/c.json; find m m/c.json -maxdepth 0 ! -user root -o -perm /022"),
+            Is.EqualTo(expected + "\n"));
+    }
 
     [Test]
     [Platform(Exclude = "Win")]

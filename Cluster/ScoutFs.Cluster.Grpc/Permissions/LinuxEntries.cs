@@ -23,8 +23,10 @@ internal static class LinuxEntries
     private const int ModeOffset = 28;
 
     /// <summary>Returns an entry without following it, or null if it does not exist.</summary>
+    /// <param name="path">The entry.</param>
+    /// <param name="trustedUser">A UID that is trusted like root, together with its private group; 0: none.</param>
     /// <exception cref="IOException">Its attributes cannot be read.</exception>
-    public static PathEntry? Read(string path)
+    public static PathEntry? Read(string path, uint trustedUser)
     {
         if (Stat(path) is not var (uid, gid, mode))
             return null;
@@ -36,7 +38,9 @@ internal static class LinuxEntries
         };
 
         // In a user namespace the host's root, which owns /, has another UID.
-        string? owner = uid == 0 || uid == Stat("/")?.Uid ? null : NameIn("/etc/passwd", uid);
+        string? owner = uid == 0 || uid == trustedUser || uid == Stat("/")?.Uid ? null : NameIn("/etc/passwd", uid);
+        if (trustedUser != 0 && uid == trustedUser && NameIn("/etc/group", gid) == NameIn("/etc/passwd", uid))
+            mode &= ~(int)UnixFileMode.GroupWrite;
         var entry = UnixMode.ToEntry(path, kind, owner, () => NameIn("/etc/group", gid), (UnixFileMode)(mode & 0xfff));
         return kind == EntryKind.Link ? entry with { LinkTarget = new FileInfo(path).LinkTarget ?? "" } : entry;
     }

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Security.AccessControl;
@@ -18,6 +19,11 @@ public static class TrustedPaths
     private static bool IsEnforced =>
         Environment.IsPrivilegedProcess && (OperatingSystem.IsWindows() || OperatingSystem.IsLinux());
 
+    private static uint SudoUser =>
+        uint.TryParse(Environment.GetEnvironmentVariable("SUDO_UID"), CultureInfo.InvariantCulture, out uint uid)
+            ? uid
+            : 0;
+
     /// <summary>Checks a file or directory that is about to be read.</summary>
     /// <exception cref="UntrustedPathException">Others can change it, or create it if it is missing.</exception>
     public static void Require(string path, string role) =>
@@ -25,10 +31,24 @@ public static class TrustedPaths
 
     /// <summary>Checks a path that the caller is about to create, and its parents.</summary>
     /// <exception cref="UntrustedPathException">Others can change the part of it that exists.</exception>
-    public static void RequireExistingPart(string path, string role) => Refuse(
-        Path.GetFullPath(path),
-        role,
-        static (rules, full) => FindFaults(rules, full, PathUse.Content).Where(f => f.Kind != FaultKind.Missing));
+    public static void RequireExistingPart(string path, string role) =>
+        Refuse(Path.GetFullPath(path), role, FindFaultsOfExistingPart);
+
+    /// <summary>Checks a path at which one command reads or writes for the administrator who typed it. Unlike the
+    /// other checks, this one trusts the user who ran sudo: no service relies on the result.</summary>
+    /// <exception cref="UntrustedPathException">Others can change it, or create it if it is missing.</exception>
+    public static void RequireForCaller(string path, string role) => Refuse(
+        Path.GetFullPath(path), role, static (rules, full) => FindFaults(rules, full, PathUse.Content), SudoUser);
+
+    /// <summary>Creates a private directory under the rules of <see cref="RequireForCaller"/>.</summary>
+    /// <exception cref="UntrustedPathException">Others can change it.</exception>
+    /// <exception cref="IOException">It cannot be created.</exception>
+    public static void CreateDirectoryForCaller(string path, string role)
+    {
+        Refuse(Path.GetFullPath(path), role, FindFaultsOfExistingPart, SudoUser);
+        Create(new DirectoryInfo(path), PrivateMode);
+        RequireForCaller(path, role);
+    }
 
     /// <summary>Checks a program that is about to be run.</summary>
     /// <param name="path">Absolute.</param>
@@ -84,11 +104,11 @@ public static class TrustedPaths
     }
 
     /// <summary>Returns a function that reads entries of this operating system.</summary>
-    internal static Func<string, PathEntry?> CreateReader()
+    internal static Func<string, PathEntry?> CreateReader(uint trustedUser = 0)
     {
         if (OperatingSystem.IsWindows())
             return new WindowsEntries().Read;
-        return LinuxEntries.Read;
+        return path => LinuxEntries.Read(path, trustedUser);
     }
 
     private static void Create(DirectoryInfo directory, UnixFileMode mode)
@@ -127,7 +147,11 @@ public static class TrustedPaths
         return rules.FindFaults(root, path[root.Length..], use);
     }
 
-    private static void Refuse(string path, string role, Func<PathRules, string, IEnumerable<PathFault>> find)
+    private static IEnumerable<PathFault> FindFaultsOfExistingPart(PathRules rules, string path) =>
+        FindFaults(rules, path, PathUse.Content).Where(fault => fault.Kind != FaultKind.Missing);
+
+    private static void Refuse(
+        string path, string role, Func<PathRules, string, IEnumerable<PathFault>> find, uint trustedUser = 0)
     {
         if (!IsEnforced)
             return;
@@ -135,7 +159,7 @@ public static class TrustedPaths
         List<PathFault> faults;
         try
         {
-            faults = [.. find(new PathRules(OperatingSystem.IsWindows(), CreateReader()), path)];
+            faults = [.. find(new PathRules(OperatingSystem.IsWindows(), CreateReader(trustedUser)), path)];
         }
         catch (IOException exception)
         {

@@ -76,6 +76,20 @@ internal static class CertificateFiles
         return Guard(keyFile, "key", () => Join(certificate, key, path, keyFile, use));
     }
 
+    /// <summary>Runs checks of <see cref="TrustedPaths"/>, and reports a refusal like any other unusable file.
+    /// </summary>
+    public static void RequireTrusted(Action check)
+    {
+        try
+        {
+            check();
+        }
+        catch (UntrustedPathException exception)
+        {
+            throw new VolumeException(FsError.AccessDenied, exception.Message);
+        }
+    }
+
     /// <summary>Returns where an imported key is kept.</summary>
     /// <remarks>Schannel cannot use keys that exist only in this process's memory. A user's key store needs the
     /// profile and DPAPI secret that an ssh login with a public key lacks; the machine's store does not.</remarks>
@@ -184,17 +198,12 @@ internal static class CertificateFiles
     {
         try
         {
-            TrustedPaths.Require(path, "certificate or key file");
             using var file = File.OpenRead(path);
             if (file.Length > MostBytes)
                 throw new VolumeException(FsError.Invalid, $"{path} is too large to be a certificate or a key.");
             byte[] bytes = new byte[file.Length];
             file.ReadExactly(bytes);
             return bytes.Length > 0 ? bytes : throw new VolumeException(FsError.Invalid, $"{path} is empty.");
-        }
-        catch (UntrustedPathException exception)
-        {
-            throw new VolumeException(FsError.AccessDenied, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

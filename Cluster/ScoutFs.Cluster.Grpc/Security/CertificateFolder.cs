@@ -81,6 +81,11 @@ public sealed class CertificateFolder
                 FsError.Exists, $"{_path} has a certificate for {name} already; --force replaces it.");
         }
 
+        CertificateFiles.RequireTrusted(() =>
+        {
+            TrustedPaths.RequireForCaller(AuthorityPath, "CA certificate");
+            TrustedPaths.RequireForCaller(AuthorityKeyPath, "CA key");
+        });
         using var authority = CertificateFiles.ReadWithKey(
             AuthorityPath, AuthorityKeyPath, password: null, KeyUse.Signing);
         using var certificate = ClusterCertificates.CreateNode(authority, name, addresses, now, life);
@@ -108,15 +113,11 @@ public sealed class CertificateFolder
         using var key = certificate.GetECDsaPrivateKey()!;
         try
         {
-            TrustedPaths.CreateDirectory(_path, "certificate folder", isPrivate: true);
+            CertificateFiles.RequireTrusted(() => TrustedPaths.CreateDirectoryForCaller(_path, "certificate folder"));
 
             // The key first: a certificate is never there without it.
             WriteFile(KeyPathOf(name), key.ExportPkcs8PrivateKeyPem(), replaces);
             WriteFile(CertificatePathOf(name), certificate.ExportCertificatePem(), replaces);
-        }
-        catch (UntrustedPathException exception)
-        {
-            throw new VolumeException(FsError.AccessDenied, exception.Message);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -56,6 +57,12 @@ public sealed class ClusterCredentials : IDisposable
     public static ClusterCredentials Load(
         ulong fsid, string authorityPath, string certificatePath, string? keyPath = null, string? password = null)
     {
+        CertificateFiles.RequireTrusted(() =>
+        {
+            TrustedPaths.Require(authorityPath, "CA certificate");
+            TrustedPaths.Require(certificatePath, "certificate");
+            TrustedPaths.Require(keyPath ?? certificatePath, "key");
+        });
         var authority = CertificateFiles.ReadCertificate(authorityPath);
         X509Certificate2? certificate = null;
         try

@@ -1,7 +1,10 @@
+using System;
 using System.IO;
+using System.Runtime.Versioning;
 using System.Text;
 using NUnit.Framework;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Tests.Settings;
@@ -30,6 +33,23 @@ internal sealed class ArchiverConfigurationTests
         Assert.That(settings.Release.MinSize, Is.EqualTo(1 << 20));
         Assert.That(settings.Archive.Exclude, Is.EqualTo(["*.tmp", "/scratch/*"]));
         Assert.That(settings.Release.StartPercent, Is.EqualTo(90), "What is not said is as shipped");
+    }
+
+    [Test]
+    [Platform("Linux")]
+    [SupportedOSPlatform("linux")]
+    public void File_ThatOthersCanWrite_IsRefusedByRoot()
+    {
+        if (!Environment.IsPrivilegedProcess)
+            Assert.Ignore("Needs root.");
+        File.WriteAllText(_file, Good);
+        File.SetUnixFileMode(_file, UnixFileMode.UserRead | UnixFileMode.OtherWrite);
+        Action[] reads = [() => ArchiverConfiguration.Read(_file), () => S3Credentials.Read(_file, "default")];
+        foreach (var read in reads)
+        {
+            Assert.That(
+                read, Throws.InstanceOf<UnauthorizedAccessException>().With.Message.EndsWith($"chmod go-w {_file}"));
+        }
     }
 
     [TestCase("\"volume\": \"/v\", \"stor\": { \"directory\": \"/b\" }", "store")]

@@ -21,6 +21,11 @@ internal sealed class StoreAccessTests
         Assert.That(Directory.Exists(path), Is.False);
     }
 
+    [TestCase(@"D:\a\b", ExpectedResult = @"\\?\D:\a\b")]
+    [TestCase(@"\\server\share\b", ExpectedResult = @"\\?\UNC\server\share\b")]
+    [TestCase(@"\\?\D:\b", ExpectedResult = @"\\?\D:\b")]
+    public string Rename_OnWindows_UsesExtendedLengthPaths(string path) => DurableFiles.ToLongPath(path);
+
     /// <summary>The disk of an archive goes away while it is in use; an empty directory is left.</summary>
     [Test]
     public async Task Directory_WhoseDiskIsUnmounted_IsNoEmptyArchive()

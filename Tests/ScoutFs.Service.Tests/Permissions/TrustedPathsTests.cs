@@ -143,6 +143,28 @@ internal sealed class TrustedPathsTests : IDisposable
     }
 
     [Test]
+    [NonParallelizable]
+    public void Certificates_InTheHomeOfTheSudoUser_AreCreatedButNotUsedByANode()
+    {
+        _ = _folder.Run("mkdir home; chown 65534 home");
+        var certs = new CertificateFolder(_folder.PathOf("home/certs"));
+        string? before = Environment.GetEnvironmentVariable("SUDO_UID");
+        Environment.SetEnvironmentVariable("SUDO_UID", "65534");
+        try
+        {
+            certs.CreateAuthority(1, DateTimeOffset.UtcNow, TimeSpan.FromDays(1)).Dispose();
+            certs.CreateNode("n", [], DateTimeOffset.UtcNow, TimeSpan.FromDays(1), replaces: false).Dispose();
+            Assert.That(
+                () => ClusterCredentials.Load(1, certs.AuthorityPath, certs.CertificatePathOf("n")),
+                Throws.TypeOf<VolumeException>().With.Message.Contains("Move it to a directory"));
+        }
+        finally
+        {
+            Environment.SetEnvironmentVariable("SUDO_UID", before);
+        }
+    }
+
+    [Test]
     public async Task FenceProgram_WritableAfterTheMount_IsNotRun()
     {
         _ = _folder.Run("printf '#!/bin/sh\\ntouch %s/ran\\n' \"$PWD\" >fence; chmod 755 fence");
