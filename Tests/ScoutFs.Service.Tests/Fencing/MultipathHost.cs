@@ -13,9 +13,12 @@ internal sealed class MultipathHost(ReservableDisk disk, params string[] names) 
 
     public WriteGate Gate { get; } = new();
 
-    /// <summary>Replaces the paths; those that stay are the same objects.</summary>
-    public void Have(params string[] current) =>
+    /// <summary>Replaces the paths; those that stay are the same objects, and the others stop working.</summary>
+    public void Have(params string[] current)
+    {
+        disk.Broken.UnionWith(_paths.Select(static path => path.Name).Except(current));
         _paths = [.. current.Select(name => _paths.Find(path => path.Name == name) ?? disk.Connect(name))];
+    }
 
     /// <summary>A write of the mount, which the kernel sends down this path.</summary>
     public Task<FsError> WriteAsync(string path) => Gate.RunAsync(path, via => new(Send(via))).AsTask();
