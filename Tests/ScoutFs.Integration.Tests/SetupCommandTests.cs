@@ -1,5 +1,7 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cli.Setup;
@@ -39,13 +41,47 @@ internal sealed class SetupCommandTests
         .ExpectFailure("setup failed: Operation not supported (95)", "this system is another one");
 
     [Test]
-    public void FirewallRule_Added_LetsOneProgramInOnPrivateNetworks()
+    public void FirewallRule_Added_LetsOneProgramInOnAllProfiles()
     {
-        string command = string.Join('|', new FirewallRule("UDP").Add(@"C:\Program Files\x.exe", "5000,5002-5004"));
+        string command = string.Join(
+            '|', new FirewallRule("UDP").Change("add", false, @"C:\Program Files\x.exe", "5000,5002-5004"));
 
         Assert.That(command, Does.StartWith("netsh.exe|advfirewall|firewall|add|rule|name=ScoutFS cluster (UDP)|"));
-        Assert.That(command, Does.Contain(@"|dir=in|action=allow|profile=domain,private|"));
+        Assert.That(command, Does.Contain("|dir=in|action=allow|enable=yes|profile=any|"));
         Assert.That(command, Does.Contain(@"|program=C:\Program Files\x.exe|"));
         Assert.That(command, Does.EndWith("|protocol=UDP|localport=5000,5002-5004"));
+    }
+
+    [Test]
+    public void FirewallRule_Repaired_KeepsItsPorts()
+    {
+        List<Dictionary<string, string>> rules = [];
+        Change(rules, "repair", "old.exe", null);
+        Assert.That(rules.Single()["localport"], Is.EqualTo("any"));
+        Change(rules, "add", "old.exe", "5000");
+        Change(rules, "repair", "new.exe", null);
+        Assert.That((rules.Single()["localport"], rules.Single()["program"]), Is.EqualTo(("5000", "new.exe")));
+        Change(rules, "add", "new.exe", null);
+        Assert.That(rules.Single()["localport"], Is.EqualTo("any"));
+        Change(rules, "remove", "new.exe", null);
+        Change(rules, "remove", "new.exe", null);
+        Assert.That(rules, Is.Empty);
+    }
+
+    // netsh as documented: "add" makes another rule even if the name exists, "set" changes only the values after "new",
+    // and "set" and "delete" fail if no rule matches.
+    private static void Change(List<Dictionary<string, string>> rules, string change, string program, string? ports)
+    {
+        var command = new FirewallRule("TCP").Change(change, rules.Count > 0, program, ports);
+        if (command.IsEmpty)
+            return;
+        if (command[3] == "add")
+            rules.Add([]);
+        Assert.That(rules, Is.Not.Empty, "No rules match the specified criteria.");
+        if (command[3] == "delete")
+            rules.Clear();
+        var values = command[3] == "add" ? command.Skip(5) : command.SkipWhile(word => word != "new").Skip(1);
+        foreach (string[] pair in values.Select(value => value.Split('=', 2)))
+            rules[^1][pair[0]] = pair[1];
     }
 }

@@ -12,27 +12,40 @@ internal sealed record FirewallRule(string Protocol)
     /// <summary>Fails when there is no such rule.</summary>
     public ImmutableArray<string> Show => [.. Command("show"), Name];
 
-    /// <summary>Removes it.</summary>
-    public ImmutableArray<string> Remove => [.. Command("delete"), Name];
-
     private string Name => $"name=ScoutFS cluster ({Protocol})";
 
-    /// <summary>Adds it. Public networks stay closed: nodes trust whoever reaches their ports.</summary>
-    /// <param name="program">The only program that it is for.</param>
+    /// <summary>The one command that makes a change, so that a refused change leaves the rule as it was.</summary>
+    /// <param name="change">"add", "remove", or "repair": add the rule if it is missing, and otherwise keep the ports,
+    /// addresses and profiles that an administrator has set.</param>
+    /// <param name="exists">Whether <see cref="Show"/> succeeded.</param>
+    /// <param name="program">The only program that the rule is for.</param>
     /// <param name="ports">As netsh takes them: "5000,5002-5004"; null: any, since a volume says what its ports
     /// are, and the program listens on no others.</param>
-    public ImmutableArray<string> Add(string program, string? ports) =>
-    [
-        .. Command("add"),
-        Name,
-        "description=Lets other nodes of a cluster reach the volumes that this one has mounted.",
-        "dir=in",
-        "action=allow",
-        "profile=domain,private",
-        $"program={program}",
-        $"protocol={Protocol}",
-        .. ports is null ? ImmutableArray<string>.Empty : [$"localport={ports}"],
-    ];
+    /// <returns>Empty if there is nothing to do.</returns>
+    public ImmutableArray<string> Change(string change, bool exists, string program, string? ports)
+    {
+        // All profiles: Windows classifies a network without a domain controller or a gateway as public, and cluster
+        // interconnects are such networks. Nodes authenticate each other with certificates.
+        string[] settings =
+        [
+            "description=Lets other nodes of a cluster reach the volumes that this one has mounted.",
+            "dir=in",
+            "action=allow",
+            "enable=yes",
+            "profile=any",
+            $"program={program}",
+            $"protocol={Protocol}",
+            $"localport={ports ?? "any"}",
+        ];
+        return (change, exists) switch
+        {
+            ("remove", true) => [.. Command("delete"), Name],
+            ("remove", false) => [],
+            ("repair", true) => [.. Command("set"), Name, "new", $"program={program}"],
+            (_, true) => [.. Command("set"), Name, "new", .. settings],
+            _ => [.. Command("add"), Name, .. settings],
+        };
+    }
 
     private static ImmutableArray<string> Command(string verb) =>
         ["netsh.exe", "advfirewall", "firewall", verb, "rule"];

@@ -29,10 +29,11 @@ internal static class SetupCommand
     {
         var firewall = new Option<string>("--firewall")
         {
-            Description = "add or remove: rules that let other nodes of a cluster reach the volumes of this one.",
-            HelpName = "add|remove",
+            Description = "Rules that let other nodes of a cluster reach the volumes of this one. repair adds missing "
+                + "rules and keeps the ports of existing ones.",
+            HelpName = "add|remove|repair",
         };
-        _ = firewall.AcceptOnlyFromAmong("add", "remove");
+        _ = firewall.AcceptOnlyFromAmong("add", "remove", "repair");
         var ports = new Option<string>("--ports")
         {
             Description = "With --firewall add: only these ports, those that mkfs was given with -Q; otherwise any.",
@@ -95,7 +96,7 @@ internal static class SetupCommand
             if (parse.GetValue(restart))
                 await RestartAfterFailureAsync(cancellationToken);
             if (parse.GetValue(firewall) is { } change)
-                await ChangeFirewallAsync(change == "add", parse.GetValue(ports), cancellationToken);
+                await ChangeFirewallAsync(change, parse.GetValue(ports), cancellationToken);
             return 0;
         });
         return command;
@@ -159,16 +160,14 @@ internal static class SetupCommand
             ],
             cancellationToken);
 
-    private static async Task ChangeFirewallAsync(bool adds, string? ports, CancellationToken cancellationToken)
+    private static async Task ChangeFirewallAsync(string change, string? ports, CancellationToken cancellationToken)
     {
         string program = Path.Combine(AppContext.BaseDirectory, NodeProcess.FileName);
         foreach (var rule in FirewallRule.All)
         {
-            // So that no rule stands there twice; to remove one that is not there is no failure.
-            if ((await SystemTool.TryRunAsync(rule.Show, cancellationToken)).ExitCode == 0)
-                await SystemTool.RunAsync(rule.Remove, cancellationToken);
-            if (adds)
-                await SystemTool.RunAsync(rule.Add(program, ports), cancellationToken);
+            bool exists = (await SystemTool.TryRunAsync(rule.Show, cancellationToken)).ExitCode == 0;
+            if (rule.Change(change, exists, program, ports) is { IsEmpty: false } command)
+                await SystemTool.RunAsync(command, cancellationToken);
         }
     }
 }
