@@ -18,4 +18,10 @@ internal interface IPackageTools
     /// <param name="statements">In the SQL of Windows Installer.</param>
     /// <exception cref="PackageException">A statement was refused.</exception>
     void Execute(string package, IReadOnlyList<string> statements);
+
+    /// <summary>Adds Authenticode signatures to files, in place.</summary>
+    /// <param name="settings">The certificate and the timestamp server.</param>
+    /// <param name="paths">Programs, libraries, PowerShell files or packages.</param>
+    /// <exception cref="PackageException">It failed; the tool has said why.</exception>
+    void Sign(SigningSettings settings, IReadOnlyList<string> paths);
 }

@@ -1,8 +1,9 @@
 using System.Collections.Generic;
+using System.IO;
 
 namespace ScoutFs.Installer;
 
-/// <summary>wixl and msibuild, of msitools.</summary>
+/// <summary>wixl and msibuild, of msitools, and osslsigncode.</summary>
 internal sealed class LinuxPackageTools : IPackageTools
 {
     private const string Remedy = "\"apt-get install wixl msitools\" installs it on Debian and Ubuntu.";
@@ -14,4 +15,27 @@ internal sealed class LinuxPackageTools : IPackageTools
     /// <inheritdoc/>
     public void Execute(string package, IReadOnlyList<string> statements)
         => Tool.Run(".", Remedy, "msibuild", [package, "-q", .. statements]);
+
+    /// <inheritdoc/>
+    public void Sign(SigningSettings settings, IReadOnlyList<string> paths)
+    {
+        string[] password = settings.PasswordFile is { } file ? ["-readpass", file] : [];
+        string[] timestamp = settings.TimestampUrl is { } url ? ["-ts", url] : [];
+        string[] options = ["sign", "-h", "sha256", "-pkcs12", settings.Certificate, .. password, .. timestamp];
+        foreach (string path in paths)
+        {
+            string signed = path + ".signed";
+            try
+            {
+                Tool.Run(
+                    ".", "Signing needs version 2.8 or later.", "osslsigncode",
+                    [.. options, "-in", path, "-out", signed]);
+                File.Move(signed, path, overwrite: true);
+            }
+            finally
+            {
+                File.Delete(signed);
+            }
+        }
+    }
 }

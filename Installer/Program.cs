@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
+using System.Xml.Linq;
 using ScoutFs.Installer.Debian;
 
 namespace ScoutFs.Installer;
@@ -15,6 +17,8 @@ internal static class Program
                    `module` with the module for PowerShell, and `module-help` with its help
           PACKAGE  what to make: a name that ends in .msi or .deb
           VERSION  three numbers, 1.2.3; this program's own version without it
+
+        An .msi and the programs in it are signed if SCOUTFS_SIGN_CERTIFICATE is set: see docs/WINDOWS.md, "Signing".
         """;
 
     private static int Main(string[] args)
@@ -48,12 +52,27 @@ internal static class Program
     {
         string own = AppContext.BaseDirectory;
         IReadOnlyList<ProductFile> files = ProductFile.ReadAll(folder);
+        string[] paths = [.. files.Select(file => Path.Combine(folder, file.Folder.Source, file.Name))];
+        foreach (string path in paths)
+            ProgramHeaders.RequireNoShadowStacks(path);
+        IPackageTools tools = OperatingSystem.IsWindows() ? new WindowsPackageTools() : new LinuxPackageTools();
+        var signing = SigningSettings.FromEnvironment();
+        if (signing is not null)
+            tools.Sign(signing, [.. paths.Where(SigningSettings.NeedsSignature)]);
         string list = Path.Combine(folder, "Files.wxs");
         FilesDocument.Write(files, list);
+        string product = Path.Combine(folder, "Product.wxs");
+        var source = XDocument.Load(Path.Combine(own, "Product.wxs"));
+        source.Descendants().Single(element => element.Attribute("Id")?.Value == "FolderCheck")
+            .SetAttributeValue("Value", InlineScript.Read(Path.Combine(own, "CheckInstallFolder.ps1")));
+        source.Save(product);
         File.Delete(package);
-        IPackageTools tools = OperatingSystem.IsWindows() ? new WindowsPackageTools() : new LinuxPackageTools();
-        tools.Compile(folder, [Path.Combine(own, "Product.wxs"), list], version, package);
-        tools.Execute(package, [.. SqlScript.Read(Path.Combine(own, "Tables.sql")), .. FileVersions.Statements(files)]);
-        Console.WriteLine($"{package}: version {version}, {files.Count} files");
+        tools.Compile(folder, [product, list], version, package);
+        IEnumerable<string> tables = SqlScript.Read(Path.Combine(own, "Tables.sql"));
+        tools.Execute(package, [.. tables, .. FileVersions.Statements(files), .. ShortNames.Statements(files)]);
+        if (signing is not null)
+            tools.Sign(signing, [package]);
+        Console.WriteLine(
+            $"{package}: version {version}, {files.Count} files, {(signing is null ? "not signed" : "signed")}");
     }
 }

@@ -31,8 +31,31 @@ CREATE TABLE `MsiLockPermissionsEx` (
   `MsiLockPermissionsEx` CHAR(72) NOT NULL, `LockObject` CHAR(72) NOT NULL, `Table` CHAR(32) NOT NULL,
   `SDDLText` CHAR(0) NOT NULL, `Condition` CHAR(255) PRIMARY KEY `MsiLockPermissionsEx`);
 INSERT INTO `MsiLockPermissionsEx` (`MsiLockPermissionsEx`, `LockObject`, `Table`, `SDDLText`)
-  VALUES ('Configuration', 'CONFIGDIR', 'CreateFolder', 'D:PAI(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)');
+  VALUES ('Configuration', 'CONFIGDIR', 'CreateFolder', 'O:BAD:PAI(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)');
 UPDATE `Component` SET `Attributes` = 272 WHERE `Component` = 'Configuration';
+
+-- Users may only read and execute in the program folder, wherever it is: the service loads libraries from it as SYSTEM.
+-- Both descriptors set the owner, because an owner can always change the DACL.
+INSERT INTO `MsiLockPermissionsEx` (`MsiLockPermissionsEx`, `LockObject`, `Table`, `SDDLText`) VALUES
+  ('Programs', 'INSTALLDIR', 'CreateFolder', 'O:BAD:PAI(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)(A;OICI;0x1200a9;;;BU)');
+
+-- A descriptor does not protect against files planted earlier, or against a parent that users can rename. So any folder
+-- but the default is checked by CheckInstallFolder.ps1, which the builder stores in the property FolderCheck: before
+-- CreateFolders (3700), so that a shared folder keeps its permissions, and after it, so that nothing slips in between.
+-- The type is a program (34) run as SYSTEM (0x800) in the script (0x400); its failure rolls the installation back.
+INSERT INTO `CustomAction` (`Action`, `Type`, `Source`, `Target`) VALUES ('CheckInstallFolder', 3106, 'System64Folder',
+  '"[System64Folder]WindowsPowerShell\v1.0\
+  powershell.exe" -NoProfile -NonInteractive -Command "exit (& [FolderCheck] [Quote][INSTALLDIR][Quote])"');
+INSERT INTO `CustomAction` (`Action`, `Type`, `Source`, `Target`) VALUES ('CheckCreatedFolder', 3106, 'System64Folder',
+  '"[System64Folder]WindowsPowerShell\v1.0\
+  powershell.exe" -NoProfile -NonInteractive -Command "exit (& [FolderCheck] [Quote][INSTALLDIR][Quote])"');
+INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
+  VALUES ('CheckInstallFolder', 'NOT REMOVE AND INSTALLDIR ~<> DefaultFolder', 3699);
+INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
+  VALUES ('CheckCreatedFolder', 'NOT REMOVE AND INSTALLDIR ~<> DefaultFolder', 3701);
+
+-- Every name needs a short (8.3) form, which wixl does not generate. The builder adds those of files.
+UPDATE `Directory` SET `DefaultDir` = 'WINDOWSP|WindowsPowerShell' WHERE `Directory` = 'POWERSHELLDIR';
 
 -- Custom actions that undo: a program (18) with all rights (0x800) in the script (0x400) of rollbacks (0x100), whose
 -- failure changes nothing (0x40).
@@ -48,7 +71,7 @@ INSERT INTO `CustomAction` (`Action`, `Type`, `Source`, `Target`)
 INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
   VALUES ('StartService', 'NOT REMOVE AND STARTSERVICE <> "0"', 5901);
 INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
-  VALUES ('LeaveVolumesUndo', 'Installed', 1889);
+  VALUES ('LeaveVolumesUndo', 'Installed AND (REMOVE OR REINSTALL)', 1889);
 
 -- What passes from the user's part of an installation to that of the system.
 DELETE FROM `Property` WHERE `Property` = 'SecureCustomProperties';

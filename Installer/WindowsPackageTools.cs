@@ -29,7 +29,7 @@ internal sealed class WindowsPackageTools : IPackageTools
         IEnumerable<string> compiled = sources.Select(
             source => Path.Combine(objects, Path.GetFileNameWithoutExtension(source) + ".wixobj"));
 
-        // Its checks know no rows that are still to come.
+        // Validation must wait for the rows of Tables.sql: .ci/windows/Build-Package.ps1 validates the final package.
         Tool.Run(
             folder, Remedy, Path.Combine(programs, "light.exe"), ["-nologo", "-sval", "-out", package, .. compiled]);
     }
@@ -52,6 +52,18 @@ internal sealed class WindowsPackageTools : IPackageTools
         finally
         {
             _ = CloseHandle(database);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Sign(SigningSettings settings, IReadOnlyList<string> paths)
+    {
+        string[] timestamp = settings.TimestampUrl is { } url ? ["/tr", url, "/td", "sha256"] : [];
+        foreach (string path in paths)
+        {
+            Tool.Run(
+                ".", "It belongs to the Windows SDK; add its folder to PATH.", "signtool.exe",
+                ["sign", "/q", "/fd", "sha256", "/sha1", settings.Certificate, .. timestamp, path]);
         }
     }
 

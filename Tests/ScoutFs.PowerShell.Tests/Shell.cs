@@ -15,13 +15,14 @@ internal sealed class Shell : IDisposable
     private readonly Runspace _runspace;
 
     /// <summary>Starts one.</summary>
-    public Shell()
+    /// <param name="policy">The execution policy; only Windows has one.</param>
+    public Shell(ExecutionPolicy policy = ExecutionPolicy.Bypass)
     {
         string program = OperatingSystem.IsWindows() ? "scoutfs.exe" : "scoutfs";
         Environment.SetEnvironmentVariable("SCOUTFS", Path.Combine(ProgramFolder, program));
         var state = InitialSessionState.CreateDefault2();
         if (OperatingSystem.IsWindows())
-            state.ExecutionPolicy = ExecutionPolicy.Bypass;
+            state.ExecutionPolicy = policy;
         _runspace = RunspaceFactory.CreateRunspace(Host, state);
         _runspace.Open();
         _ = Run($"Import-Module '{Path.Combine(ModuleFolder, "ScoutFs.psd1")}'");
@@ -39,6 +40,9 @@ internal sealed class Shell : IDisposable
         "ScoutFs.PowerShell",
         Path.GetFileName(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)),
         "ScoutFs"));
+
+    /// <summary>The source tree: these tests run in artifacts/bin/PROJECT/release.</summary>
+    public static string Repository { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../.."));
 
     /// <summary>Who sits before it.</summary>
     public TestHost Host { get; } = new();
