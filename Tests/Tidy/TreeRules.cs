@@ -23,6 +23,7 @@ public static class TreeRules
     private static readonly ImmutableDictionary<string, string> Folders = new Dictionary<string, string>
     {
         [".ci/"] = "what runs on every change",
+        [".github/workflows/"] = "the same on GitHub, and on real Windows",
         ["Volume/ScoutFs.Volume/"] = "the engine",
         ["Volume/ScoutFs.Devices/"] = "real disks",
         ["Cluster/"] = "protocols and their gRPC shell",

@@ -1,0 +1,286 @@
+# The steps of Test-Windows.ps1, in order. Each step after "guide" brings the service into the state that it needs, so
+# that one failure does not hide the others. $State.Devices names the disks of the volume on S:.
+
+$Steps = [ordered] @{}
+
+# docs/WINDOWS.md as written, on two virtual disks.
+$Steps['guide'] = {
+    $null = Get-Download $WinFsp
+    Copy-Item -LiteralPath $Package "$Work\ScoutFs.msi"
+    New-TestTree $Tree
+    $numbers = foreach ($path in $Disks) { New-TestDisk $path }
+    $blocks = @(Get-GuideBlock $Guide 'From a bare server to a drive')
+
+    # Like a reader, install first, and then take the disk IDs from "scoutfs disks".
+    $split = @(0..($blocks.Count - 1) | Where-Object { $blocks[$_].Contains('naa.') })[0]
+    Invoke-Guide $blocks[0..($split - 1)] @{}
+    $State.Devices = foreach ($number in $numbers) { Get-DiskId $number }
+    Invoke-Guide $blocks[$split..($blocks.Count - 1)] @{
+        'naa.600a0b80001111aa' = $State.Devices[0]
+        'naa.600a0b80001111bb' = $State.Devices[1]
+        '10.0.0.1' = Get-OwnAddress
+    }
+    Copy-Item -LiteralPath $Tree S:\tree -Recurse
+    Assert-SameTree $Tree S:\tree
+}
+
+# The self-test must also pass on NTFS: otherwise it does not test what Windows applications expect.
+$Steps['selftest'] = {
+    Start-Drive
+    Invoke-ScoutFs selftest $Work --json | Set-Content "$Results\selftest-ntfs.json" -Encoding UTF8
+    Invoke-ScoutFs selftest S:\ --json --allow-disk-full |
+        Set-Content "$Results\selftest-scoutfs.json" -Encoding UTF8
+}
+
+$Steps['preshutdown'] = {
+    foreach ($attempt in 1..10) {
+        Stop-Drive
+        Start-Drive
+        foreach ($verb in 'query', 'interrogate', 'query') {
+            $status = ConvertFrom-ScQuery (Invoke-Program sc.exe $verb, 'ScoutFs')
+            Assert-Equal $status.State 'RUNNING' 'The service state'
+            Assert-That ($status.Controls -contains 'ACCEPTS_PRESHUTDOWN') `
+                "After start $attempt, 'sc $verb' shows $($status.Controls)."
+        }
+    }
+}
+
+$Steps['permissions'] = {
+    Start-Drive
+    Assert-Protected $ConfigurationFolder 'Synchronize'
+    Assert-Protected "$env:ProgramFiles\ScoutFs" 'ReadAndExecute, Synchronize'
+    Assert-Firewall 'Any'
+
+    # A new file gives administrators full control, and nothing to its creator's primary group that others lack.
+    Set-Content S:\inherits.txt 'text'
+    $rules = @(Get-AccessRule S:\inherits.txt)
+    $full = $rules | Where-Object { $_.IdentityReference.Value -eq $Administrators -and $_.IsInherited }
+    Assert-That ($full.FileSystemRights -contains 'FullControl') 'A new file does not inherit from S:\.'
+    $group = $rules | Where-Object { $_.IdentityReference.Value -match '^S-1-5-21-.*-513$|^S-1-1-0$' }
+    Assert-That (-not ($group | Where-Object { $_.FileSystemRights -band 2 })) 'All users can write to a new file.'
+}
+
+# A mistake in the configuration must reach the event log as readable text.
+$Steps['event-log'] = {
+    Stop-Drive
+    $file = "$ConfigurationFolder\scoutfs.json"
+    $good = [IO.File]::ReadAllText($file)
+    try {
+        [IO.File]::WriteAllText($file, '{ "misspelledKey": 1 }')
+        Start-Service ScoutFs -ErrorAction SilentlyContinue
+        Wait-Until 'the event log names the unknown key' 60 {
+            Get-WinEvent -FilterHashtable @{ LogName = 'Application'; ProviderName = 'ScoutFs' } -ErrorAction Ignore |
+                Where-Object Message -Match 'misspelledKey'
+        }
+    } finally {
+        [IO.File]::WriteAllText($file, $good)
+    }
+}
+
+$Steps['cmdlets'] = {
+    Start-Drive
+    # In another process, so that the module's files are not in use during the upgrade.
+    $script = @'
+        $ErrorActionPreference = 'Stop'
+        Get-ScoutFsVolume S: | Out-String
+        Get-ScoutFsDisk | Out-String
+        Copy-Item S:\tree\plain\65537.bin S:\released.bin -Force
+        Get-ScoutFsFile S:\released.bin | Invoke-ScoutFsRelease -Confirm:$false | Out-Null
+        if ((Get-ScoutFsFile S:\released.bin).OnlineBytes) { throw 'The file was not released.' }
+        Get-ScoutFsFile S:\released.bin | Invoke-ScoutFsStage -ArchivePath S:\tree\plain\65537.bin | Out-Null
+'@
+    foreach ($policy in 'RemoteSigned', 'Restricted') {
+        Invoke-Program powershell.exe '-NoProfile', '-NonInteractive', '-ExecutionPolicy', $policy, '-Command', $script
+        Assert-Equal (Get-FileHash S:\released.bin).Hash (Get-FileHash S:\tree\plain\65537.bin).Hash 'The staged hash'
+    }
+}
+
+# WinFsp's own suite, without the tests that exceed limits in docs/NTFS.md.
+$Steps['winfsp-tests'] = {
+    Start-Drive
+    Expand-Archive (Get-Download tests) "$Work\winfsp-tests"
+    $installed = (Get-ItemProperty HKLM:\SOFTWARE\WOW6432Node\WinFsp).InstallDir
+    $env:Path += ";$(Join-Path $installed 'bin')"
+    $program = (Get-ChildItem "$Work\winfsp-tests" -Recurse -Filter winfsp-tests-x64.exe).FullName
+    $options = '--external', '--resilient',
+        '-create_namelen_test', '-querydir_namelen_test', '-stream_rename_flipflop_test'
+    Invoke-Program $program $options -Folder (New-Item S:\winfsp-tests -ItemType Directory).FullName
+}
+
+$Steps['stop-with-open-file'] = {
+    Start-Drive
+    $bytes = New-Content 1 100000
+    $file = [IO.File]::Create('S:\open.bin')
+    try {
+        $file.Write($bytes, 0, $bytes.Length)
+        $file.Flush()
+        Assert-Consistent $State.Devices
+    } finally {
+        try { $file.Dispose() } catch { Write-Host "Closing the file after the unmount: $_" }
+    }
+    Start-Drive
+    $kept = [Convert]::ToBase64String([IO.File]::ReadAllBytes('S:\open.bin'))
+    Assert-That $kept.Equals([Convert]::ToBase64String($bytes)) 'S:\open.bin lost data that was not flushed.'
+}
+
+$Steps['kill'] = {
+    Start-Drive
+    foreach ($round in 1..3) {
+        $victim = (Get-Node S:).process_id
+        Test-FaultUnderWrites "S:\kill-$round" { Stop-Process -Id $victim -Force } {
+            Wait-Until 'the service has mounted S: again' 300 { Get-Node S: | Where-Object process_id -ne $victim }
+        }
+    }
+    Assert-Consistent $State.Devices
+}
+
+$Steps['disk-returns'] = {
+    Start-Drive
+    Test-FaultUnderWrites S:\disk-returns {
+        $null = Dismount-DiskImage -ImagePath $Disks[1]
+        Start-Sleep 30
+    } {
+        Set-DiskOffline (Mount-TestDisk $Disks[1])
+        Wait-Drive S:
+    }
+    Assert-Consistent $State.Devices
+}
+
+$Steps['two-nodes'] = {
+    Start-Drive
+    Test-TwoNodes (New-Item "$Work\cluster" -ItemType Directory).FullName (Get-OwnAddress) 'T:', 'U:'
+}
+
+# As on an isolated server, where Windows cannot download certificate trust lists.
+$Steps['two-nodes-isolated'] = {
+    Start-Drive
+    $rule = New-NetFirewallRule -DisplayName 'ScoutFS test' -Direction Outbound -Protocol TCP -RemotePort 80 `
+        -Action Block
+    try {
+        Test-TwoNodes (New-Item "$Work\isolated" -ItemType Directory).FullName (Get-OwnAddress) 'T:', 'U:'
+    } finally {
+        $rule | Remove-NetFirewallRule
+    }
+}
+
+# Persistent reservations, and LUNs that go away, with the iSCSI target of Windows Server on the loopback address.
+$Steps['iscsi'] = {
+    $null = Install-WindowsFeature FS-iSCSITarget-Server
+    Set-ItemProperty 'HKLM:\SOFTWARE\Microsoft\iSCSI Target' AllowLoopBack 1 -Type DWord
+    Restart-Service WinTarget
+    Start-Service MSiSCSI
+    $initiator = @(Get-InitiatorPort | Where-Object NodeAddress -Like 'iqn.*')[0].NodeAddress
+    $target = "$((New-IscsiServerTarget scoutfs-test -InitiatorIds "IQN:$initiator").TargetIqn)"
+    $luns = "$Work\lun0.vhdx", "$Work\lun1.vhdx"
+    $file = "$ConfigurationFolder\scoutfs.json"
+    $original = [IO.File]::ReadAllText($file)
+    try {
+        foreach ($path in $luns) {
+            $null = New-IscsiVirtualDisk $path -SizeBytes 64GB
+            Add-IscsiVirtualDiskTargetMapping scoutfs-test $path
+        }
+        $null = New-IscsiTargetPortal -TargetPortalAddress 127.0.0.1
+        $null = Connect-IscsiTarget -NodeAddress $target
+        $attached = { Get-IscsiSession | Where-Object TargetNodeAddress -eq $target | Get-Disk }
+        Wait-Until 'both LUNs are attached' 60 { @(& $attached).Count -eq 2 }
+        $meta, $data = foreach ($disk in & $attached) {
+            Set-DiskOffline $disk.Number
+            Get-DiskId $disk.Number
+        }
+        Invoke-ScoutFs mkfs -Q '0,127.0.0.1,5020' $meta $data
+        Stop-Drive
+        $volume = @{ meta = $meta; data = $data; mountPoint = 'S:'; options = 'cluster,fence=scsi' }
+        [IO.File]::WriteAllText($file, (ConvertTo-Json @{ volumes = @{ iscsi = $volume } } -Depth 3))
+        Start-Drive
+        Assert-Reserved $meta $data $true
+        Invoke-ScoutFs selftest S:\ --no-speed
+        Stop-Drive
+        Assert-Reserved $meta $data $false
+        Start-Drive
+
+        # Longer than the 60 s for which the initiator holds requests before it removes the disks.
+        Test-FaultUnderWrites S:\target-returns {
+            Stop-Service WinTarget -Force
+            Start-Sleep 90
+        } {
+            Start-Service WinTarget
+            Wait-Until 'both LUNs are back' 180 { @(& $attached).Count -eq 2 }
+            Wait-Drive S:
+        }
+        Assert-Consistent $meta, $data
+    } finally {
+        [IO.File]::WriteAllText($file, $original)
+        Stop-Drive
+        Start-Service WinTarget
+        Disconnect-IscsiTarget -NodeAddress $target -Confirm:$false -ErrorAction Continue
+        Remove-IscsiServerTarget scoutfs-test -ErrorAction Continue
+        foreach ($path in $luns) { Remove-IscsiVirtualDisk $path -ErrorAction Continue }
+    }
+}
+
+# For check-images, which reads the volume on Linux.
+$Steps['images'] = {
+    Assert-Consistent $State.Devices
+    $meta, $data = $State.Devices
+    Invoke-ScoutFs volume pack $meta $data "$Results\volume.packed"
+    [IO.File]::WriteAllText("$Results\manifest.jsonl", (Invoke-ScoutFs volume export --manifest $meta $data))
+    [IO.File]::WriteAllText("$Results\tree.txt", ((Get-TreeListing $Tree) -join "`n") + "`n")
+}
+
+$Steps['upgrade'] = {
+    Start-Drive
+    Invoke-ScoutFs setup --firewall add --ports 5000
+    $node = (Get-Node S:).process_id
+    Invoke-Installer again "/i `"$($State.Installed)`""
+    Assert-Equal (Get-Node S:).process_id $node 'After the same package was installed again, the process of S:'
+
+    Invoke-Installer upgrade "/i `"$NewerPackage`""
+    $State.Installed = $NewerPackage
+    Wait-Drive S:
+    Assert-SameTree $Tree S:\tree
+    Assert-Firewall '5000'
+    Invoke-Installer downgrade "/i `"$Work\ScoutFs.msi`"" 1603
+}
+
+$Steps['repair'] = {
+    Invoke-ScoutFs setup --firewall add --ports 5000
+    Stop-Drive
+    Remove-Item "$env:ProgramFiles\ScoutFs\scoutfs-archiver.exe"
+    Invoke-Installer repair "/fa `"$($State.Installed)`""
+    Assert-That (Test-Path "$env:ProgramFiles\ScoutFs\scoutfs-archiver.exe") 'The repair did not restore a file.'
+    Wait-Drive S:
+    Assert-SameTree $Tree S:\tree
+    Assert-Firewall '5000'
+}
+
+$Steps['uninstall'] = {
+    Start-Drive
+    Invoke-Installer uninstall "/x `"$($State.Installed)`""
+    Assert-That (-not [IO.Directory]::Exists('S:\')) 'S: is still mounted.'
+    Assert-That (-not (Get-Service ScoutFs -ErrorAction Ignore)) 'The service still exists.'
+    Assert-That (-not (Test-Path "$env:ProgramFiles\ScoutFs")) 'The program folder still exists.'
+    Assert-That (-not (Get-NetFirewallRule -DisplayName 'ScoutFS cluster*')) 'Firewall rules still exist.'
+    Assert-That (Test-Path "$ConfigurationFolder\scoutfs.json") 'The configuration was removed.'
+}
+
+# Runs after "uninstall".
+$Steps['install-folder'] = {
+    $install = "/i `"$Work\ScoutFs.msi`" STARTSERVICE=0"
+    $open = (New-Item "$Work\open" -ItemType Directory).FullName
+    Invoke-Program icacls.exe $open, '/grant', '*S-1-5-32-545:(OI)(CI)M'
+    foreach ($case in @{ Folder = $open; Code = 2 }, @{ Folder = "$open\ScoutFs"; Code = 3 }) {
+        Invoke-Installer "refused-$($case.Code)" "$install INSTALLDIR=`"$($case.Folder)`"" 1603
+        $reason = "CheckInstallFolder returned actual error code $($case.Code)"
+        Assert-That (Select-String $reason "$Work\refused-$($case.Code).log") "The log does not say: $reason"
+    }
+
+    # Below the root of a drive, where users may add files to new folders.
+    $folder = "$Work Programs"
+    Invoke-Installer folder "$install INSTALLDIR=`"$folder`""
+    try {
+        Assert-Protected $folder 'ReadAndExecute, Synchronize'
+        Invoke-Program "$folder\scoutfs.exe" (@('check') + $State.Devices)
+    } finally {
+        Invoke-Installer folder-uninstall "/x `"$Work\ScoutFs.msi`""
+    }
+}

@@ -1,0 +1,144 @@
+# The logic is in .ci/run and .ci/windows, so that it also runs outside GitHub: see docs/TESTING.md.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+env:
+  DOTNET_NOLOGO: 1
+  DOTNET_CLI_TELEMETRY_OPTOUT: 1
+
+jobs:
+  linux:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    # .ci/run needs Debian and root, with FUSE, loop devices and network namespaces.
+    container:
+      image: debian:13
+      options: --privileged --init --volume /dev:/dev
+    steps:
+      - run: apt-get update -q && apt-get install -q -y ca-certificates curl git libicu76 procps python3
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      # The independent checker volcheck.py is not part of the repository.
+      - run: .ci/run --without-volcheck
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: linux-logs
+          path: artifacts/ci
+
+  package-wixl:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: sudo apt-get update -q && sudo apt-get install -q -y wixl msitools
+      - run: dotnet run build.cs msi
+      - run: artifacts/bin/ScoutFs.Installer/release/ScoutFs.Installer artifacts/msi artifacts/msi/new.msi 99.0.0
+      - uses: actions/upload-artifact@v4
+        with:
+          name: package-wixl
+          path: artifacts/msi/*.msi
+
+  package-wix:
+    runs-on: windows-2025
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: .ci\windows\Build-Package.ps1
+        shell: powershell
+        # Only builds of main are signed, and only if the repository has these secrets.
+        env:
+          SCOUTFS_SIGN_PFX_BASE64: ${{ github.event_name == 'push' && secrets.SIGN_PFX_BASE64 || '' }}
+          SCOUTFS_SIGN_PFX_PASSWORD: ${{ github.event_name == 'push' && secrets.SIGN_PFX_PASSWORD || '' }}
+          SCOUTFS_SIGN_TIMESTAMP_URL: ${{ vars.SIGN_TIMESTAMP_URL }}
+      - uses: actions/upload-artifact@v4
+        with:
+          name: package-wix
+          path: artifacts/msi/*.msi
+      - run: .ci\windows\Build-Package.ps1 -Validate
+        shell: powershell
+
+  windows-tests:
+    runs-on: windows-2025
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet test --solution ScoutFs.Windows.sln -c Release
+
+  windows:
+    needs: [package-wix, package-wixl]
+    # A package that fails validation is still worth testing.
+    if: ${{ !cancelled() }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: windows-2025, package: wix, winfsp: '2.2', sector: 512, skip: '' }
+          # WinFsp's suite is that of 2.2, and tests fixes that 2.1 lacks.
+          - { os: windows-2022, package: wixl, winfsp: '2.1', sector: 4096, skip: winfsp-tests }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: package-${{ matrix.package }}
+          path: artifacts/msi
+      - shell: powershell
+        run: >
+          .ci\windows\Test-Windows.ps1 -DisposableMachine
+          -Package artifacts\msi\ScoutFs.msi -NewerPackage artifacts\msi\new.msi
+          -WinFsp ${{ matrix.winfsp }} -SectorBytes ${{ matrix.sector }} -Skip '${{ matrix.skip }}'
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: windows-${{ matrix.package }}
+          path: artifacts/windows
+
+  images:
+    needs: windows
+    if: ${{ !cancelled() }}
+    strategy:
+      fail-fast: false
+      matrix:
+        package: [wix, wixl]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - uses: actions/download-artifact@v5
+        with:
+          name: windows-${{ matrix.package }}
+          path: artifacts/windows
+      - run: dotnet build Admin/ScoutFs.Cli -c Release
+      - run: .ci/windows/check-images artifacts/bin/ScoutFs.Cli/release/scoutfs artifacts/windows
