@@ -18,7 +18,17 @@ internal sealed partial class FuseOperations
     private async ValueTask GetAttrAsync(FuseRequest request)
     {
         var (error, item) = await GetAttributesAsync(request);
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         ReplyAttributes(request, error, item);
+    }
+
+    // For st_blocks only: du must show the space that fallocate(2) holds past EOF.
+    private async ValueTask<InodeItem> WithPreallocationAsync(ulong ino, InodeItem item, CancellationToken interrupted)
+    {
+        ulong blocks = await _fs.CountPreallocatedAsync(ino, item, interrupted);
+        item.OnlineBlocks = item.OnlineBlocks + blocks;
+        return item;
     }
 
     // Programs take a file without blocks for one that is empty, and would not look for what others have written into
@@ -62,6 +72,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
+        item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         request.Reply(new FuseStatxOut
         {
             ValidSec = ValidSecOf(request, item),
@@ -92,7 +103,7 @@ internal sealed partial class FuseOperations
         {
             // The kernel takes us for somebody who changes contents.
             (var ownError, var own) = await _fs.GetAttributesAsync(ino, request.Interrupted);
-            ReplyAttributes(request, ownError, own);
+            ReplyAttributes(request, ownError, await WithPreallocationAsync(ino, own, request.Interrupted));
             return;
         }
 
@@ -111,14 +122,19 @@ internal sealed partial class FuseOperations
 
         bool clearsSetId = ClearsSetId(wanted.Valid);
         var changes = ChangesOf(wanted, _fs.Now);
-        if (error == FsError.None && (changes != default || (wanted.Valid & FuseSetAttrValid.Size) == 0))
-            (error, item) = await _fs.SetAttributesAsync(ino, changes, request.Interrupted);
+
+        // After the size has changed, an interrupt must not leave the request half done.
+        bool isResized = (wanted.Valid & FuseSetAttrValid.Size) != 0;
+        if (error == FsError.None && (changes != default || !isResized))
+            (error, item) = await _fs.SetAttributesAsync(ino, changes, isResized ? default : request.Interrupted);
         if (error == FsError.None && clearsSetId)
             error = await RemoveCapabilityAsync(ino, item);
 
         // Once more: it may have taken longer than older changes take to come.
         if (setsTime)
             KeepTime(ino);
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(ino, item, request.Interrupted);
         ReplyAttributes(request, error, item);
     }
 

@@ -104,7 +104,8 @@ internal sealed partial class FuseOperations
         {
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
-            AddEntry(room.Span, ref used, EntryOf(request, entry.Ino, entry.Item));
+            var item = await WithPreallocationAsync(entry.Ino, entry.Item, request.Interrupted);
+            AddEntry(room.Span, ref used, EntryOf(request, entry.Ino, item));
             AddDirent(room.Span, ref used, entry.Ino, next, InodeAccess.TypeOf(entry.Item.Mode), entry.Name);
         }
 

@@ -30,6 +30,8 @@ internal sealed partial class FuseOperations
             return;
         }
 
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(ino, item, request.Interrupted);
         ReplyEntry(request, error, ino, item);
     }
 
@@ -43,6 +45,8 @@ internal sealed partial class FuseOperations
         var item = default(InodeItem);
         if (error == FsError.None)
             (error, item) = await _fs.OpenByHandleAsync(ino, request.Interrupted);
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(ino, item, request.Interrupted);
         ReplyEntry(request, error == FsError.NotFound ? FsError.Stale : error, ino, item);
     }
 
@@ -153,7 +157,11 @@ internal sealed partial class FuseOperations
         }
 
         if (error == FsError.None)
+        {
             _fs.Open(ino);
+            item = await WithPreallocationAsync(ino, item, request.Interrupted);
+        }
+
         ReplyEntry(request, error, ino, item);
     }
 

@@ -202,7 +202,8 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong ino = await MakeFileAsync("f", Random(8192));
         ulong version = await ClaimAsync(ino);
         ulong rest = await CreateAsync("rest");
-        Assert.That(await Fs.FallocateAsync(rest, 0, 1UL << 40, true, None), Is.EqualTo(FsError.NoSpace));
+        ulong free = (await Fs.GetSpaceAsync(None)).Space.FreeDataBlocks;
+        Assert.That(await Fs.FallocateAsync(rest, 0, free * Block, true, None), Is.EqualTo(FsError.None));
         await WriteAsync(ino, 100, Random(5000, 6));
         Assert.That(await VersionAsync(ino), Is.EqualTo(version + 1));
         _ = await TruncateAsync(ino, 3000);

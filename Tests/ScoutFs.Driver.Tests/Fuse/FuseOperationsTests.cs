@@ -81,6 +81,21 @@ internal sealed class FuseOperationsTests : MountedFixture
     }
 
     [Test]
+    public async Task Blocks_PreallocatedPastEof_AreCountedUnlessWritesPreallocatedThem()
+    {
+        ulong ino = await MakeFileAsync("f", Random(4 * 4096));
+        await WriteAsync(ino, 4 * Block, Random(4096));
+        Assert.That(await ExtentsAsync(ino), Does.EndWith("u"));
+        Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
+        Assert.That(_request.Read<FuseAttrOut>().Attr.Blocks, Is.EqualTo(5 * 8));
+        Assert.That(await Fs.FallocateAsync(ino, 0, 1 << 30, true, None), Is.EqualTo(FsError.None));
+        Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
+        Assert.That(_request.Read<FuseAttrOut>().Attr.Blocks, Is.EqualTo((1 << 30) / 512));
+        Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "f\0"u8), Is.Zero);
+        Assert.That(_request.Read<FuseEntryOut>().Attr.Blocks, Is.EqualTo((1 << 30) / 512));
+    }
+
+    [Test]
     public async Task StatFs_OfAVolume_ShowsTheDataDevice()
     {
         ulong ino = await CreateAsync("f");

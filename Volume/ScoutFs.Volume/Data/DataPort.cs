@@ -49,6 +49,12 @@ public sealed class DataPort : IDisposable
     /// <summary>Blocks that so many bytes from the start of a file lie in.</summary>
     public static ulong BlocksOf(ulong bytes) => (bytes / BlockBytes) + (bytes % BlockBytes == 0 ? 0UL : 1);
 
+    /// <summary>Most blocks that writes can have preallocated past a file's EOF.</summary>
+    /// <param name="item">The inode.</param>
+    /// <param name="preallocBlocks">The mount option data_prealloc_blocks.</param>
+    public static ulong MaxBlocksAhead(in InodeItem item, ulong preallocBlocks) =>
+        Math.Min(item.OnlineBlocks + item.OfflineBlocks, preallocBlocks);
+
     /// <summary>Whether quota rules allow the file more data (archive §10.8). False: attempt again.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>

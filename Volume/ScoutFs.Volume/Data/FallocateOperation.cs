@@ -14,7 +14,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="offset">First byte of the whole range.</param>
 /// <param name="length">Bytes of the whole range, at least 1.</param>
 /// <param name="fromBlock">First block that earlier batches left.</param>
-/// <param name="keepsSize">The size stays; else it grows with what is done.</param>
+/// <param name="keepsSize">The size stays; else it grows with the last batch.</param>
 /// <param name="now">Time of change of a file that grows.</param>
 /// <param name="data">The mount's data side.</param>
 public struct FallocateOperation(
@@ -39,6 +39,9 @@ public struct FallocateOperation(
 
     /// <summary>Nothing is left to do.</summary>
     public bool IsDone { get; private set; }
+
+    /// <summary>Extents that this batch allocated, to roll it back; empty for the last batch.</summary>
+    public IReadOnlyList<DataExtent> Allocated { get; private set; } = [];
 
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
@@ -77,14 +80,15 @@ public struct FallocateOperation(
         var before = inode.Item;
         bool isChanged = plan.Count > 0;
         bool isGrown = false;
-        DataPort.Allocate(context, ref inode, plan);
         NextBlock = next;
         IsDone = next >= end;
-        ulong size = IsDone ? offset + length : next * BlockBytes;
-        if (!keepsSize && size > inode.Item.Size)
+        if (!IsDone)
+            Allocated = plan.ToArray();
+        DataPort.Allocate(context, ref inode, plan);
+        if (IsDone && mayGrow)
         {
             data.ClearTail(context, inode, inode.Item.Size);
-            inode.Item.Size = size;
+            inode.Item.Size = offset + length;
             inode.Item.DataVersion = inode.Item.DataVersion + 1;
             inode.Item.Mtime = now;
             inode.Item.Ctime = now;

@@ -49,12 +49,14 @@ public struct TruncateOperation(
             new TruncateOperation(ino, size, now, data, changes), cancellationToken);
         if (error != FsError.None || !done.MustFinish)
             return (error, done.Item);
-        error = await FinishAsync(runner, data, ino, cancellationToken);
+
+        // The size has changed, so the call can no longer be cancelled.
+        error = await FinishAsync(runner, data, ino, CancellationToken.None);
         if (error != FsError.None)
             return (error, done.Item);
 
         // With the blocks that are left.
-        (error, var left) = await runner.RunAsync(new GetInodeOperation(ino), cancellationToken);
+        (error, var left) = await runner.RunAsync(new GetInodeOperation(ino), CancellationToken.None);
         return (error, left.Item);
     }
 

@@ -10,7 +10,7 @@ namespace ScoutFs.Volume.Inodes;
 /// <param name="Ino">Inode that the old name must lead to; 0: any.</param>
 /// <param name="Pos">Position that the new name must get: nothing was added to its directory since somebody looked. 0:
 /// any. </param>
-/// <param name="ReplacesDirectories">An empty directory gives its name to whatever is renamed.</param>
+/// <param name="ReplacesDirectories">A file may replace an empty directory, and a directory a file.</param>
 /// <param name="Replaced">Name in the new directory that goes instead of the new name, which must not be there; empty:
 /// the new name itself.</param>
 public readonly record struct RenameTerms(
@@ -192,7 +192,7 @@ public struct RenameOperation(
         if (isReplacing)
         {
             bool isVictimDirectory = InodeAccess.IsDirectory(victim);
-            if (isDirectory && !isVictimDirectory)
+            if (isDirectory && !isVictimDirectory && !terms.ReplacesDirectories)
                 return FsError.NotDirectory;
             if (!isDirectory && isVictimDirectory && !terms.ReplacesDirectories)
                 return FsError.IsDirectory;

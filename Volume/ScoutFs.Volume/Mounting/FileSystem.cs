@@ -320,30 +320,6 @@ public sealed partial class FileSystem : IDisposable
     public bool WouldMoveAccessTime(in InodeItem item) => InodeAccess.IsRegular(item) && item.OnlineBlocks != 0UL
         && _mount.Options.AccessTimes != AccessTimeRule.Never && AccessTimes.IsDue(item, Now);
 
-    /// <summary>Allocates the blocks that a range lacks; contents do not change.</summary>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; 0 does nothing.</param>
-    /// <param name="keepsSize">The size stays.</param>
-    /// <param name="cancellationToken">Ends a wait; what was allocated stays.</param>
-    /// <returns>None; Invalid for a range that wraps, FileTooLarge; NotPermitted, QuotaExceeded, NoSpace…</returns>
-    public async ValueTask<FsError> FallocateAsync(
-        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
-    {
-        if (length == 0)
-            return FsError.None;
-        ulong next = offset / FormatConstants.SmallBlockBytes;
-        var now = Now;
-        while (true)
-        {
-            var (error, done) = await _runner.RunAsync(
-                new FallocateOperation(ino, offset, length, next, keepsSize, now, _mount.Data), cancellationToken);
-            if (error != FsError.None || done.IsDone)
-                return error;
-            next = done.NextBlock;
-        }
-    }
-
     /// <summary>Makes a range of a file read as zeros, and gives its blocks back.</summary>
     /// <remarks>Goes in transactions of bounded size: after an error, what was done before stays done.</remarks>
     /// <param name="ino">Inode number.</param>
@@ -371,23 +347,6 @@ public sealed partial class FileSystem : IDisposable
                 return error;
             fromBlock = done.NextBlock;
         }
-    }
-
-    /// <summary>Makes a range of a file read as zeros, and keeps blocks allocated for it.</summary>
-    /// <remarks>A device that is full may refuse the blocks after the contents have gone.</remarks>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; 0 does nothing.</param>
-    /// <param name="keepsSize">The size stays; else the file grows to the end of the range.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>As <see cref="PunchAsync"/> and <see cref="FallocateAsync"/>.</returns>
-    public async ValueTask<FsError> ZeroAsync(
-        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
-    {
-        var error = await PunchAsync(ino, offset, length, cancellationToken);
-        return error != FsError.None
-            ? error
-            : await FallocateAsync(ino, offset, length, keepsSize, cancellationToken);
     }
 
     /// <summary>Finds the next data or hole from a byte on.</summary>

@@ -1,8 +1,11 @@
 using System;
+using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Volume.Offline;
 
@@ -38,7 +41,10 @@ public sealed record FindCriteria
     /// <summary>Pattern of the name of an xattr that the inode has, hidden ones included.</summary>
     public NameGlob? Xattr { get; init; }
 
-    /// <summary>Checks everything but <see cref="Xattr"/>.</summary>
+    /// <summary>Only files with more blocks allocated past EOF than writes preallocate by default.</summary>
+    public bool IsPreallocated { get; init; }
+
+    /// <summary>Checks everything but <see cref="Xattr"/> and <see cref="IsPreallocated"/>.</summary>
     /// <param name="name">Last name of the path.</param>
     /// <param name="ino">Inode number.</param>
     /// <param name="inode">The inode.</param>
@@ -98,7 +104,7 @@ public sealed class VolumeFinder
             try
             {
                 if (_criteria.IsMatch(Walk.Name, Walk.Ino, Walk.Inode)
-                    && await HasXattrAsync(Walk.Ino, cancellationToken))
+                    && await MatchesItemsAsync(Walk.Ino, Walk.Inode, cancellationToken))
                 {
                     return true;
                 }
@@ -113,9 +119,34 @@ public sealed class VolumeFinder
         return false;
     }
 
-    /// <summary>True when the criteria ask for no xattr, or the inode has one of that kind.</summary>
-    /// <exception cref="VolumeException">The xattrs are damaged or cannot be read.</exception>
-    public async ValueTask<bool> HasXattrAsync(ulong ino, CancellationToken cancellationToken)
+    /// <summary>Checks the criteria that need the inode's xattrs or extents.</summary>
+    /// <exception cref="VolumeException">These are damaged or cannot be read.</exception>
+    public async ValueTask<bool> MatchesItemsAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken) =>
+        await HasXattrAsync(ino, cancellationToken)
+        && (!_criteria.IsPreallocated || await IsPreallocatedAsync(ino, inode, cancellationToken));
+
+    private async ValueTask<bool> IsPreallocatedAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken)
+    {
+        const int pageExtents = 256;
+        ulong most = DataPort.MaxBlocksAhead(inode, new MountOptions().DataPreallocBlocks);
+        ulong from = DataPort.BlocksOf(inode.Size);
+        ulong blocks = 0;
+        var page = new List<FileExtent>();
+        for (bool hasMore = InodeAccess.IsRegular(inode); hasMore && blocks <= most;)
+        {
+            hasMore = await _reader.ReadExtentsAsync(ino, from, page, pageExtents, cancellationToken);
+            foreach (var extent in page)
+            {
+                if (extent.IsUnwritten && !extent.IsOffline)
+                    blocks += extent.EndBlock - Math.Max(from, extent.LogicalBlock);
+                from = extent.EndBlock;
+            }
+        }
+
+        return blocks > most;
+    }
+
+    private async ValueTask<bool> HasXattrAsync(ulong ino, CancellationToken cancellationToken)
     {
         if (_criteria.Xattr is not { } pattern)
             return true;

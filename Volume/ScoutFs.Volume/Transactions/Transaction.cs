@@ -136,6 +136,9 @@ public sealed partial class Transaction : IDisposable
     /// <summary>Free metadata blocks are scarce: what takes space is refused. With or without the gate.</summary>
     public bool IsMetaLow => (_log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
 
+    /// <summary>Free data blocks that the leader has granted to this mount; approximate during a commit.</summary>
+    public ulong GrantedDataBlocks => _log.DataAvail.TotalLen.Value + _dataSpace.FreeBlocks;
+
     /// <summary>Why it was isolated, for messages.</summary>
     public string IsolationReason { get; private set; } = "";
 

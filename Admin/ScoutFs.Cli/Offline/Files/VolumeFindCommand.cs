@@ -83,7 +83,7 @@ internal static class VolumeFindCommand
         {
             var name = path.AsMemory(path.AsSpan().LastIndexOf((byte)'/') + 1);
             if (criteria.IsMatch(name.Span, found.Ino, found.Inode)
-                && await finder.HasXattrAsync(found.Ino, cancellationToken))
+                && await finder.MatchesItemsAsync(found.Ino, found.Inode, cancellationToken))
             {
                 output.Print(path, found.Ino, found.Inode);
             }

@@ -67,13 +67,19 @@ internal sealed class VolumeFindOptions
         Description = "Is a regular file without such contents.",
     };
 
+    private readonly Option<bool> _preallocated = new("--preallocated")
+    {
+        Description = "Holds space past its end that an application preallocated.",
+    };
+
     /// <summary>Adds the options to a command.</summary>
     public VolumeFindOptions(Command command)
     {
         _ = _type.AcceptOnlyFromAmong("f", "d", "l", "p", "s", "c", "b");
         Option[] options =
         [
-            _name, _type, _size, _mtime, _newer, _older, _xattr, _offline, _online, MaxDepth, EndsWithNul, IsJson,
+            _name, _type, _size, _mtime, _newer, _older, _xattr, _offline, _online, _preallocated, MaxDepth,
+            EndsWithNul, IsJson,
         ];
         foreach (var option in options)
             command.Add(option);
@@ -132,6 +138,7 @@ internal sealed class VolumeFindOptions
             EndMtimeNs = endMtime,
             Xattr = Glob(parse.GetValue(_xattr)),
             IsOffline = parse.GetValue(_offline) ? true : isOffline,
+            IsPreallocated = parse.GetValue(_preallocated),
         };
     }
 

@@ -1,0 +1,206 @@
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Volume.Mounting;
+
+/// <content>Preallocation (DESIGN.md, "A refused allocation changes nothing").</content>
+public sealed partial class FileSystem
+{
+    private const ulong EndOfBlocks = DataExtent.MaxBlock + 1;
+
+    // Direct-mapped cache: a hash of number and version for each inode that is known to have no preallocation.
+    private readonly ulong[] _withoutPreallocation = new ulong[1 << 14];
+
+    private ulong GrantedDataBlocks
+    {
+        get
+        {
+            lock (_mount.Gate)
+                return _mount.Transaction.GrantedDataBlocks;
+        }
+    }
+
+    /// <summary>Allocates all blocks that a range lacks, or none; file data does not change.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="length">Bytes; 0 does nothing.</param>
+    /// <param name="keepsSize">The size stays.</param>
+    /// <param name="cancellationToken">Ends a wait; the call then frees what it has allocated.</param>
+    /// <returns>None; Invalid for a range that wraps, FileTooLarge; NotPermitted, QuotaExceeded, NoSpace…</returns>
+    public async ValueTask<FsError> FallocateAsync(
+        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
+    {
+        if (length == 0)
+            return FsError.None;
+        var error = DataPort.BlocksOf(length) < GrantedDataBlocks
+            ? FsError.None
+            : await CheckAllocationAsync(ino, offset, length, cancellationToken);
+        List<DataExtent>? allocated = null;
+        var now = Now;
+        for (ulong next = BlockOf(offset); error == FsError.None;)
+        {
+            (error, var batch) = await _runner.RunAsync(
+                new FallocateOperation(ino, offset, length, next, keepsSize, now, _mount.Data), cancellationToken);
+            if (error != FsError.None)
+                break;
+            if (batch.IsDone)
+                return FsError.None;
+            (allocated ??= []).AddRange(batch.Allocated);
+            next = batch.NextBlock;
+        }
+
+        if (allocated is not null)
+            await RollBackAsync(ino, allocated);
+        return error;
+    }
+
+    /// <summary>Makes a range of a file read as zeros, and keeps blocks allocated for it.</summary>
+    /// <remarks>Checks space and quota first. If another writer takes the space after that check, the range reads as
+    /// zeros and the call fails with NoSpace.</remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="length">Bytes; 0 does nothing.</param>
+    /// <param name="keepsSize">The size stays; else the file grows to the end of the range.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>As <see cref="PunchAsync"/> and <see cref="FallocateAsync"/>.</returns>
+    public async ValueTask<FsError> ZeroAsync(
+        ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
+    {
+        var error = await CheckAllocationAsync(ino, offset, length, cancellationToken);
+        if (error == FsError.None)
+            error = await PunchAsync(ino, offset, length, cancellationToken);
+        return error != FsError.None
+            ? error
+            : await FallocateAsync(ino, offset, length, keepsSize, cancellationToken);
+    }
+
+    /// <summary>Checks whether <see cref="FallocateAsync"/> could succeed now; changes and reserves nothing.</summary>
+    /// <returns>As <see cref="FallocateAsync"/>.</returns>
+    public async ValueTask<FsError> CheckAllocationAsync(
+        ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
+    {
+        if (length == 0)
+            return FsError.None;
+        if (Wraps(offset, length))
+            return FsError.Invalid;
+        if (offset + length > long.MaxValue)
+            return FsError.FileTooLarge;
+        var (first, end) = (BlockOf(offset), DataPort.BlocksOf(offset + length));
+        var (error, mapped, _) = await CountBlocksAsync(ino, first, end, isForAllocation: true, cancellationToken);
+        return error != FsError.None ? error : await CheckFreeSpaceAsync(end - first - mapped, cancellationToken);
+    }
+
+    /// <summary>Checks whether the volume has enough free data blocks; reserves nothing.</summary>
+    /// <param name="countBlocks">Blocks of 4 KiB.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>None, NoSpace, Corrupt, Io.</returns>
+    public async ValueTask<FsError> CheckFreeSpaceAsync(ulong countBlocks, CancellationToken cancellationToken)
+    {
+        if (countBlocks <= GrantedDataBlocks)
+            return FsError.None;
+        var (error, counts) = await _mount.Leader.StatFsAsync(cancellationToken);
+        if (error != FsError.None || countBlocks <= counts.FreeDataBlocks / 2)
+            return error;
+        if (countBlocks > counts.TotalDataBlocks)
+            return FsError.NoSpace;
+
+        // The leader counts committed state. A close call needs this mount's changes and pending deletions in it.
+        long returned;
+        do
+        {
+            returned = _runner.Returns!.Count;
+            error = await SyncAsync(cancellationToken);
+            if (error == FsError.None)
+                (error, counts) = await _mount.Leader.StatFsAsync(cancellationToken);
+            if (error != FsError.None || countBlocks <= counts.FreeDataBlocks)
+                return error;
+        }
+        while (await _runner.Returns.WaitAsync(returned, cancellationToken));
+
+        return FsError.NoSpace;
+    }
+
+    /// <summary>Frees a file's unwritten blocks from an offset on. Size, times and file data stay.</summary>
+    /// <returns>None, NotFound, Corrupt, Io.</returns>
+    public ValueTask<FsError> FreePreallocatedAsync(ulong ino, ulong offset, CancellationToken cancellationToken) =>
+        FreeUnwrittenAsync(ino, DataPort.BlocksOf(offset), EndOfBlocks, cancellationToken);
+
+    /// <summary>Counts the blocks that an application has preallocated past EOF, which the inode does not
+    /// count.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="item">The inode, just read.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>Blocks of 4 KiB. 0 if writes alone can have preallocated them, and if the extents cannot be read.
+    /// </returns>
+    public ValueTask<ulong> CountPreallocatedAsync(ulong ino, in InodeItem item, CancellationToken cancellationToken)
+    {
+        const ulong oddMultiplier = 0x9e3779b97f4a7c15;
+        ulong hash = unchecked(ino * oddMultiplier) ^ item.Version.Value;
+        int slot = (int)(ino % (ulong)_withoutPreallocation.Length);
+        return !InodeAccess.IsRegular(item) || Volatile.Read(ref _withoutPreallocation[slot]) == hash
+            ? default
+            : CountPreallocatedAsync(ino, item, slot, hash, cancellationToken);
+    }
+
+    private async ValueTask<ulong> CountPreallocatedAsync(
+        ulong ino, InodeItem item, int slot, ulong hash, CancellationToken cancellationToken)
+    {
+        var (error, _, unwritten) = await CountBlocksAsync(
+            ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false, cancellationToken);
+        if (error != FsError.None)
+            return 0;
+        if (unwritten > DataPort.MaxBlocksAhead(item, _mount.Data.Policy.PreallocBlocks))
+            return unwritten;
+        Volatile.Write(ref _withoutPreallocation[slot], hash);
+        return 0;
+    }
+
+    private async ValueTask<(FsError Error, ulong Mapped, ulong Unwritten)> CountBlocksAsync(
+        ulong ino, ulong first, ulong end, bool isForAllocation, CancellationToken cancellationToken)
+    {
+        var error = FsError.None;
+        ulong mapped = 0;
+        ulong unwritten = 0;
+        while (error == FsError.None && first < end)
+        {
+            (error, var batch) = await _runner.RunAsync(
+                new CountBlocksOperation(ino, first, end, isForAllocation), cancellationToken);
+            mapped += batch.MappedBlocks;
+            unwritten += batch.UnwrittenBlocks;
+            first = batch.NextBlock;
+        }
+
+        return (error, mapped, unwritten);
+    }
+
+    // Not cancellable: the caller may have been cancelled already. Only the commit makes the blocks usable again.
+    private async ValueTask RollBackAsync(ulong ino, List<DataExtent> allocated)
+    {
+        foreach (var extent in allocated)
+        {
+            if (await FreeUnwrittenAsync(ino, extent.Start, extent.End, CancellationToken.None) != FsError.None)
+                return;
+        }
+
+        _ = await SyncAsync(CancellationToken.None);
+    }
+
+    private async ValueTask<FsError> FreeUnwrittenAsync(
+        ulong ino, ulong first, ulong end, CancellationToken cancellationToken)
+    {
+        var error = FsError.None;
+        while (error == FsError.None && first < end)
+        {
+            (error, var done) = await _runner.RunAsync(
+                new FreeUnwrittenOperation(ino, first, end, _mount.Data), cancellationToken);
+            first = done.NextBlock;
+        }
+
+        return error;
+    }
+}
