@@ -19,6 +19,7 @@ internal enum NtStatus : uint
     SharingViolation = 0xc0000043,
     EasNotSupported = 0xc000004f,
     EaTooLarge = 0xc0000050,
+    DeletePending = 0xc0000056,
     InvalidOwner = 0xc000005a,
     InvalidSecurityDescriptor = 0xc0000079,
     DiskFull = 0xc000007f,

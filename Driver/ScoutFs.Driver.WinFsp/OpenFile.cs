@@ -1,4 +1,5 @@
 using System.Collections.Generic;
+using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Security;
 
@@ -9,10 +10,24 @@ namespace ScoutFs.Driver.WinFsp;
 /// <param name="Name">Its bytes.</param>
 internal sealed record VolumeEntry(ulong Directory, byte[] Name);
 
+/// <summary>A stream that was deleted while handles to it stay open. They share its data, in memory.</summary>
+/// <param name="value">The last value of its xattr.</param>
+/// <param name="isPending">Its name cannot be used until these handles are closed.</param>
+internal sealed class DeletedStream(byte[] value, bool isPending)
+{
+    /// <summary>The data, in the format of the xattr.</summary>
+    public byte[] Value { get; set; } = value;
+
+    /// <summary>Its name cannot be used until its handles are closed.</summary>
+    public bool IsPending => isPending;
+}
+
 /// <summary>A file, directory or stream that programs have open through one object of the system.</summary>
 /// <remarks>The system orders what concerns one of them; only listings and times are kept here.</remarks>
 internal sealed class OpenFile
 {
+    private RareState? _rare;
+
     /// <summary>Inode; another one once a file has become a link.</summary>
     public ulong Ino { get; set; }
 
@@ -26,11 +41,36 @@ internal sealed class OpenFile
     /// <summary>It is a directory, and not a link to one.</summary>
     public bool IsDirectory { get; set; }
 
+    /// <summary>It is a symlink, or a stream of one.</summary>
+    public bool IsLink { get; set; }
+
+    /// <summary>Windows sees a directory: it is one, or a directory link.</summary>
+    public bool AppearsAsDirectory { get; set; }
+
+    /// <summary>Its data is the value of an xattr: it is a stream or a symlink.</summary>
+    public bool HasDataInXattr => Stream is not null || IsLink;
+
+    /// <summary>The inode alone describes it, as it does most open files.</summary>
+    public bool IsPlain => Stream is null && _rare is null;
+
+    /// <summary>This process opened it to release a stale name (<see cref="NameEvictions"/>).</summary>
+    public bool IsEviction { get; init; }
+
+    /// <summary>Its cleanup is removing its name.</summary>
+    public bool IsBeingDeleted { get; set; }
+
+    /// <summary>The data of a stream that is no longer on the volume; null: it still is.</summary>
+    public DeletedStream? Deleted
+    {
+        get => _rare?.Deleted;
+        set => Rare.Deleted = value;
+    }
+
     /// <summary>Its name begins with a dot.</summary>
     public bool IsDotName => Entry is { Name: [(byte)'.', ..] };
 
     /// <summary>Xattr that holds the stream; null: the file itself.</summary>
-    public byte[]? Stream { get; init; }
+    public byte[]? Stream { get; set; }
 
     /// <summary>What it was opened for.</summary>
     public AccessRights Granted { get; init; }
@@ -63,11 +103,27 @@ internal sealed class OpenFile
     /// <summary>Another file of the same inode in <see cref="OpenFiles"/>; null: this is the last.</summary>
     public OpenFile? Next { get; set; }
 
-    /// <summary>Space that was taken for it ahead of its contents.</summary>
-    public ulong TakenBytes { get; set; }
+    /// <summary>Allocation size that an application asked for; <see cref="OpenFiles"/> keeps it equal for all opens of
+    /// one file or stream.</summary>
+    public ulong TakenBytes
+    {
+        get => _rare?.TakenBytes ?? 0;
+        set => Rare.TakenBytes = value;
+    }
+
+    /// <summary>Last write time to report after writes through this open; 0: the inode's.</summary>
+    public ulong ShownWriteTime
+    {
+        get => _rare?.ShownWriteTime ?? 0;
+        set => Rare.ShownWriteTime = value;
+    }
 
     /// <summary>Time of writing that was set through it, which later writes leave; 0: none.</summary>
-    public ulong KeptWriteTime { get; set; }
+    public ulong KeptWriteTime
+    {
+        get => _rare?.KeptWriteTime ?? 0;
+        set => Rare.KeptWriteTime = value;
+    }
 
     /// <summary>Something was written since that time was set.</summary>
     public bool HasWrittenSince { get; set; }
@@ -90,6 +146,20 @@ internal sealed class OpenFile
 
     /// <summary>Last position that its listing goes to: what was the last entry when that began.</summary>
     public ulong LastListedPos { get; set; } = ulong.MaxValue;
+
+    private RareState Rare => LazyInitializer.EnsureInitialized(ref _rare, static () => new RareState());
+
+    // Separate, so that an ordinary open does not pay for it.
+    private sealed class RareState
+    {
+        public ulong TakenBytes { get; set; }
+
+        public ulong KeptWriteTime { get; set; }
+
+        public ulong ShownWriteTime { get; set; }
+
+        public DeletedStream? Deleted { get; set; }
+    }
 }
 
 /// <summary>What the system takes for one name: a directory and a name whatever its case.</summary>

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using System.Threading;
@@ -15,17 +16,89 @@ internal sealed class OpenFiles
     private readonly Dictionary<ulong, OpenFile> _byInode = [];
     private readonly Dictionary<NameKey, (ulong Ino, int Count)> _byName = [];
 
+    // For each inode number modulo the length: the stamp at which such an inode last lost a name.
+    private readonly long[] _forgottenAt = new long[256];
+    private long _stamp;
+
+    /// <summary>Counts the names that open files have lost. Read it before the lookup for <see cref="TryAdd"/>.
+    /// </summary>
+    public long Stamp => Volatile.Read(ref _stamp);
+
     /// <summary>Adds a file, unless another inode is open under a name that is the same to the system: it would take
     /// both for one file.</summary>
-    public bool TryAdd(OpenFile file)
+    /// <param name="file">The file.</param>
+    /// <param name="stamp"><see cref="Stamp"/> before its name was looked up.</param>
+    /// <param name="holder">After a failure, an open file that holds the name; null: the name may have been deleted
+    /// since the lookup.</param>
+    public bool TryAdd(OpenFile file, long stamp, out OpenFile? holder)
+    {
+        holder = null;
+        lock (_latch)
+        {
+            if (file.Key != default && ForgottenAt(file.Ino) > stamp)
+                return false;
+            if (TryTakeName(file.Key, file.Ino))
+            {
+                Add(file);
+                InheritAllocation(file);
+                return true;
+            }
+
+            for (var other = _byInode[_byName[file.Key].Ino]; other is not null; other = other.Next)
+            {
+                if (other.Key == file.Key && (holder is null || holder.IsEviction || other.IsBeingDeleted))
+                    holder = other;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Adds a file only if its inode is open under its name already.</summary>
+    public bool TryJoin(OpenFile file)
+    {
+        lock (_latch)
+            return _byName.ContainsKey(file.Key) && TryAdd(file, _stamp, out _);
+    }
+
+    /// <summary>Records the allocation size of a file or stream for all of its opens.</summary>
+    public void SetAllocation(OpenFile file, ulong bytes)
+    {
+        if (file.TakenBytes == bytes)
+            return;
+        lock (_latch)
+        {
+            for (var other = _byInode.GetValueOrDefault(file.Ino); other is not null; other = other.Next)
+            {
+                if (HaveSameData(file, other))
+                    other.TakenBytes = bytes;
+            }
+        }
+    }
+
+    /// <summary>Whether any stream of an inode is open.</summary>
+    public bool HasStreams(ulong ino)
     {
         lock (_latch)
         {
-            if (!TryTakeName(file.Key, file.Ino))
-                return false;
-            Add(file);
-            return true;
+            var file = _byInode.GetValueOrDefault(ino);
+            while (file is not null && file.Stream is null)
+                file = file.Next;
+            return file is not null;
         }
+    }
+
+    /// <summary>All opens of an inode and of its streams.</summary>
+    public List<OpenFile> ListOf(ulong ino)
+    {
+        var files = new List<OpenFile>();
+        lock (_latch)
+        {
+            for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
+                files.Add(file);
+        }
+
+        return files;
     }
 
     /// <summary>Removes a file; false when all were taken away before.</summary>
@@ -46,6 +119,7 @@ internal sealed class OpenFiles
     {
         lock (_latch)
         {
+            ForgottenAt(ino) = Interlocked.Increment(ref _stamp);
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
             {
                 if (file.Key != key)
@@ -62,6 +136,9 @@ internal sealed class OpenFiles
     {
         lock (_latch)
         {
+            // The rename has detached whatever was open under the new name, even if another node had replaced it.
+            if (_byName.TryGetValue(key, out var use) && use.Ino != file.Ino)
+                ForgetName(use.Ino, key);
             var old = file.Key;
             for (var other = _byInode[file.Ino]; other is not null; other = other.Next)
             {
@@ -76,18 +153,22 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>An open file has become another inode.</summary>
-    public void Replace(OpenFile file, ulong ino)
+    /// <summary>Moves open files to the inode that has replaced theirs.</summary>
+    /// <returns>How many of them were still open.</returns>
+    public int Replace(List<OpenFile> files, ulong ino)
     {
         lock (_latch)
         {
-            _ = Remove(file);
-            file.Ino = ino;
+            var moved = files.FindAll(Remove);
+            foreach (var file in moved)
+            {
+                file.Ino = ino;
+                if (!TryTakeName(file.Key, ino))
+                    file.Key = default;
+                Add(file);
+            }
 
-            // Others may have what was there still open under the name.
-            if (!TryTakeName(file.Key, ino))
-                file.Key = default;
-            Add(file);
+            return moved.Count;
         }
     }
 
@@ -194,6 +275,24 @@ internal sealed class OpenFiles
             return all;
         }
     }
+
+    private static bool HaveSameData(OpenFile left, OpenFile right) =>
+        left.Deleted == right.Deleted && left.Stream.AsSpan().SequenceEqual(right.Stream);
+
+    // The file is the first of its inode's list.
+    private static void InheritAllocation(OpenFile file)
+    {
+        for (var other = file.Next; other is not null; other = other.Next)
+        {
+            if (other.TakenBytes != 0 && !other.HasNoHandle && HaveSameData(file, other))
+            {
+                file.TakenBytes = other.TakenBytes;
+                return;
+            }
+        }
+    }
+
+    private ref long ForgottenAt(ulong ino) => ref _forgottenAt[ino % (ulong)_forgottenAt.Length];
 
     private void Add(OpenFile file)
     {

@@ -48,6 +48,13 @@ internal static partial class WinFspMessages
     public static partial void NameIndexTooLarge(this ILogger log, ulong ino);
 
     [LoggerMessage(
+        3203,
+        LogLevel.Warning,
+        "{Path} cannot be opened: another node replaced it, and Windows has not released the previous file of that "
+        + "name, which is still open on this node. Try again, or close the application that has it open")]
+    public static partial void NameStillOpen(this ILogger log, string path);
+
+    [LoggerMessage(
         3301,
         LogLevel.Warning,
         "{Sid} has no number on the volume, and for Linux his files are nobody's. \"scoutfs volume windows --user "

@@ -65,6 +65,12 @@ public sealed class WinFspMount : IAsyncDisposable
             IsRunning = static processId => ProgramOf(processId).Length > 0,
             NameIndexTooLarge = log.NameIndexTooLarge,
             NamesCollide = log.NamesCollide,
+            NameStillOpen = log.NameStillOpen,
+            Evictions =
+            {
+                DeleteOnDrive = (path, isConfirmed) => PosixDeletion.Delete(options.MountPoint, path, isConfirmed),
+                GetCallerProcessId = FileSystemBase.GetOperationProcessId,
+            },
             DeletionFailed = (path, status) =>
             {
                 if (status == NtStatus.FileInvalid)
@@ -116,6 +122,9 @@ public sealed class WinFspMount : IAsyncDisposable
 
     /// <summary>WinFsp's side of it.</summary>
     internal FileSystemHost Host => _host;
+
+    /// <summary>Releases names that other nodes have replaced.</summary>
+    internal NameEvictions Evictions => _operations.Evictions;
 
     /// <summary>Completes when the system sends no more requests.</summary>
     public Task Completion => _stopped.Task;

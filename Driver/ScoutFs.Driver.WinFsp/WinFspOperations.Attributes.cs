@@ -13,6 +13,11 @@ internal readonly record struct NewTimes(ulong Creation, ulong Access, ulong Wri
 /// <content>Attributes and times.</content>
 internal sealed partial class WinFspOperations
 {
+    // A time of -2: writes through this handle update the time again.
+    private const ulong ResumesUpdates = ulong.MaxValue - 1;
+
+    private static readonly byte[] TrustedDosXattr = DosAttributes.TrustedXattrName.ToArray();
+
     /// <summary>Sets attributes and times.</summary>
     /// <param name="file">The file.</param>
     /// <param name="attributes">All of them; or <see cref="WindowsAttributes.Unchanged"/>.</param>
@@ -21,6 +26,9 @@ internal sealed partial class WinFspOperations
     public async ValueTask<Answer<FileFacts>> SetBasicAsync(
         OpenFile file, WindowsAttributes attributes, NewTimes times, CancellationToken cancellationToken)
     {
+        bool resumes = times.Write == ResumesUpdates;
+        if (resumes && file.MustKeepWriteTime)
+            times = times with { Write = file.KeptWriteTime };
         FsError error;
         do
         {
@@ -30,7 +38,7 @@ internal sealed partial class WinFspOperations
             ulong creation = TimeOfCreation(times, item, traits);
             bool isSame = attributes == WindowsAttributes.Unchanged;
             var wanted = isSame
-                ? KeptAttributes(item, traits, file.IsDirectory, file.IsDotName)
+                ? KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName)
                 : attributes & WindowsAttributes.Stored;
             var changes = new AttributeChanges
             {
@@ -50,9 +58,18 @@ internal sealed partial class WinFspOperations
 
         if (error != FsError.None)
             return StatusMap.Of(error);
-        if (IsTime(times.Write))
-            (file.KeptWriteTime, file.HasWrittenSince) = (times.Write, false);
-        return await GetFactsAsync(file, cancellationToken);
+        if (resumes || IsTime(times.Write))
+        {
+            file.KeptWriteTime = file.ShownWriteTime = resumes ? 0 : times.Write;
+            file.HasWrittenSince = false;
+        }
+
+        // WinFsp passes a time of -1 as 0, so a request that changes nothing is all that shows it. It may be about
+        // another time, so the handle only reports the old write time; the inode gets the new one.
+        var facts = await GetFactsAsync(file, cancellationToken);
+        if (attributes == WindowsAttributes.Unchanged && times == default)
+            file.ShownWriteTime = facts.Value.WriteTime;
+        return facts;
     }
 
     private static bool IsTime(ulong time) => time is > 0 and <= long.MaxValue;
@@ -67,13 +84,16 @@ internal sealed partial class WinFspOperations
     }
 
     // The xattr that keeps attributes and time of creation; null: it stays as it is. What says no more than its absence
-    // is not stored. Linux has these xattrs of files and directories alone.
+    // is not stored.
     private XattrChange[]? ToXattrs(
         OpenFile file, in InodeItem item, InodeTraits traits, WindowsAttributes wanted, ulong creationTime)
     {
-        bool isDirectory = InodeAccess.IsDirectory(item);
-        if (!isDirectory && !InodeAccess.IsRegular(item))
-            return null;
+        bool hasUserXattrs = InodeAccess.IsDirectory(item) || InodeAccess.IsRegular(item);
+        bool isDirectory = InodeAccess.IsDirectory(item) || (file.IsLink && file.AppearsAsDirectory);
+
+        // Only Samba needs the creation time in the xattr, and it reads user xattrs only.
+        if (!hasUserXattrs && traits.Dos is null)
+            creationTime = 0;
         var now = traits.Dos ?? new DosAttributes(KeptAttributes(item, traits, isDirectory, file.IsDotName));
         var next = now with
         {
@@ -82,6 +102,6 @@ internal sealed partial class WinFspOperations
                 : now.CreationTime != 0 ? now.CreationTime : FileTimes.Of(item.Crtime),
         };
         bool isSame = traits.Dos is null ? creationTime == 0 && next.Attributes == now.Attributes : next == now;
-        return isSame ? null : [new XattrChange(DosXattr, next.ToValue(isDirectory))];
+        return isSame ? null : [new XattrChange(hasUserXattrs ? DosXattr : TrustedDosXattr, next.ToValue(isDirectory))];
     }
 }

@@ -49,7 +49,7 @@ internal sealed partial class WinFspOperations
     public async ValueTask<Answer<int>> ReadAsync(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
-        if (file.Stream is not null)
+        if (file.HasDataInXattr)
             return await ReadStreamAsync(file, offset, target, cancellationToken);
         var (error, bytes) = await _fs.ReadAsync(
             file.Ino, offset, target, waitsForStaging: false, cancellationToken, isAccess: true);
@@ -70,7 +70,7 @@ internal sealed partial class WinFspOperations
         WriteForms forms,
         CancellationToken cancellationToken)
     {
-        if (file.Stream is not null)
+        if (file.HasDataInXattr)
             return await WriteStreamAsync(file, offset, source, forms, cancellationToken);
         bool keepsSize = (forms & WriteForms.KeepsSize) != 0;
         var error = FsError.None;
@@ -89,6 +89,8 @@ internal sealed partial class WinFspOperations
 
         // Programs expect all or an error, and the engine may stop between pieces.
         bool isAppend = (forms & WriteForms.Appends) != 0;
+        if (!keepsSize && source.Length > WriteOperation.MaxBytes)
+            error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
         int written = 0;
         var after = default(InodeItem);
         while (error == FsError.None && written < source.Length)
@@ -125,9 +127,10 @@ internal sealed partial class WinFspOperations
     public async ValueTask<Answer<FileFacts>> SetSizeAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
-        if (file.Stream is not null)
+        if (file.HasDataInXattr)
             return await ResizeStreamAsync(file, size, cancellationToken);
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
+        bool shrinks = size < item.Size;
         bool needsArchive = item.OfflineBlocks != 0UL && size > 0 && size != item.Size;
         if (error == FsError.None && needsArchive)
         {
@@ -142,14 +145,24 @@ internal sealed partial class WinFspOperations
                 file.Ino, item.Size, size - item.Size, keepsSize: false, cancellationToken);
             if (error == FsError.None)
                 (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
-            else
-                _ = await _fs.TruncateAsync(file.Ino, item.Size, CancellationToken.None);
         }
         else if (error == FsError.None && size != item.Size)
         {
-            (error, item) = await _fs.TruncateAsync(file.Ino, size, cancellationToken);
+            // NTFS refuses a size that does not fit. SetEndOfFile would otherwise fail in its second step, which sets
+            // the allocation, and leave the new size behind.
+            if (size > item.Size)
+                error = await _fs.CheckAllocationAsync(file.Ino, item.Size, size - item.Size, cancellationToken);
+            if (error == FsError.None)
+                (error, item) = await _fs.TruncateAsync(file.Ino, size, cancellationToken);
+        }
+        else if (error == FsError.None && file.TakenBytes == 0 && InodeAccess.IsRegular(item))
+        {
+            // As truncate(2) does. No handle has asked for this space; a crash may have left it.
+            error = await _fs.FreePreallocatedAsync(file.Ino, size, cancellationToken);
         }
 
+        if (error == FsError.None && shrinks)
+            _open.SetAllocation(file, 0);
         file.HasWrittenSince |= error == FsError.None;
 
         return error != FsError.None ? StatusMap.Of(error) : await DescribeAsync(file, item, cancellationToken);
@@ -162,10 +175,10 @@ internal sealed partial class WinFspOperations
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        file.TakenBytes = bytes;
-        if (file.Stream is not null)
+        if (file.HasDataInXattr)
         {
             // Streams have no space of their own, and the system asks for whole blocks.
+            _open.SetAllocation(file, bytes);
             var facts = await GetFactsAsync(file, cancellationToken);
             return facts.Status == NtStatus.Success && bytes < facts.Value.SizeBytes
                 ? await SetSizeAsync(file, bytes, cancellationToken)
@@ -174,13 +187,18 @@ internal sealed partial class WinFspOperations
 
         if (bytes < item.Size)
             return await SetSizeAsync(file, bytes, cancellationToken);
-        ulong blocks = item.OnlineBlocks + item.OfflineBlocks;
-        if (bytes > blocks * FormatConstants.SmallBlockBytes && item.OfflineBlocks == 0UL)
-            error = await _fs.FallocateAsync(file.Ino, 0, bytes, keepsSize: true, cancellationToken);
-        if (error == FsError.None)
-            return await GetFactsAsync(file, cancellationToken);
-        file.TakenBytes = 0;
-        return StatusMap.Of(error);
+        if (item.OfflineBlocks == 0UL)
+        {
+            if (bytes > item.OnlineBlocks * FormatConstants.SmallBlockBytes)
+                error = await _fs.FallocateAsync(file.Ino, 0, bytes, keepsSize: true, cancellationToken);
+            if (error == FsError.None && InodeAccess.IsRegular(item))
+                error = await _fs.FreePreallocatedAsync(file.Ino, bytes, cancellationToken);
+        }
+
+        if (error != FsError.None)
+            return StatusMap.Of(error);
+        _open.SetAllocation(file, bytes);
+        return await GetFactsAsync(file, cancellationToken);
     }
 
     /// <summary>Makes a file durable; without one, everything.</summary>
@@ -192,6 +210,16 @@ internal sealed partial class WinFspOperations
         if (error != FsError.None)
             return StatusMap.Of(error);
         return file is null ? default(FileFacts) : await GetFactsAsync(file, cancellationToken);
+    }
+
+    // A write of several pieces gets its blocks first, so that it cannot run out of space half-way. Null: at EOF.
+    private async ValueTask<FsError> ReserveAsync(
+        ulong ino, ulong? offset, ulong length, CancellationToken cancellationToken)
+    {
+        var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
+        return error != FsError.None || item.OfflineBlocks != 0UL
+            ? error
+            : await _fs.FallocateAsync(ino, offset ?? item.Size.Value, length, keepsSize: true, cancellationToken);
     }
 
     // After a change of more than contents: what a program does through such a file is durable before it is answered.

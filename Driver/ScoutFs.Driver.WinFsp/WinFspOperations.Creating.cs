@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
@@ -70,6 +71,8 @@ internal sealed partial class WinFspOperations
         status = LinuxAttributes.Take(list, out var linux);
         if (status != NtStatus.Success)
             return status;
+        if (Has(creation.Options, OpenOptions.HasNoEaKnowledge) && NeededEas.Update([], list) is not null)
+            return NtStatus.AccessDenied;
         byte[] name = RentName();
         var created = await CreateAsync(creation, list, linux, name, cancellationToken);
         ReturnName(name);
@@ -116,10 +119,14 @@ internal sealed partial class WinFspOperations
         ulong allocatedBytes,
         CancellationToken cancellationToken)
     {
-        if (file.IsDirectory)
+        if (file.AppearsAsDirectory)
             return NtStatus.FileIsADirectory;
         if (file.Stream is not null)
+        {
+            _open.SetAllocation(file, allocatedBytes);
             return await ResizeStreamAsync(file, 0, cancellationToken);
+        }
+
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(extendedAttributes.Span, list);
         if (status == NtStatus.Success)
@@ -130,6 +137,14 @@ internal sealed partial class WinFspOperations
         do
         {
             (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+            if (error == FsError.None && allocatedBytes != 0)
+            {
+                // Before the old data is destroyed.
+                error = InodeAccess.IsRegular(item)
+                    ? await _fs.CheckAllocationAsync(file.Ino, 0, allocatedBytes, cancellationToken)
+                    : await _fs.CheckFreeSpaceAsync(DataPort.BlocksOf(allocatedBytes), cancellationToken);
+            }
+
             if (error == FsError.None && !InodeAccess.IsRegular(item))
             {
                 // Who opens a link itself to overwrite it wants a file there.
@@ -148,25 +163,38 @@ internal sealed partial class WinFspOperations
             (error, var xattrs) = await ReplaceExtrasAsync(file.Ino, item, list, cancellationToken);
             xattrs.AddRange(ToXattrs(file, item, traits, wanted, 0) ?? []);
             var changes = new AttributeChanges { Xattrs = xattrs, Version = item.Version };
-            if (error == FsError.None)
+            if (error == FsError.None && _open.HasStreams(file.Ino))
+                error = await TruncateWithOpenStreamsAsync(file.Ino, changes, cancellationToken);
+            else if (error == FsError.None)
                 (error, _) = await _fs.TruncateAsync(file.Ino, 0, changes, cancellationToken);
         }
         while (error == FsError.Stale);
 
         if (error != FsError.None)
             return StatusMap.Of(error);
-        return await TakeSpaceAsync(file, allocatedBytes, cancellationToken);
+
+        // The overwrite has happened. If another writer took the space since the check, the file just has none.
+        error = await _fs.FallocateAsync(file.Ino, 0, allocatedBytes, keepsSize: true, cancellationToken);
+        _open.SetAllocation(file, error == FsError.None ? allocatedBytes : 0);
+        (error, var emptied) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
+        return error != FsError.None ? StatusMap.Of(error) : await DescribeAsync(file, emptied, cancellationToken);
     }
 
-    // A hint: the file is there, whether or not there is room for what may come.
-    private async ValueTask<Answer<FileFacts>> TakeSpaceAsync(
-        OpenFile file, ulong bytes, CancellationToken cancellationToken)
+    private ValueTask<FsError> TruncateWithOpenStreamsAsync(
+        ulong ino, AttributeChanges changes, CancellationToken cancellationToken) => DetachStreamsAsync(
+        ino, null, async () => (await _fs.TruncateAsync(ino, 0, changes, cancellationToken)).Error, cancellationToken);
+
+    // Removes a new file that cannot be opened, unless another caller has found it and written to it.
+    private async ValueTask UndoCreationAsync(VolumeEntry entry, ulong ino)
     {
-        var error = bytes == 0
-            ? FsError.NoSpace
-            : await _fs.FallocateAsync(file.Ino, 0, bytes, keepsSize: true, cancellationToken);
-        file.TakenBytes = error == FsError.None ? bytes : 0;
-        return await GetFactsAsync(file, cancellationToken);
+        var (error, item) = await _fs.GetAttributesAsync(ino, CancellationToken.None);
+        if (error == FsError.None && (item.Size == 0UL || InodeAccess.IsSymlink(item)))
+        {
+            _ = await _fs.UnlinkAsync(
+                entry.Directory, entry.Name, InodeAccess.IsDirectory(item), CancellationToken.None, ino);
+        }
+
+        _fs.Close(ino, hasNoLinks: false);
     }
 
     private async ValueTask<Answer<OpenedFile>> CreateAsync(
@@ -188,8 +216,10 @@ internal sealed partial class WinFspOperations
         uint type = reparse.Type != 0 ? reparse.Type : isDirectory ? FileMode.Directory : linux.TypeOfNew();
         var bits = BitsOf(creation.Granted, creation.Share);
         var claimNew = bits == ShareBits.None ? null : ClaimOnCreation(bits);
+        ulong allocatedBytes = type == FileMode.Regular ? creation.AllocatedBytes : 0;
         while (true)
         {
+            long stamp = _open.Stamp;
             var found = await _paths.FindPlaceAsync(creation.Path, cancellationToken);
             if (found.Directory == 0)
                 found = await _paths.FollowAsync(creation.Path, name, isOpening: false, cancellationToken);
@@ -201,6 +231,11 @@ internal sealed partial class WinFspOperations
             int bytes = _names.Map.Encode(creation.Path.AsSpan(start), name.AsSpan(0, NameLookup.BufferBytes));
             if (bytes == 0 || IsRefused(creation.Path.AsSpan(start)))
                 return NtStatus.ObjectNameInvalid;
+            var space = allocatedBytes == 0
+                ? FsError.None
+                : await _fs.CheckFreeSpaceAsync(DataPort.BlocksOf(allocatedBytes), cancellationToken);
+            if (space != FsError.None)
+                return StatusMap.Of(space);
             var now = _fs.Now;
             var status = Plan(
                 creation, list, linux, found.Item, type, now, out var creator, out uint mode, out var xattrs,
@@ -234,28 +269,32 @@ internal sealed partial class WinFspOperations
                 ? creation.Path
                 : string.Concat(found.Path.AsSpan(0, start), creation.Path.AsSpan(start));
             var made = found with { Status = NtStatus.Success, Ino = ino, Item = item, Path = path };
-            var opened = await OpenAsync(
-                creation.Path,
-                made,
-                new VolumeEntry(found.Directory, name[..bytes]),
-                creation.Options,
-                creation.Granted,
-                creation.ProcessId,
-                cancellationToken);
+            var entry = new VolumeEntry(found.Directory, name[..bytes]);
+            if (allocatedBytes != 0)
+                error = await _fs.FallocateAsync(ino, 0, allocatedBytes, keepsSize: true, cancellationToken);
+            var opened = error != FsError.None
+                ? StatusMap.Of(error)
+                : await OpenAsync(
+                    creation.Path, made, entry, stamp, creation.Options, creation.Granted, creation.ProcessId,
+                    cancellationToken);
             var claim = new ShareClaim(new ShareKey(ino), bits);
             if (opened.Status != NtStatus.Success)
             {
+                await UndoCreationAsync(entry, ino);
                 Release(claim);
-                _fs.Close(ino, hasNoLinks: false);
-                return opened;
+
+                // Another caller has deleted the new file already.
+                return opened.Status is NtStatus.ObjectNameNotFound or NtStatus.FileInvalid
+                    ? NtStatus.DeletePending
+                    : opened.Status;
             }
 
             if (bits != ShareBits.None)
                 _claims[opened.Value.File] = claim;
-            if (creation.AllocatedBytes == 0 || !InodeAccess.IsRegular(item))
+            if (allocatedBytes == 0)
                 return opened;
-            var (_, facts) = await TakeSpaceAsync(opened.Value.File, creation.AllocatedBytes, cancellationToken);
-            return opened.Value with { Facts = facts };
+            _open.SetAllocation(opened.Value.File, allocatedBytes);
+            return opened.Value with { Facts = opened.Value.Facts with { AllocatedBytes = allocatedBytes } };
         }
     }
 
@@ -287,25 +326,31 @@ internal sealed partial class WinFspOperations
             xattrs.Add(new NewXattr(DefaultAclXattr, rights.DefaultAcl));
         if (rights.NtAcl is not null)
             xattrs.Add(new NewXattr(NtAclXattr, NtAcl.WithTime(rights.NtAcl, FileTimes.Of(now))));
-        DosAttributes? kept = null;
         uint extraBytes = 0;
         var attributes = creation.Attributes & WindowsAttributes.Stored;
-        if (!isDirectory)
+        bool? isDirectoryLink = type == FileMode.Symlink ? Has(creation.Options, OpenOptions.IsDirectory) : null;
+        if (!isDirectory && isDirectoryLink != true)
             attributes |= WindowsAttributes.Archive;
 
         // Always: Samba takes files without it for archived, and the earliest of their times for that of their
-        // creation; directories without it would hide once they get a name with a dot. Linux has such xattrs of no
-        // others.
-        if (isDirectory || type == FileMode.Regular)
+        // creation; directories without it would hide once they get a name with a dot.
+        bool hasUserXattrs = isDirectory || type == FileMode.Regular;
+        DosAttributes? kept = null;
+        if (hasUserXattrs || type == FileMode.Symlink || attributes != WindowsAttributes.Archive)
         {
             var dos = new DosAttributes(attributes, FileTimes.Of(now));
-            xattrs.Add(new NewXattr(DosXattr, dos.ToValue(isDirectory)));
+            xattrs.Add(new NewXattr(hasUserXattrs ? DosXattr : TrustedDosXattr, dos.ToValue(isDirectory)));
             kept = dos;
         }
 
+        if (isDirectoryLink is { } isOne)
+            xattrs.Add(new NewXattr(LinkKindXattr, [isOne ? (byte)'d' : (byte)'f']));
+        byte[]? needed = hasUserXattrs && list.Count > 0 ? NeededEas.Update([], list) : null;
+        if (needed is not null)
+            xattrs.Add(new NewXattr(NeededXattr, needed));
         foreach (var attribute in list)
         {
-            if (attribute.Value.Length > 0 && (isDirectory || type == FileMode.Regular))
+            if (attribute.Value.Length > 0 && hasUserXattrs)
             {
                 xattrs.Add(new NewXattr(attribute.Name, attribute.Value));
                 extraBytes += ExtendedAttributes.SizeOf(attribute.Name, attribute.Value.Length);
@@ -315,6 +360,8 @@ internal sealed partial class WinFspOperations
         traits = new InodeTraits(0, 0)
         {
             Dos = kept,
+            IsDirectoryLink = isDirectoryLink,
+            HasNeededEas = needed is not null,
             EaBytes = extraBytes,
             NtDescriptor = rights.NtDescriptor,
             AccessAcl = rights.AccessAcl,
@@ -380,13 +427,16 @@ internal sealed partial class WinFspOperations
                 xattrs.Add(new XattrChange(attribute.Name, attribute.Value));
         }
 
+        if (attributes.Count > 0)
+            xattrs.Add(new XattrChange(NeededXattr, NeededEas.Update([], attributes)));
         if (item.NextXattrId == 0UL)
             return (FsError.None, xattrs);
         var (error, names) = await _fs.ListXattrsAsync(ino, cancellationToken);
         foreach (var listed in names)
         {
             byte[] name = listed.Name;
-            bool isExtra = StreamNames.IsOne(name) || ExtendedAttributes.IsOne(name);
+            bool isExtra = StreamNames.IsOne(name) || ExtendedAttributes.IsOne(name)
+                || NeededEas.XattrName.SequenceEqual(name);
             if (isExtra && !xattrs.Exists(xattr => xattr.Name.AsSpan().SequenceEqual(name)))
                 xattrs.Add(new XattrChange(name, null));
         }

@@ -13,6 +13,8 @@ namespace ScoutFs.Driver.WinFsp;
 /// <content>Extended attributes.</content>
 internal sealed partial class WinFspOperations
 {
+    private static readonly byte[] NeededXattr = NeededEas.XattrName.ToArray();
+
     /// <summary>Lists extended attributes with their values.</summary>
     /// <param name="file">The file.</param>
     /// <param name="target">Receives the list.</param>
@@ -27,6 +29,9 @@ internal sealed partial class WinFspOperations
         if (error != FsError.None)
             return StatusMap.Of(error);
         (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
+        byte[] needed = [];
+        if (error == FsError.None)
+            (error, needed) = await GetNeededAsync(file.Ino, traits, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
 
@@ -41,7 +46,8 @@ internal sealed partial class WinFspOperations
                 continue;
             if (error != FsError.None)
                 return StatusMap.Of(error);
-            if (!ExtendedAttributes.TryAdd(target.Span, ref last, ref used, xattr.Name, value))
+            bool isNeeded = NeededEas.Contains(needed, xattr.Name);
+            if (!ExtendedAttributes.TryAdd(target.Span, ref last, ref used, xattr.Name, value, isNeeded))
                 return NtStatus.EaTooLarge;
         }
 
@@ -53,6 +59,15 @@ internal sealed partial class WinFspOperations
         }
 
         return used;
+    }
+
+    private async ValueTask<(FsError Error, byte[] List)> GetNeededAsync(
+        ulong ino, InodeTraits traits, CancellationToken cancellationToken)
+    {
+        if (!traits.HasNeededEas)
+            return (FsError.None, []);
+        var (error, list) = await _fs.GetXattrAsync(ino, NeededXattr, cancellationToken);
+        return (error == FsError.NoXattr ? FsError.None : error, list);
     }
 
     // Whether owner, group and mode are somebody's on Linux. Those of a file that Windows programs have made follow
@@ -102,7 +117,12 @@ internal sealed partial class WinFspOperations
             if (!mayHaveAny && (attributes.Count > 0 || linux == default))
                 return NtStatus.EasNotSupported;
             (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
+            byte[] neededEas = [];
+            if (error == FsError.None)
+                (error, neededEas) = await GetNeededAsync(file.Ino, traits, cancellationToken);
             var xattrs = ToXattrs(attributes, names);
+            if (xattrs.Count > 0)
+                xattrs.Add(new XattrChange(NeededXattr, NeededEas.Update(neededEas, attributes)));
             var changes = Own(item, traits, linux, xattrs);
             if (error == FsError.None && (xattrs.Count > 0 || changes != default))
             {

@@ -16,6 +16,8 @@ internal sealed partial class WinFspOperations
 {
     private static readonly byte[] ReparseXattr = ReparsePoint.XattrName.ToArray();
     private static readonly byte[] LinkXattr = ReparsePoint.LinkXattrName.ToArray();
+    private static readonly byte[] LinkKindXattr = ReparsePoint.LinkKindXattrName.ToArray();
+    private static readonly byte[] LinkDataXattr = ReparsePoint.LinkDataXattrName.ToArray();
 
     // What a reparse point is on the volume: an inode of some type with a target, or, where the type is 0, a file or
     // directory; and the xattr that keeps what these do not say.
@@ -114,12 +116,14 @@ internal sealed partial class WinFspOperations
             : await GetReparsePointAsync(file.Ino, item, cancellationToken);
     }
 
-    /// <summary>Makes an open file, which is empty, a reparse point.</summary>
-    /// <remarks>A symlink is another inode: it takes the file's name in one step with it.</remarks>
+    /// <summary>Makes an open file a reparse point.</summary>
+    /// <remarks>A symlink is another inode: it takes the file's name in one step with it. A file that has data,
+    /// extended attributes or hard links would lose them that way; it stays, with the reparse point in an xattr.
+    /// </remarks>
     /// <param name="file">The file.</param>
     /// <param name="data">Data of the reparse point.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Success; DirectoryNotEmpty, IoReparseDataInvalid, NotSupported for what Linux cannot follow;
+    /// <returns>Success; DirectoryNotEmpty, IoReparseDataInvalid;
     /// IoReparseTagMismatch for a reparse point of another kind.</returns>
     public async ValueTask<NtStatus> SetReparsePointAsync(
         OpenFile file, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
@@ -127,7 +131,7 @@ internal sealed partial class WinFspOperations
         var status = PlanReparse(data, file.Path, out var reparse);
         if (status != NtStatus.Success)
             return status;
-        var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
+        var (error, item, traits) = await GetTraitsAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         if (InodeAccess.IsDirectory(item) && item.Size != 0UL)
@@ -146,15 +150,14 @@ internal sealed partial class WinFspOperations
             return NtStatus.Success;
         }
 
-        if (InodeAccess.IsRegular(item) && item.Size != 0UL)
-            return NtStatus.NotSupported;
-        return reparse.Type != 0
-            ? await BecomeAsync(file, item, reparse, cancellationToken)
-            : StatusMap.Of(await _fs.SetXattrAsync(
-                file.Ino, ReparseXattr, reparse.Xattr!.Value.Value, XattrMode.Any, cancellationToken));
+        bool keepsInode = reparse.Type == 0 || (traits.EaBytes > 0 && !isLinkAgain)
+            || (InodeAccess.IsRegular(item) && (item.Size != 0UL || item.Nlink > 1U));
+        return keepsInode
+            ? StatusMap.Of(await StoreXattrAsync(file.Ino, ReparseXattr, data.ToArray(), cancellationToken))
+            : await BecomeAsync(file, item, reparse, cancellationToken);
     }
 
-    /// <summary>Makes a reparse point an empty file or directory again.</summary>
+    /// <summary>Makes a reparse point a plain file or directory again.</summary>
     public async ValueTask<NtStatus> DeleteReparsePointAsync(
         OpenFile file, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
     {
@@ -167,9 +170,10 @@ internal sealed partial class WinFspOperations
         status = ReparsePoint.CheckReplacement(present, data.Span);
         if (status != NtStatus.Success)
             return status;
+        uint type = file.AppearsAsDirectory ? FileMode.Directory : FileMode.Regular;
         return InodeAccess.IsRegular(item) || InodeAccess.IsDirectory(item)
             ? StatusMap.Of(await _fs.SetXattrAsync(file.Ino, ReparseXattr, null, XattrMode.Replace, cancellationToken))
-            : await BecomeAsync(file, item, new StoredReparse(FileMode.Regular, [], null), cancellationToken);
+            : await BecomeAsync(file, item, new StoredReparse(type, [], null), cancellationToken);
     }
 
     private NtStatus PlanReparse(ReadOnlyMemory<byte> data, string path, out StoredReparse reparse)
@@ -217,9 +221,25 @@ internal sealed partial class WinFspOperations
             : NtStatus.NotAReparsePoint;
     }
 
-    // Another inode gets the file's name, descriptor and handle. First under a name of its own, so that there is no
-    // moment without either.
+    // No stream may be written while the streams are copied.
     private async ValueTask<NtStatus> BecomeAsync(
+        OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
+    {
+        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+            return NtStatus.Cancelled;
+        try
+        {
+            return await BecomeInTurnAsync(file, item, reparse, cancellationToken);
+        }
+        finally
+        {
+            _streamTurn.Leave();
+        }
+    }
+
+    // Another inode gets the file's name, descriptor, streams and handles. First under a name of its own, so that there
+    // is no moment without either.
+    private async ValueTask<NtStatus> BecomeInTurnAsync(
         OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
     {
         if (file.Entry is not { } entry)
@@ -233,7 +253,8 @@ internal sealed partial class WinFspOperations
         var creation = new Creation
         {
             Path = file.Path,
-            Attributes = KeptAttributes(item, traits, isDirectory: false, file.IsDotName),
+            Options = file.AppearsAsDirectory ? OpenOptions.IsDirectory : OpenOptions.None,
+            Attributes = KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName),
             Descriptor = DescriptorOf(item, traits),
         };
         var status = Plan(
@@ -251,25 +272,70 @@ internal sealed partial class WinFspOperations
             new CreationTerms(xattrs, 0, InheritsAcl: false));
         if (error != FsError.None)
             return StatusMap.Of(error);
-        error = await _fs.RenameAsync(
-            entry.Directory,
-            other,
-            entry.Directory,
-            entry.Name,
-            isNoReplace: false,
-            cancellationToken,
-            new RenameTerms(ino, ReplacesDirectories: true));
+        error = await CopyStreamsAsync(file.Ino, ino, mode, cancellationToken);
+        if (error == FsError.None)
+        {
+            error = await _fs.RenameAsync(
+                entry.Directory, other, entry.Directory, entry.Name, isNoReplace: false, cancellationToken,
+                new RenameTerms(ino, ReplacesDirectories: true));
+        }
+
         if (error != FsError.None)
         {
-            _ = await _fs.UnlinkAsync(entry.Directory, other, isRmdir: false, CancellationToken.None, ino);
+            bool isRmdir = reparse.Type == FileMode.Directory;
+            _ = await _fs.UnlinkAsync(entry.Directory, other, isRmdir, CancellationToken.None, ino);
             _fs.Close(ino, hasNoLinks: true);
             return StatusMap.Of(error);
         }
 
-        ulong before = file.Ino;
-        file.IsDirectory = false;
-        _open.Replace(file, ino);
-        _fs.Close(before, hasNoLinks: true);
+        MoveHandles(file.Ino, entry, ino, reparse.Type);
         return NtStatus.Success;
+    }
+
+    // Includes the data of a link itself, which becomes the data of a regular file.
+    private async ValueTask<FsError> CopyStreamsAsync(
+        ulong from, ulong to, uint mode, CancellationToken cancellationToken)
+    {
+        var (error, xattrs) = await _fs.ListXattrsAsync(from, cancellationToken);
+        foreach (var xattr in xattrs)
+        {
+            bool isStream = StreamNames.IsOne(xattr.Name);
+            if (error != FsError.None || !(isStream || ReparsePoint.LinkDataXattrName.SequenceEqual(xattr.Name)))
+                continue;
+            (error, byte[] value) = await _fs.GetXattrAsync(from, xattr.Name, cancellationToken);
+            if (error != FsError.None)
+                break;
+            if (!isStream && (mode & FileMode.TypeMask) == FileMode.Regular)
+            {
+                var data = value.AsMemory(0, (int)ContentsOf(value.Length));
+                (error, int written) = await _fs.WriteAsync(to, 0, data, false, false, cancellationToken);
+                error = error == FsError.None && written < data.Length ? FsError.NoSpace : error;
+                continue;
+            }
+
+            byte[] name = isStream ? StreamNames.MoveTo(mode, xattr.Name) : xattr.Name;
+            error = await StoreXattrAsync(to, name, value, cancellationToken);
+        }
+
+        return error;
+    }
+
+    // Each open holds one use of its inode. The creation of the new inode holds one more, which ends here.
+    private void MoveHandles(ulong from, VolumeEntry entry, ulong to, uint type)
+    {
+        var files = _open.ListOf(from).FindAll(file => file.Entry is { } own && IsSame(own, entry));
+        foreach (var file in files)
+        {
+            _fs.Open(to);
+            file.IsLink = type == FileMode.Symlink;
+            file.IsDirectory = type == FileMode.Directory && file.Stream is null;
+            if (file.Stream is not null)
+                file.Stream = StreamNames.MoveTo(type, file.Stream);
+        }
+
+        int moved = _open.Replace(files, to);
+        _fs.Close(to, hasNoLinks: false, files.Count - moved + 1);
+        if (moved > 0)
+            _fs.Close(from, hasNoLinks: true, moved);
     }
 }

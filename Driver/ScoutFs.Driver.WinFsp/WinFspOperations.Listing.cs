@@ -34,6 +34,8 @@ internal sealed partial class WinFspOperations
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
+        if (file.IsLink && file.AppearsAsDirectory)
+            return await ListLinkAsync(file, item, pattern, marker, new DirectoryReply(target), cancellationToken);
         if (!InodeAccess.IsDirectory(item))
             return NtStatus.NotADirectory;
         (error, var index) = await _names.GetIndexAsync(file.Ino, item, cancellationToken);
@@ -73,6 +75,20 @@ internal sealed partial class WinFspOperations
             return StatusMap.Of(found.Error);
         var (status, facts) = await DescribeAsync(found.Ino, found.Item, file.Ino, isDotName, cancellationToken);
         return new Answer<(string, FileFacts)>(status, (found.Spelling ?? name, facts));
+    }
+
+    // A directory link that is opened itself is an empty directory.
+    private async ValueTask<Answer<int>> ListLinkAsync(
+        OpenFile file,
+        InodeItem item,
+        string? pattern,
+        string? marker,
+        DirectoryReply reply,
+        CancellationToken cancellationToken)
+    {
+        var status = await AddDotsAsync(file, item, pattern, marker, reply, cancellationToken);
+        reply.End();
+        return new Answer<int>(status, reply.Bytes);
     }
 
     private async ValueTask<NtStatus> AddAllAsync(

@@ -31,6 +31,7 @@ internal enum OpenOptions : uint
     IsDirectory = 0x1,
     IsWriteThrough = 0x2,
     IsNoDirectory = 0x40,
+    HasNoEaKnowledge = 0x200,
     DeletesOnClose = 0x1000,
     HasBackupIntent = 0x4000,
     IsReparsePoint = 0x200000,
@@ -52,6 +53,8 @@ internal sealed partial class WinFspOperations
     public async ValueTask<Answer<SecurityFacts>> GetSecurityByNameAsync(
         string path, bool wantsDescriptor, CancellationToken cancellationToken)
     {
+        if (Evictions.Find(path) is { } eviction)
+            return SecurityOf(eviction);
         byte[] name = RentName();
         var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
         bool isDotName = found.NameBytes > 0 && name[0] == '.';
@@ -61,13 +64,12 @@ internal sealed partial class WinFspOperations
         var status = CheckWaiting(found.Ino);
         if (status != NtStatus.Success)
             return status;
-        if (PathParts.StreamOf(path) is { IsEmpty: false } stream)
+        var stream = PathParts.StreamOf(path);
+        if (!stream.IsEmpty)
         {
-            var (error, xattr) = await FindStreamAsync(found.Ino, stream, cancellationToken);
-            if (error != FsError.None)
-                return StatusMap.Of(error);
-            if (xattr is null)
-                return NtStatus.ObjectNameNotFound;
+            (status, _) = await FindStreamAsync(found.Ino, stream, cancellationToken);
+            if (status != NtStatus.Success)
+                return status;
         }
 
         (status, var facts) = await DescribeAsync(
@@ -77,7 +79,8 @@ internal sealed partial class WinFspOperations
         byte[] descriptor = [];
         if (wantsDescriptor)
             (status, descriptor) = await GetDescriptorAsync(found.Ino, found.Item, cancellationToken);
-        return new Answer<SecurityFacts>(status, new SecurityFacts(facts.Attributes, descriptor));
+        var attributes = stream.IsEmpty ? facts.Attributes : AttributesOfStream(facts.Attributes);
+        return new Answer<SecurityFacts>(status, new SecurityFacts(attributes, descriptor));
     }
 
     /// <summary>Opens what exists.</summary>
@@ -97,10 +100,13 @@ internal sealed partial class WinFspOperations
         CancellationToken cancellationToken,
         FileShare share = ShareAll)
     {
+        if (Has(options, OpenOptions.IsReparsePoint) && Evictions.Find(path) is { } eviction)
+            return await OpenForEvictionAsync(path, eviction, cancellationToken);
         var bits = BitsOf(granted, share);
         bool isAgain = false;
         for (int attempt = 1; ; attempt++)
         {
+            long stamp = _open.Stamp;
             byte[] buffer = RentName();
             var found = await _paths.FollowAsync(path, buffer, isOpening: true, cancellationToken);
             var entry = EntryOf(found, buffer);
@@ -109,7 +115,7 @@ internal sealed partial class WinFspOperations
                 return found.Status;
             Answer<OpenedFile> opened = CheckWaiting(found.Ino);
             if (opened.Status == NtStatus.Success)
-                opened = await OpenAsync(path, found, entry, options, granted, processId, cancellationToken);
+                opened = await OpenAsync(path, found, entry, stamp, options, granted, processId, cancellationToken);
             if (opened.Status == NtStatus.Success && bits != ShareBits.None)
             {
                 opened = await ClaimOrCloseAsync(path, opened.Value, bits, cancellationToken);
@@ -120,12 +126,14 @@ internal sealed partial class WinFspOperations
 
             if (opened.Status != NtStatus.Success)
                 _fs.Close(found.Ino, hasNoLinks: false);
-            if (opened.Status != NtStatus.SharingViolation)
+            if (opened.Status == NtStatus.FileInvalid && attempt < NameAttempts)
+                continue;
+            if (opened.Status != NtStatus.ObjectNameCollision)
                 return opened;
             if (isAgain)
             {
                 NamesCollide(found.Path);
-                return opened;
+                return NtStatus.SharingViolation;
             }
 
             // Two names that differ in case alone: once all names are known, the older one is meant.
@@ -158,6 +166,7 @@ internal sealed partial class WinFspOperations
         string path,
         FoundPath found,
         VolumeEntry? entry,
+        long stamp,
         OpenOptions options,
         AccessRights granted,
         int processId,
@@ -168,9 +177,9 @@ internal sealed partial class WinFspOperations
         string spelled = found.Path;
         if (PathParts.StreamOf(path) is { IsEmpty: false } stream)
         {
-            (var error, xattr) = await FindStreamAsync(found.Ino, stream, cancellationToken);
-            if (error != FsError.None || xattr is null)
-                return error != FsError.None ? StatusMap.Of(error) : NtStatus.ObjectNameNotFound;
+            (var missing, xattr) = await FindStreamAsync(found.Ino, stream, cancellationToken);
+            if (missing != NtStatus.Success)
+                return missing;
             spelled = string.Concat(spelled.AsSpan(0, spelled.Length - stream.Length), StreamNames.NameOf(xattr));
             isDirectory = false;
         }
@@ -180,6 +189,12 @@ internal sealed partial class WinFspOperations
                 return NtStatus.FileIsADirectory;
             if (!isDirectory && Has(options, OpenOptions.IsDirectory))
                 return NtStatus.NotADirectory;
+            if (!isDirectory && Has(options, OpenOptions.HasNoEaKnowledge))
+            {
+                var (error, traits) = await _traits.GetAsync(found.Ino, found.Item, cancellationToken);
+                if (error != FsError.None || traits.HasNeededEas)
+                    return error != FsError.None ? StatusMap.Of(error) : NtStatus.AccessDenied;
+            }
         }
 
         // The system does not ask again before it deletes.
@@ -190,6 +205,7 @@ internal sealed partial class WinFspOperations
             Ino = found.Ino,
             Entry = entry,
             IsDirectory = isDirectory,
+            IsLink = InodeAccess.IsSymlink(found.Item),
             Stream = xattr,
             Granted = granted,
             IsWriteThrough = Has(options, OpenOptions.IsWriteThrough),
@@ -199,11 +215,18 @@ internal sealed partial class WinFspOperations
             Path = spelled,
             Key = KeyOf(found.Directory, spelled),
         };
-        var (status, facts) = await DescribeAsync(file, found.Item, cancellationToken);
+
+        // With its cache on, Windows does not query an open file again, so this answer must include preallocation.
+        var (status, facts) = _options.IsCached
+            ? await GetFactsAsync(file, cancellationToken)
+            : await DescribeAsync(file, found.Item, cancellationToken);
+        file.AppearsAsDirectory = (facts.Attributes & WindowsAttributes.Directory) != 0;
+        if (status == NtStatus.Success && !_open.TryAdd(file, stamp, out _))
+            status = await TakeNameAsync(file, cancellationToken);
         if (status != NtStatus.Success)
             return status;
-        if (!_open.TryAdd(file))
-            return NtStatus.SharingViolation;
+        if (file.TakenBytes > facts.AllocatedBytes)
+            facts = facts with { AllocatedBytes = file.TakenBytes };
         Elsewhere?.Watch(file.Ino);
         return new OpenedFile(file, facts, spelled, _options.IsCached && !MayCache(found.Item, spelled));
     }

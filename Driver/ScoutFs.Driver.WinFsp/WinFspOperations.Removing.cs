@@ -28,14 +28,26 @@ internal sealed partial class WinFspOperations
     private const int NameAttempts = 100;
 
     /// <summary>Says whether an open file may be deleted when its last handle is closed.</summary>
-    /// <returns>Success; DirectoryNotEmpty; CannotDelete under retention.</returns>
+    /// <returns>Success; DirectoryNotEmpty; CannotDelete under retention; ObjectNameNotFound when the file now has
+    /// other names only, as after a rename on another node.</returns>
     public async ValueTask<NtStatus> CheckDeletionAsync(OpenFile file, CancellationToken cancellationToken)
     {
+        if (file.IsEviction)
+            return NtStatus.Success;
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         if (InodeAccess.IsRetained(item) || file.Ino == FormatConstants.RootIno)
             return NtStatus.CannotDelete;
+        if (file.Stream is null && item.Nlink != 0U)
+        {
+            var status = file.Entry is { } entry
+                ? await CheckNameAsync(file.Ino, entry, cancellationToken)
+                : NtStatus.ObjectNameNotFound;
+            if (status != NtStatus.Success)
+                return status == NtStatus.FileInvalid ? NtStatus.ObjectNameNotFound : status;
+        }
+
         bool isFull = file.Stream is null && InodeAccess.IsDirectory(item) && item.Size != 0UL;
         return isFull ? NtStatus.DirectoryNotEmpty : NtStatus.Success;
     }
@@ -63,6 +75,8 @@ internal sealed partial class WinFspOperations
             return status;
         }
 
+        if ((tasks & CleanupTasks.SetAllocation) != 0)
+            _open.SetAllocation(file, 0);
         return file.Stream is not null
             ? NtStatus.Success
             : StatusMap.Of(await TidyUpAsync(file, tasks, cancellationToken));
@@ -91,20 +105,27 @@ internal sealed partial class WinFspOperations
 
     private async ValueTask<NtStatus> DeleteAsync(OpenFile file, CancellationToken cancellationToken)
     {
-        if (file.Stream is not null)
+        if (file.IsEviction)
         {
-            // Whoever has overwritten the file meanwhile has deleted its streams.
-            return StatusMap.Of(await StoreXattrAsync(file.Ino, file.Stream, null, cancellationToken));
+            _open.ForgetName(file.Ino, file.Key);
+            return NtStatus.Success;
         }
+
+        if (file.Stream is not null)
+            return StatusMap.Of(await DeleteStreamAsync(file, cancellationToken));
 
         // Without a name, or when somebody has removed it, nothing is left to do. Where another file has it by now,
         // that is not the one to delete.
         if (file.Entry is not { } entry)
             return NtStatus.Success;
+        file.IsBeingDeleted = true;
         var error = await _fs.UnlinkAsync(
             entry.Directory, entry.Name, file.IsDirectory, cancellationToken, file.Ino);
-        if (error == FsError.None)
+
+        // Windows has detached the path from its handles, too.
+        if (error is FsError.None or FsError.NotFound or FsError.Stale)
             _open.ForgetName(file.Ino, file.Key);
+        file.IsBeingDeleted = false;
         return error == FsError.NotFound ? NtStatus.Success : StatusMap.Of(error);
     }
 
@@ -206,7 +227,7 @@ internal sealed partial class WinFspOperations
     {
         // Samba takes a file without attributes for archived.
         ulong creation = traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;
-        var attributes = KeptAttributes(item, traits, file.IsDirectory, file.IsDotName);
+        var attributes = KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName);
         return ToXattrs(file, item, traits, attributes | WindowsAttributes.Archive, creation);
     }
 }

@@ -32,7 +32,14 @@ internal sealed partial class WinFspOperations
             streams.Add(new StreamFacts("", item.Size, allocated));
         }
 
-        if (error != FsError.None || item.NextXattrId == 0UL || InodeAccess.IsSymlink(item))
+        if (error == FsError.None && file.IsLink)
+        {
+            var (status, link) = await DescribeAsync(file.Ino, item, file.Directory, false, cancellationToken);
+            if (status == NtStatus.Success && (link.Attributes & WindowsAttributes.Directory) == 0)
+                streams.Add(new StreamFacts("", link.SizeBytes, link.AllocatedBytes));
+        }
+
+        if (error != FsError.None || item.NextXattrId == 0UL)
             return new Answer<List<StreamFacts>>(StatusMap.Of(error), streams);
         (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
         foreach (var xattr in names)
@@ -50,44 +57,48 @@ internal sealed partial class WinFspOperations
         return new Answer<List<StreamFacts>>(StatusMap.Of(error), streams);
     }
 
-    // The xattr of a stream, whatever the name's case; null: there is none.
-    private async ValueTask<(FsError Error, byte[]? Xattr)> FindStreamAsync(
+    // The xattr of a stream, whatever the name's case; else ObjectNameNotFound, or DeletePending.
+    private async ValueTask<Answer<byte[]>> FindStreamAsync(
         ulong ino, ReadOnlyMemory<char> name, CancellationToken cancellationToken)
     {
         var (error, xattrs) = await _fs.ListXattrsAsync(ino, cancellationToken);
+        if (error != FsError.None)
+            return StatusMap.Of(error);
         foreach (var xattr in xattrs)
         {
             if (StreamNames.IsOne(xattr.Name) && _names.Upcase.AreEqual(StreamNames.NameOf(xattr.Name), name.Span))
-                return (error, xattr.Name);
+                return xattr.Name;
         }
 
-        return (error, null);
+        bool isPending = _open.ListOf(ino).Exists(file => file is { Deleted.IsPending: true, HasNoHandle: false }
+            && _names.Upcase.AreEqual(StreamNames.NameOf(file.Stream), name.Span));
+        return isPending ? NtStatus.DeletePending : NtStatus.ObjectNameNotFound;
     }
 
     private async ValueTask<Answer<OpenedFile>> CreateStreamAsync(
         Creation creation, CancellationToken cancellationToken)
     {
-        var name = PathParts.StreamOf(creation.Path);
-        byte[] xattr = StreamNames.XattrNameOf(name.Span);
-        if (xattr.Length == 0)
-            return NtStatus.ObjectNameInvalid;
         byte[] buffer = RentName();
         var found = await _paths.FollowAsync(creation.Path, buffer, isOpening: false, cancellationToken);
         ReturnName(buffer);
         if (found.Status != NtStatus.Success)
             return found.Status;
-        if (!InodeAccess.IsRegular(found.Item) && !InodeAccess.IsDirectory(found.Item))
-            return NtStatus.NotSupported;
-        var (error, known) = await FindStreamAsync(found.Ino, name, cancellationToken);
-        if (error == FsError.None && known is not null)
-            return NtStatus.ObjectNameCollision;
-        if (error == FsError.None)
-            error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
-        return error != FsError.None
-            ? StatusMap.Of(error)
-            : await OpenAsync(
-                creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken,
-                creation.Share);
+        var name = PathParts.StreamOf(creation.Path);
+        byte[] xattr = StreamNames.XattrNameOf(name.Span, found.Item.Mode);
+        if (xattr.Length == 0)
+            return NtStatus.ObjectNameInvalid;
+        var (status, _) = await FindStreamAsync(found.Ino, name, cancellationToken);
+        if (status != NtStatus.ObjectNameNotFound)
+            return status == NtStatus.Success ? NtStatus.ObjectNameCollision : status;
+        var error = await _fs.SetXattrAsync(found.Ino, xattr, [0], XattrMode.Create, cancellationToken);
+        if (error != FsError.None)
+            return StatusMap.Of(error);
+        (status, var opened) = await OpenAsync(
+            creation.Path, creation.Options, creation.Granted, creation.ProcessId, cancellationToken, creation.Share);
+        if (status != NtStatus.Success)
+            return status;
+        _open.SetAllocation(opened.File, creation.AllocatedBytes);
+        return opened with { Facts = opened.Facts with { AllocatedBytes = creation.AllocatedBytes } };
     }
 
     // The attributes are those of the file, which may be a directory.
@@ -98,26 +109,99 @@ internal sealed partial class WinFspOperations
             file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
         if (status != NtStatus.Success)
             return status;
-        var (error, value) = await _fs.GetXattrAsync(file.Ino, file.Stream, cancellationToken);
+        var (error, value) = await LoadStreamAsync(file, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        const WindowsAttributes ofFilesAlone = WindowsAttributes.Directory | WindowsAttributes.Sparse
-            | WindowsAttributes.Offline | WindowsAttributes.RecallOnDataAccess | WindowsAttributes.NotContentIndexed;
-        var attributes = facts.Attributes & ~ofFilesAlone;
         ulong size = ContentsOf(value.Length);
         return facts with
         {
-            Attributes = attributes == 0 ? WindowsAttributes.Normal : attributes,
+            Attributes = AttributesOfStream(facts.Attributes),
             SizeBytes = size,
             AllocatedBytes = Math.Max(SpaceOf(size), file.TakenBytes),
             EaBytes = 0,
         };
     }
 
+    private static WindowsAttributes AttributesOfStream(WindowsAttributes ofFile)
+    {
+        const WindowsAttributes ofFilesAlone = WindowsAttributes.Directory | WindowsAttributes.Sparse
+            | WindowsAttributes.Offline | WindowsAttributes.RecallOnDataAccess | WindowsAttributes.NotContentIndexed;
+        var attributes = ofFile & ~ofFilesAlone;
+        return attributes == 0 ? WindowsAttributes.Normal : attributes;
+    }
+
+    // Readers take no turn, so the stream may be deleted during the read: the in-memory copy is checked afterwards.
+    private async ValueTask<(FsError Error, byte[] Value)> LoadStreamAsync(
+        OpenFile file, CancellationToken cancellationToken)
+    {
+        var (error, value) = await _fs.GetXattrAsync(file.Ino, file.Stream ?? LinkDataXattr, cancellationToken);
+        if (file.Deleted is { } deleted)
+            return (FsError.None, deleted.Value);
+        return (error == FsError.NoXattr && file.Stream is null ? FsError.None : error, value);
+    }
+
+    private ValueTask<FsError> StoreStreamAsync(OpenFile file, byte[] value, CancellationToken cancellationToken)
+    {
+        if (file.Deleted is { } deleted)
+        {
+            deleted.Value = value;
+            return new(FsError.None);
+        }
+
+        var mode = file.Stream is null ? XattrMode.Any : XattrMode.Replace;
+        return _fs.SetXattrAsync(file.Ino, file.Stream ?? LinkDataXattr, value, mode, cancellationToken);
+    }
+
+    // Once a stream is deleted, its name may belong to a new one.
+    private ValueTask<FsError> DeleteStreamAsync(OpenFile file, CancellationToken cancellationToken) =>
+        file.Deleted is not null
+            ? new(FsError.None)
+            : DetachStreamsAsync(
+                file.Ino, file.Stream, () => StoreXattrAsync(file.Ino, file.Stream, null, cancellationToken),
+                cancellationToken);
+
+    // Moves the data of open streams into memory, then removes their xattrs. A null xattr means all streams, for an
+    // overwrite; these stay delete-pending, as on NTFS.
+    private async ValueTask<FsError> DetachStreamsAsync(
+        ulong ino, byte[]? xattr, Func<ValueTask<FsError>> remove, CancellationToken cancellationToken)
+    {
+        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+            return FsError.Cancelled;
+        try
+        {
+            var files = _open.ListOf(ino).FindAll(file => file.Stream is not null && file.Deleted is null
+                && (xattr is null || file.Stream.AsSpan().SequenceEqual(xattr)));
+            var error = FsError.None;
+            foreach (var file in files)
+            {
+                if (error != FsError.None || file.Deleted is not null)
+                    continue;
+                (error, byte[] value) = await _fs.GetXattrAsync(ino, file.Stream, cancellationToken);
+                error = error == FsError.NoXattr ? FsError.None : error;
+                var deleted = new DeletedStream(value, isPending: xattr is null);
+                foreach (var other in files)
+                {
+                    if (error == FsError.None && other.Stream.AsSpan().SequenceEqual(file.Stream))
+                        other.Deleted = deleted;
+                }
+            }
+
+            if (error == FsError.None)
+                error = await remove();
+            if (error != FsError.None)
+                files.ForEach(static file => file.Deleted = null);
+            return error;
+        }
+        finally
+        {
+            _streamTurn.Leave();
+        }
+    }
+
     private async ValueTask<Answer<int>> ReadStreamAsync(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
-        var (error, value) = await _fs.GetXattrAsync(file.Ino, file.Stream, cancellationToken);
+        var (error, value) = await LoadStreamAsync(file, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong size = ContentsOf(value.Length);
@@ -174,7 +258,7 @@ internal sealed partial class WinFspOperations
         WriteForms forms,
         CancellationToken cancellationToken)
     {
-        var (error, value) = await _fs.GetXattrAsync(file.Ino, file.Stream, cancellationToken);
+        var (error, value) = await LoadStreamAsync(file, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong size = ContentsOf(value.Length);
@@ -190,7 +274,7 @@ internal sealed partial class WinFspOperations
             Array.Resize(ref value, (int)size);
             Array.Resize(ref value, end + 1);
             source.CopyTo(value.AsMemory((int)offset));
-            error = await _fs.SetXattrAsync(file.Ino, file.Stream, value, XattrMode.Replace, cancellationToken);
+            error = await StoreStreamAsync(file, value, cancellationToken);
         }
 
         if (error != FsError.None)
@@ -204,14 +288,14 @@ internal sealed partial class WinFspOperations
     {
         if (size > StreamNames.MaxBytes)
             return NtStatus.FileTooLarge;
-        var (error, value) = await _fs.GetXattrAsync(file.Ino, file.Stream, cancellationToken);
+        var (error, value) = await LoadStreamAsync(file, cancellationToken);
         ulong old = ContentsOf(value.Length);
         if (error == FsError.None && size != old)
         {
             // Cut first: what is behind the new end, the zero among it, must not come back.
             Array.Resize(ref value, (int)Math.Min(size, old));
             Array.Resize(ref value, (int)size + 1);
-            error = await _fs.SetXattrAsync(file.Ino, file.Stream, value, XattrMode.Replace, cancellationToken);
+            error = await StoreStreamAsync(file, value, cancellationToken);
         }
 
         return error != FsError.None ? StatusMap.Of(error) : await GetFactsAsync(file, cancellationToken);

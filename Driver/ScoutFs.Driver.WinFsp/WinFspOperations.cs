@@ -59,6 +59,7 @@ internal sealed partial class WinFspOperations : IDisposable
         _traits = new TraitCache(fs, CachedInodes);
         _recalls = new Recalls(fs, time);
         Unanswered = new WaitingRequests(time);
+        Evictions = new NameEvictions(time);
         _links = new LinkTargets(fs, options.SymlinkRoot);
         var map = options.HasMacNames ? NameMap.Sfm : NameMap.Sfu;
         var upcase = options.IsCaseSensitive ? UpcaseTable.Exact : UpcaseTable.OfSystem;
@@ -196,9 +197,17 @@ internal sealed partial class WinFspOperations : IDisposable
     public async ValueTask<Answer<FileFacts>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
-        return error != FsError.None
-            ? StatusMap.Of(error)
-            : await DescribeAsync(file, item, cancellationToken);
+        if (error != FsError.None)
+            return StatusMap.Of(error);
+        ulong blocks = file.Stream is null ? await _fs.CountPreallocatedAsync(file.Ino, item, cancellationToken) : 0;
+        var (status, facts) = await DescribeAsync(file, item, cancellationToken);
+        if (blocks != 0)
+        {
+            ulong bytes = AllocatedBytesOf(item, item.Size) + (blocks * FormatConstants.SmallBlockBytes);
+            facts = facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, bytes) };
+        }
+
+        return new Answer<FileFacts>(status, facts);
     }
 
     // An inode and what its xattrs say.
@@ -215,7 +224,7 @@ internal sealed partial class WinFspOperations : IDisposable
     private ValueTask<Answer<FileFacts>> DescribeAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
-        if (file.Stream is null && file.TakenBytes == 0)
+        if (file.IsPlain)
             return DescribeAsync(file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
         return file.Stream is null
             ? DescribeWithSpaceAsync(file, item, cancellationToken)
@@ -228,6 +237,8 @@ internal sealed partial class WinFspOperations : IDisposable
     {
         var (status, facts) = await DescribeAsync(
             file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
+        if (file.HasWrittenSince && file.ShownWriteTime != 0)
+            facts = facts with { WriteTime = file.ShownWriteTime };
         return new Answer<FileFacts>(
             status, facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, file.TakenBytes) });
     }
@@ -251,8 +262,10 @@ internal sealed partial class WinFspOperations : IDisposable
                 return StatusMap.Of(error);
             if (traits.ReparseData.IsEmpty)
                 tag = ReparsePoint.SymlinkTagOf(target, _options.SymlinkRoot);
-            isDirectory = await _links.LeadsToDirectoryAsync(directory, target, cancellationToken);
-            size = isDirectory ? 0 : (ulong)target.Length;
+            isDirectory = traits.IsDirectoryLink
+                ?? await _links.LeadsToDirectoryAsync(directory, target, cancellationToken);
+            bool isOfLinux = traits.IsDirectoryLink is null && traits.LinkDataBytes == 0;
+            size = isDirectory ? 0 : isOfLinux ? (ulong)target.Length : ContentsOf(traits.LinkDataBytes);
         }
 
         return new FileFacts

@@ -21,6 +21,9 @@ internal readonly record struct DosAttributes(
     /// <summary>Name of the xattr.</summary>
     public static ReadOnlySpan<byte> XattrName => "user.DOSATTRIB"u8;
 
+    /// <summary>Name of the xattr on symlinks and special files, where Linux allows no user xattrs.</summary>
+    public static ReadOnlySpan<byte> TrustedXattrName => "trusted.scoutfs.DOSATTRIB"u8;
+
     /// <summary>Reads what any version of Samba wrote; false when it is none of that.</summary>
     public static bool TryRead(ReadOnlySpan<byte> value, out DosAttributes attributes)
     {

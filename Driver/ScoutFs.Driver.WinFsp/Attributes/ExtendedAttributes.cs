@@ -5,7 +5,11 @@ using System.Collections.Generic;
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
 /// <summary>An extended attribute of Windows; without a value it is to be removed.</summary>
-internal readonly record struct ExtendedAttribute(byte[] Name, byte[] Value);
+internal readonly record struct ExtendedAttribute(byte[] Name, byte[] Value)
+{
+    /// <summary>FILE_NEED_EA: applications that ignore extended attributes must not open the file.</summary>
+    public bool IsNeeded { get; init; }
+}
 
 /// <summary>Extended attributes of Windows, which are xattrs "user.NAME", and lists of them as Windows passes them
 /// (FILE_FULL_EA_INFORMATION).</summary>
@@ -14,6 +18,7 @@ internal static class ExtendedAttributes
 {
     private const int HeaderBytes = 8;
     private const int SizeOverhead = 5;
+    private const byte NeedEa = 0x80;
 
     private static ReadOnlySpan<byte> Prefix => "user."u8;
 
@@ -62,7 +67,8 @@ internal static class ExtendedAttributes
 
             // The last one of a name counts.
             _ = attributes.RemoveAll(earlier => AreEqual(earlier.Name, xattrName));
-            attributes.Add(new ExtendedAttribute(xattrName, list.Slice(end - valueBytes, valueBytes).ToArray()));
+            byte[] value = list.Slice(end - valueBytes, valueBytes).ToArray();
+            attributes.Add(new ExtendedAttribute(xattrName, value) { IsNeeded = (list[4] & NeedEa) != 0 });
             list = next == 0 ? default : list[(int)next..];
         }
 
@@ -75,9 +81,15 @@ internal static class ExtendedAttributes
     /// <param name="used">Bytes of the list, without what aligns the next entry.</param>
     /// <param name="xattrName">Name of its xattr.</param>
     /// <param name="value">Its value.</param>
+    /// <param name="isNeeded">It has FILE_NEED_EA.</param>
     /// <returns>False when it does not fit.</returns>
     public static bool TryAdd(
-        Span<byte> list, ref int last, ref int used, ReadOnlySpan<byte> xattrName, ReadOnlySpan<byte> value)
+        Span<byte> list,
+        ref int last,
+        ref int used,
+        ReadOnlySpan<byte> xattrName,
+        ReadOnlySpan<byte> value,
+        bool isNeeded = false)
     {
         var name = NameOf(xattrName);
         int start = (used + 3) & ~3;
@@ -88,6 +100,7 @@ internal static class ExtendedAttributes
             BinaryPrimitives.WriteInt32LittleEndian(list[last..], start - last);
         var entry = list.Slice(start, length);
         entry[..HeaderBytes].Clear();
+        entry[4] = isNeeded ? NeedEa : (byte)0;
         entry[5] = (byte)name.Length;
         BinaryPrimitives.WriteUInt16LittleEndian(entry[6..], (ushort)value.Length);
         name.CopyTo(entry[HeaderBytes..]);

@@ -35,6 +35,15 @@ internal sealed record InodeTraits(ulong Ino, uint Mode)
     /// <summary>Size of the extended attributes, as Windows counts it.</summary>
     public uint EaBytes { get; init; }
 
+    /// <summary>At least one extended attribute has FILE_NEED_EA.</summary>
+    public bool HasNeededEas { get; init; }
+
+    /// <summary>Whether Windows created the symlink as a directory link; null: Windows did not create it.</summary>
+    public bool? IsDirectoryLink { get; init; }
+
+    /// <summary>Length of the xattr with the data of a symlink itself; 0: there is none.</summary>
+    public ushort LinkDataBytes { get; init; }
+
     /// <summary>An ACL of Windows that says what the mode says, too; null: there is none, or the mode has changed
     /// since.</summary>
     public byte[]? NtDescriptor { get; init; }

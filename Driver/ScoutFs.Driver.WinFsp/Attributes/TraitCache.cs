@@ -68,13 +68,19 @@ internal sealed class TraitCache
             bool isAccess = name.AsSpan().SequenceEqual(PosixAcl.AccessName);
             bool isDefault = name.AsSpan().SequenceEqual(PosixAcl.DefaultName);
             bool isNtAcl = name.AsSpan().SequenceEqual(NtAcl.XattrName);
-            bool isDos = name.AsSpan().SequenceEqual(DosAttributes.XattrName);
+            bool isDos = name.AsSpan().SequenceEqual(DosAttributes.XattrName)
+                || name.AsSpan().SequenceEqual(DosAttributes.TrustedXattrName);
+            bool isKind = name.AsSpan().SequenceEqual(ReparsePoint.LinkKindXattrName);
+            bool isNeeded = name.AsSpan().SequenceEqual(NeededEas.XattrName);
             bool isReparse = name.AsSpan().SequenceEqual(
                 InodeAccess.IsSymlink(item) ? ReparsePoint.LinkXattrName : ReparsePoint.XattrName);
             bool isPin = name.AsSpan().SequenceEqual(Pin.XattrName);
             if (ExtendedAttributes.IsOne(name) && !LinuxAttributes.IsOne(name))
                 traits = traits with { EaBytes = traits.EaBytes + ExtendedAttributes.SizeOf(name, listed.ValueBytes) };
-            if (error != FsError.None || !(isAccess || isDefault || isNtAcl || isDos || isReparse || isPin))
+            if (name.AsSpan().SequenceEqual(ReparsePoint.LinkDataXattrName))
+                traits = traits with { LinkDataBytes = (ushort)listed.ValueBytes };
+            bool isWanted = isAccess || isDefault || isNtAcl || isDos || isReparse || isPin || isKind || isNeeded;
+            if (error != FsError.None || !isWanted)
                 continue;
             (error, byte[] value) = await _fs.GetXattrAsync(ino, name, cancellationToken);
 
@@ -93,6 +99,10 @@ internal sealed class TraitCache
                 traits = traits with { ReparseData = value };
             else if (isPin)
                 traits = traits with { Pin = Pin.Read(value) };
+            else if (isKind)
+                traits = traits with { IsDirectoryLink = value is [(byte)'d'] };
+            else if (isNeeded)
+                traits = traits with { HasNeededEas = NeededEas.ContainsAny(value, names) };
         }
 
         if (error != FsError.None)

@@ -13,6 +13,7 @@ internal enum WindowsAttributes : uint
     Directory = 0x10,
     Archive = 0x20,
     Normal = 0x80,
+    Temporary = 0x100,
     Sparse = 0x200,
     ReparsePoint = 0x400,
     Offline = 0x1000,
@@ -22,7 +23,7 @@ internal enum WindowsAttributes : uint
     RecallOnDataAccess = 0x400000,
 
     /// <summary>Those that a volume stores (user.DOSATTRIB).</summary>
-    Stored = ReadOnly | Hidden | System | Archive | NotContentIndexed,
+    Stored = ReadOnly | Hidden | System | Archive | Temporary | NotContentIndexed,
 
     /// <summary>Not given: the attributes stay as they are.</summary>
     Unchanged = uint.MaxValue,

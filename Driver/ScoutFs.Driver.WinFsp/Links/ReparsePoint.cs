@@ -41,6 +41,13 @@ internal static class ReparsePoint
     /// has no xattrs of users on symlinks.</summary>
     public static ReadOnlySpan<byte> LinkXattrName => "trusted.scoutfs.reparse"u8;
 
+    /// <summary>Name of the xattr that records how Windows created a symlink: "d" as a directory link, "f" as a file
+    /// link.</summary>
+    public static ReadOnlySpan<byte> LinkKindXattrName => "trusted.scoutfs.link_kind"u8;
+
+    /// <summary>Name of the xattr that holds data written to a symlink itself, in the format of a stream.</summary>
+    public static ReadOnlySpan<byte> LinkDataXattrName => "trusted.scoutfs.link_data"u8;
+
     /// <summary>Kind of a reparse point.</summary>
     public static uint TagOf(ReadOnlySpan<byte> data) =>
         data.Length < HeaderBytes ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(data);

@@ -11,12 +11,15 @@ namespace ScoutFs.Driver.WinFsp.Names;
 /// <para>What Windows does not allow in names becomes a character of the private use area at U+F000. Bytes that are not
 /// UTF-8 become lone surrogates from U+DC80 on, and so do characters on disk that look like the result of
 /// either.</para>
+/// <para>Two kinds of Windows names have no UTF-8 form of their own. Other lone surrogates are stored as three bytes
+/// (WTF-8). A name that really ends in a dot or a space is stored with U+F000 appended.</para>
 /// <para>Pure, any thread.</para>
 /// </remarks>
 internal sealed class NameMap
 {
     private const int ByteEscape = 0xdc00;
     private const int PrivateArea = 0xf000;
+    private const int SurrogateBytes = 3;
 
     private readonly char[] _toPrivate = new char[128];
     private readonly byte[] _fromPrivate = new byte[256];
@@ -47,6 +50,8 @@ internal sealed class NameMap
     public static NameMap Sfm { get; } = new(
         "\"*:<>?\\|"u8, [0x20, 0x21, 0x22, 0x23, 0x24, 0x25, 0x26, 0x27], 0x28, 0x29);
 
+    private static ReadOnlySpan<byte> VerbatimMark => "\uf000"u8;
+
     /// <summary>Spells a name of a volume.</summary>
     /// <param name="name">1..255 bytes.</param>
     /// <param name="target">Receives as many units as there are bytes, or less.</param>
@@ -54,10 +59,13 @@ internal sealed class NameMap
     public int Decode(ReadOnlySpan<byte> name, Span<char> target)
     {
         int units = 0;
+        bool isVerbatim = name.EndsWith(VerbatimMark) && NeedsMark(name[..^VerbatimMark.Length]);
+        if (isVerbatim)
+            name = name[..^VerbatimMark.Length];
         while (!name.IsEmpty)
         {
             bool isSound = Rune.DecodeFromUtf8(name, out var rune, out int bytes) == OperationStatus.Done;
-            bool isLast = name.Length == bytes;
+            bool isLast = name.Length == bytes && !isVerbatim;
             char mapped = isSound ? MapToPrivate(rune.Value, isLast) : '\0';
             if (mapped != 0)
             {
@@ -66,6 +74,11 @@ internal sealed class NameMap
             else if (isSound && (!rune.IsBmp || MapFromPrivate((char)rune.Value, isLast) == 0))
             {
                 units += rune.EncodeToUtf16(target[units..]);
+            }
+            else if (!isSound && IsLoneSurrogate(name))
+            {
+                target[units++] = SurrogateAt(name);
+                bytes = SurrogateBytes;
             }
             else
             {
@@ -110,24 +123,57 @@ internal sealed class NameMap
                 continue;
             }
 
-            if (Rune.DecodeFromUtf16(spelling[i..], out var rune, out int units) != OperationStatus.Done
-                || !rune.TryEncodeToUtf8(target[bytes..], out int written))
-            {
+            bool isSound = Rune.DecodeFromUtf16(spelling[i..], out var rune, out int units) == OperationStatus.Done;
+            int written = SurrogateBytes;
+            if (isSound ? !rune.TryEncodeToUtf8(target[bytes..], out written) : !TryPutSurrogate(unit, target[bytes..]))
                 return 0;
-            }
-
+            hasEscapes |= !isSound || unit == PrivateArea;
             bytes += written;
             i += units;
         }
 
+        if (hasEscapes && (spelling[^1] is '.' or ' ') && NeedsMark(target[..bytes]))
+        {
+            if (!VerbatimMark.TryCopyTo(target[bytes..]))
+                return 0;
+            bytes += VerbatimMark.Length;
+        }
+
         return !hasEscapes || IsSpelled(target[..bytes], spelling) ? bytes : 0;
+    }
+
+    private static bool NeedsMark(ReadOnlySpan<byte> name) =>
+        name is [.., (byte)'.' or (byte)' '] && !name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8);
+
+    private static bool TryPutSurrogate(char unit, Span<byte> target)
+    {
+        ReadOnlySpan<byte> bytes = [0xed, (byte)(0x80 | ((unit >> 6) & 0x3f)), (byte)(0x80 | (unit & 0x3f))];
+        return bytes.TryCopyTo(target);
+    }
+
+    // 0: the bytes do not start with a surrogate in WTF-8.
+    private static char SurrogateAt(ReadOnlySpan<byte> name) =>
+        name is [0xed, >= 0xa0 and <= 0xbf, >= 0x80 and <= 0xbf, ..]
+            ? (char)(0xd000 | ((name[1] & 0x3f) << 6) | (name[2] & 0x3f))
+            : '\0';
+
+    // A low surrogate must not look like a byte escape. A high one must not form a pair with the unit after it.
+    private bool IsLoneSurrogate(ReadOnlySpan<byte> name)
+    {
+        char unit = SurrogateAt(name);
+        if (!char.IsHighSurrogate(unit))
+            return unit is not ('\0' or (>= '\udc80' and <= '\udcff'));
+        while (char.IsHighSurrogate(SurrogateAt(name)))
+            name = name[SurrogateBytes..];
+        return name.IsEmpty || (Rune.DecodeFromUtf8(name, out var next, out int bytes) == OperationStatus.Done
+            && (!next.IsBmp || MapFromPrivate((char)next.Value, name.Length == bytes) == 0));
     }
 
     // Escapes may be forged: bytes that are a character together have another spelling.
     private bool IsSpelled(ReadOnlySpan<byte> name, ReadOnlySpan<char> spelling)
     {
         Span<char> units = stackalloc char[FormatConstants.MaxNameBytes];
-        return spelling.SequenceEqual(units[..Decode(name, units)]);
+        return name.Length <= units.Length && spelling.SequenceEqual(units[..Decode(name, units)]);
     }
 
     private char MapToPrivate(int character, bool isLast)

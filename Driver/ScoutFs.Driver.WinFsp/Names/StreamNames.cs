@@ -5,6 +5,8 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Driver.WinFsp.Names;
 
 /// <summary>Streams of files, which are xattrs "user.DosStream.NAME:$DATA" as Samba has them. Pure.</summary>
+/// <remarks>Linux allows no user xattrs on symlinks and special files, so their streams start with "trusted.".
+/// </remarks>
 internal static class StreamNames
 {
     /// <summary>Most bytes of a stream: with the zero that Samba puts behind them they are an xattr's value.</summary>
@@ -12,27 +14,40 @@ internal static class StreamNames
 
     private static ReadOnlySpan<byte> Prefix => "user.DosStream."u8;
 
+    private static ReadOnlySpan<byte> TrustedPrefix => "trusted.DosStream."u8;
+
     private static ReadOnlySpan<byte> Suffix => ":$DATA"u8;
 
     /// <summary>Whether an xattr is a stream.</summary>
     public static bool IsOne(ReadOnlySpan<byte> xattrName) =>
-        xattrName.Length > Prefix.Length && xattrName.StartsWith(Prefix);
+        (xattrName.Length > Prefix.Length && xattrName.StartsWith(Prefix))
+        || (xattrName.Length > TrustedPrefix.Length && xattrName.StartsWith(TrustedPrefix));
+
+    /// <summary>Name of the xattr for the same stream on an inode of another mode.</summary>
+    public static byte[] MoveTo(uint mode, ReadOnlySpan<byte> xattrName) =>
+        [.. PrefixFor(mode), .. WithoutPrefix(xattrName)];
 
     /// <summary>Name of a stream.</summary>
     public static string NameOf(ReadOnlySpan<byte> xattrName)
     {
-        var name = xattrName[Prefix.Length..];
+        var name = WithoutPrefix(xattrName);
         return Encoding.UTF8.GetString(name.EndsWith(Suffix) ? name[..^Suffix.Length] : name);
     }
 
     /// <summary>Name of the xattr for a stream; empty when no xattr can have it.</summary>
-    public static byte[] XattrNameOf(ReadOnlySpan<char> name)
+    public static byte[] XattrNameOf(ReadOnlySpan<char> name, uint mode)
     {
         byte[] text = new byte[Encoding.UTF8.GetByteCount(name)];
         _ = Encoding.UTF8.GetBytes(name, text);
-        byte[] xattrName = [.. Prefix, .. text, .. Suffix];
+        byte[] xattrName = [.. PrefixFor(mode), .. text, .. Suffix];
         return xattrName.Length <= FormatConstants.MaxNameBytes && name.SequenceEqual(NameOf(xattrName))
             ? xattrName
             : [];
     }
+
+    private static ReadOnlySpan<byte> PrefixFor(uint mode) =>
+        (mode & FileMode.TypeMask) is FileMode.Regular or FileMode.Directory ? Prefix : TrustedPrefix;
+
+    private static ReadOnlySpan<byte> WithoutPrefix(ReadOnlySpan<byte> xattrName) =>
+        xattrName[(xattrName.StartsWith(Prefix) ? Prefix.Length : TrustedPrefix.Length)..];
 }

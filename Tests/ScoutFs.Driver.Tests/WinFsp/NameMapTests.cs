@@ -37,7 +37,9 @@ internal sealed class NameMapTests
     public void Name_ForMacClients_HasTheirCharacters(string name, string spelling) =>
         Assert.That(NameMap.Sfm.Decode(Encoding.UTF8.GetBytes(name)), Is.EqualTo(spelling));
 
-    [TestCase("end.", Description = "only the mapped dot ends a name")]
+    [TestCase(".")]
+    [TestCase("..")]
+    [TestCase("end.\uf000", Description = "these bytes are the name that really ends in a dot")]
     [TestCase("a/b")]
     [TestCase("\0")]
     [TestCase("")]
@@ -53,7 +55,7 @@ internal sealed class NameMapTests
         const string looksMapped = "\udcef\udc80\udcba";
         Assert.That(NameMap.Sfu.Decode("\uf03a"u8), Is.EqualTo(looksMapped));
         Assert.That(Encode(NameMap.Sfu, looksMapped), Is.EqualTo("\uf03a"u8.ToArray()));
-        Assert.That(Encode(NameMap.Sfu, "\ud800"), Is.Empty, "half a pair");
+        Assert.That(Encode(NameMap.Sfu, "\ud800"), Is.EqualTo(new byte[] { 0xed, 0xa0, 0x80 }), "half a pair");
         Assert.That(Encode(NameMap.Sfu, "\udcc3\udca9"), Is.Empty, "these bytes together are a character");
     }
 
@@ -88,6 +90,7 @@ internal sealed class NameMapTests
         [
             [0xef, 0x80, 0xba], [0xef, 0x80, 0xae], [0xed, 0xb2, 0x80], [0xc3, 0xa9], [0xf0, 0x9f, 0x98, 0x80],
             [0xc3], [0xff], "."u8.ToArray(), " "u8.ToArray(), ":"u8.ToArray(), "x"u8.ToArray(), [0x01],
+            [0xed, 0xa0, 0x80], [0xed, 0xb0, 0x80], [0xef, 0x80, 0x80],
         ];
         var prng = new Prng(7);
         foreach (var map in Maps)
@@ -110,7 +113,8 @@ internal sealed class NameMapTests
         string spelling = map.Decode(name);
         if (!seen.Add(spelling) || !Encode(map, spelling).AsSpan().SequenceEqual(name))
             Assert.Fail($"{Convert.ToHexString(name)} does not come back");
-        if (spelling.AsSpan().ContainsAny(Forbidden) || spelling[^1] is ' ' or '.')
+        bool isVerbatim = name.AsSpan().EndsWith("\uf000"u8);
+        if (spelling.AsSpan().ContainsAny(Forbidden) || (!isVerbatim && (spelling[^1] is ' ' or '.')))
             Assert.Fail($"{Convert.ToHexString(name)} is no name for Windows");
     }
 

@@ -135,7 +135,7 @@ internal sealed class WinFspNameTests : WinFspFixture
         Assert.That((await FactsAsync("\\WHAT\uf03a NOW\uf03f")).Ino, Is.EqualTo(ino));
         await MakeClosedAsync("\\new\uf02a");
         Assert.That((await Fs.LookupAsync(Root, Name("new*"), None)).Error, Is.EqualTo(FsError.None));
-        Assert.That((await TryCreateAsync(@"\ends.")).Status, Is.EqualTo(NtStatus.ObjectNameInvalid));
+        Assert.That((await TryCreateAsync("\\ends.\uf000")).Status, Is.EqualTo(NtStatus.ObjectNameInvalid));
         Assert.That(
             (await TryCreateAsync('\\' + new string('ü', 200))).Status, Is.EqualTo(NtStatus.ObjectNameInvalid));
     }

@@ -29,6 +29,7 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
     protected const uint FileExists = 80;
     protected const uint AlreadyExists = 183;
 
+    protected const uint ReadWrite = Rights.AllRead | Rights.AllWrite;
     protected const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
     /// <summary>The drive.</summary>
@@ -70,6 +71,8 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
             SimulatedHost.DisableCache);
         Kernel = new NtCalls(Mount.Host);
         Calls = new Win32Calls(Kernel);
+        Mount.Evictions.DeleteOnDrive = DeleteOnDrive;
+        Mount.Evictions.Timeout = TimeSpan.FromMinutes(1);
     }
 
     [TearDown]
@@ -132,6 +135,12 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
         return facts;
     }
 
+    protected ScoutFs.WinFsp.Host.Win32.FileInformation Facts(NtFile file)
+    {
+        Assert.That(Calls.GetFileInformationByHandle(file, out var facts), Is.EqualTo(Success));
+        return facts;
+    }
+
     /// <summary>All calls succeed.</summary>
     protected static void Expect(params IEnumerable<uint> errors) => Assert.That(errors, Is.All.EqualTo(Success));
 
@@ -141,5 +150,16 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
         var (error, ino, _) = await Fs.LookupAsync(Root, Name(name), None);
         Assert.That(error, Is.EqualTo(FsError.None), name);
         return ino;
+    }
+
+    // The calls that PosixDeletion makes on Windows.
+    private void DeleteOnDrive(string path, Func<bool> isConfirmed)
+    {
+        const OpenFlags flags = OpenFlags.BackupSemantics | OpenFlags.OpenReparsePoint;
+        if (TryOpen(@"\\?\X:" + path, out var file, Rights.Delete, flags: flags) != Success)
+            return;
+        if (isConfirmed())
+            _ = Kernel.SetDisposition(file!, 0x13);
+        _ = Kernel.Close(file!);
     }
 }
