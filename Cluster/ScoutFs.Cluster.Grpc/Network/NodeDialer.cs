@@ -47,15 +47,11 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
         });
     }
 
-    private static SslClientAuthenticationOptions OptionsFor(QuorumSlot to, ClusterCredentials credentials) => new()
-    {
-        ClientCertificateContext = credentials.Context,
-        CertificateChainPolicy = credentials.CreateChainPolicy(),
-        RemoteCertificateValidationCallback = (_, certificate, _, _) =>
+    private static SslClientAuthenticationOptions OptionsFor(QuorumSlot to, ClusterCredentials credentials) =>
+        credentials.CreateClientOptions((_, certificate, _, _) =>
             credentials.FaultOf(certificate, to.AddressText) is not { } fault
                 ? true
-                : throw new AuthenticationException(fault),
-    };
+                : throw new AuthenticationException(fault));
 
     private async ValueTask<Stream> ConnectAsync(
         SocketsHttpConnectionContext context, CancellationToken cancellationToken)

@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Net;
-using System.Net.Security;
 using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
@@ -116,22 +115,14 @@ internal sealed class NodeListener : IAsyncDisposable
         new()
         {
             HandshakeTimeout = NetworkTiming.Connect,
-            OnConnection = context => ValueTask.FromResult(new SslServerAuthenticationOptions
+            OnConnection = context => ValueTask.FromResult(credentials.CreateServerOptions((_, certificate, _, _) =>
             {
-                ServerCertificateContext = credentials.Context,
-                CertificateChainPolicy = credentials.CreateChainPolicy(),
-                ApplicationProtocols = [SslApplicationProtocol.Http2],
-                ClientCertificateRequired = true,
-                AllowTlsResume = false,
-                RemoteCertificateValidationCallback = (_, certificate, _, _) =>
-                {
-                    if (credentials.FaultOf(certificate, address: null) is not { } fault)
-                        return true;
-                    Explain(context.Connection);
-                    journal.Refuse(AddressOf(context.Connection), fault);
-                    return false;
-                },
-            }),
+                if (credentials.FaultOf(certificate, address: null) is not { } fault)
+                    return true;
+                Explain(context.Connection);
+                journal.Refuse(AddressOf(context.Connection), fault);
+                return false;
+            })),
         };
 
     private static async Task WatchAsync(

@@ -103,15 +103,23 @@ public sealed class ClusterCredentials : IDisposable
         return null;
     }
 
-    /// <summary>Returns a policy that trusts only the volume's CA and downloads nothing.</summary>
-    /// <remarks>Without one, SslStream builds a chain against the system's roots before it calls the validation
-    /// callback. That fetches URLs named by the peer's certificate, and on Windows the list of trusted roots.</remarks>
-    internal X509ChainPolicy CreateChainPolicy() => new()
+    /// <summary>Returns the TLS options for connecting to another node.</summary>
+    internal SslClientAuthenticationOptions CreateClientOptions(RemoteCertificateValidationCallback validate) => new()
     {
-        TrustMode = X509ChainTrustMode.CustomRootTrust,
-        CustomTrustStore = { _authority },
-        RevocationMode = X509RevocationMode.NoCheck,
-        DisableCertificateDownloads = true,
+        ClientCertificateContext = Context,
+        CertificateChainPolicy = CreateChainPolicy(),
+        RemoteCertificateValidationCallback = validate,
+    };
+
+    /// <summary>Returns the TLS options for accepting another node.</summary>
+    internal SslServerAuthenticationOptions CreateServerOptions(RemoteCertificateValidationCallback validate) => new()
+    {
+        ServerCertificateContext = Context,
+        CertificateChainPolicy = CreateChainPolicy(),
+        ApplicationProtocols = [SslApplicationProtocol.Http2],
+        ClientCertificateRequired = true,
+        AllowTlsResume = false,
+        RemoteCertificateValidationCallback = validate,
     };
 
     /// <inheritdoc/>
@@ -120,6 +128,16 @@ public sealed class ClusterCredentials : IDisposable
         Certificate.Dispose();
         _authority.Dispose();
     }
+
+    // Without a policy, SslStream builds a chain against the system's roots before it calls the validation callback.
+    // An unknown root then makes Windows download its list of trusted roots.
+    private X509ChainPolicy CreateChainPolicy() => new()
+    {
+        TrustMode = X509ChainTrustMode.CustomRootTrust,
+        CustomTrustStore = { _authority },
+        RevocationMode = X509RevocationMode.NoCheck,
+        DisableCertificateDownloads = true,
+    };
 
     private string? FaultOfChain(X509Certificate2 certificate)
     {

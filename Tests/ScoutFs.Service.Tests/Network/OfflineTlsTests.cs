@@ -1,5 +1,7 @@
+using System.Collections.Concurrent;
 using System.IO;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -29,6 +31,34 @@ internal sealed class OfflineTlsTests
         var result = await node.Network.ConnectAsync(node.Mount, slots.All[0], cancellationToken);
         Assert.That(web.Pending(), Is.False, "A node connected to a URL of a certificate.");
         Assert.That(result, Is.EqualTo(FsError.None));
+    }
+
+    // A chain that ends in an unknown root is what makes Windows contact Windows Update.
+    [Test]
+    public async Task Handshake_OnBothEnds_MeetsNoUnknownRoot(CancellationToken cancellationToken)
+    {
+        using var authority = new TestAuthority(TestPeer.Fsid);
+        var credentials = authority.Admit("node");
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        using var connection = new TcpClient(AddressFamily.InterNetwork);
+        await connection.ConnectAsync((IPEndPoint)listener.LocalEndpoint, cancellationToken);
+        using var accepted = await listener.AcceptTcpClientAsync(cancellationToken);
+        await using var client = new SslStream(connection.GetStream());
+        await using var server = new SslStream(accepted.GetStream());
+        var chainErrors = new ConcurrentQueue<SslPolicyErrors>();
+        var options = credentials.CreateClientOptions(Record);
+        options.TargetHost = "node";
+        await Task.WhenAll(
+            client.AuthenticateAsClientAsync(options, cancellationToken),
+            server.AuthenticateAsServerAsync(credentials.CreateServerOptions(Record), cancellationToken));
+        Assert.That(chainErrors, Is.EqualTo(new[] { SslPolicyErrors.None, SslPolicyErrors.None }));
+
+        bool Record(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+        {
+            chainErrors.Enqueue(errors & SslPolicyErrors.RemoteCertificateChainErrors);
+            return certificate is not null;
+        }
     }
 
     [TestCase(true, true, ExpectedResult = X509KeyStorageFlags.MachineKeySet)]
