@@ -54,6 +54,10 @@ $Guide = "$repository\docs\WINDOWS.md"
 $Results = (New-Item "$repository\artifacts\windows" -ItemType Directory -Force).FullName
 Get-ChildItem $Results | Remove-Item -Recurse -Force
 $Work = (New-Item $Work -ItemType Directory).FullName
+
+# Windows 10 and 11 let all users modify new folders in C:\, and elevated nodes refuse certificates from there.
+$null = icacls $Work /inheritance:d
+$null = icacls $Work /remove:g '*S-1-5-11'
 $Tree = "$Work\tree"
 $Disks = "$Work\meta.vhdx", "$Work\data.vhdx"
 $State = @{ Installed = "$Work\ScoutFs.msi"; Devices = @() }

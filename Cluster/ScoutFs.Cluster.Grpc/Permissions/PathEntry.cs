@@ -25,7 +25,7 @@ internal enum EntryRights
     /// <summary>Write the files that are created in a directory later.</summary>
     WriteNewChildren = 2,
 
-    /// <summary>Rename or delete any entry of a directory, whoever owns it.</summary>
+    /// <summary>Rename or delete any entry of a directory, regardless of its owner.</summary>
     ReplaceChildren = 4,
 
     /// <summary>Rename or delete the entry itself, or change its owner or permissions.</summary>
