@@ -21,6 +21,7 @@ public static class CommandWords
         Word("\"umount\"", "Dismount-ScoutFsVolume"),
         Word(" Leave --forget out\\.", ""),
         Word("--take-over", "-TakeOver"),
+        Word("--no-service", "-NoService"),
         Word("--force", "-Force"),
         Word("(?<=unless |allowing with )-A\\b", "-AllowSmall"),
         Word(@"\[default: (.*)\]", "Without: $1."),

@@ -39,6 +39,11 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
     [SameAs("mount --take-over")]
     public SwitchParameter TakeOver { get; set; }
 
+    /// <summary>Does not use the Windows service.</summary>
+    [Parameter]
+    [SameAs("mount --no-service")]
+    public SwitchParameter NoService { get; set; }
+
     /// <inheritdoc/>
     protected override void Run()
     {
@@ -54,6 +59,7 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
             "mount",
             options.Length > 0 ? $"--options={options}" : null,
             TakeOver ? "--take-over" : null,
+            NoService ? "--no-service" : null,
             "--",
             ResolveDevice(MetaDevice),
             ResolveDevice(DataDevice),

@@ -2773,6 +2773,9 @@
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>TakeOver</maml:name>
         </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoService</maml:name>
+        </command:parameter>
         <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
           <maml:name>WhatIf</maml:name>
         </command:parameter>
@@ -2808,6 +2811,12 @@
           <maml:para>A free drive, or a directory: on Linux one that exists, on Windows one that does not.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NoService</maml:name>
+        <maml:description>
+          <maml:para>Windows: runs the node under your own account, even if the ScoutFs service is running.</maml:para>
+        </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Option</maml:name>
