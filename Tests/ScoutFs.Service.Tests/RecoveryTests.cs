@@ -20,6 +20,9 @@ namespace ScoutFs.Service.Tests;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class RecoveryTests
 {
+    private const int WriterPollSeconds = 3;
+    private const int DevicePollSeconds = 5;
+
     private static readonly HostIdentity Server = new("server");
 
     private readonly ListLog _log = new();
@@ -27,6 +30,8 @@ internal sealed class RecoveryTests
     private DirectoryInfo _folder = null!;
     private IBlockDevice _meta = null!;
     private IBlockDevice _data = null!;
+    private ShortWaits _time = new(WriterPollSeconds);
+    private string _options = "";
     private volatile DeviceLoss? _loss;
 
     [SetUp]
@@ -56,11 +61,37 @@ internal sealed class RecoveryTests
     }
 
     [Test]
-    public async Task Mount_OnlyNodeOfAClusterAfterPowerLoss_IsProvenDead()
+    [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
+    public async Task Mount_OnlyNodeOfAClusterAfterPowerLoss_NeedsNoConfirmation()
     {
+        await FormatClusterAsync(countSlots: 1);
         await CrashAsync(await MountAsync("boot 1", Server));
-        Assert.That(await ProofOf("boot 2", Server).FindRebootedAsync(CancellationToken.None), Has.Count.EqualTo(1));
         Assert.That(await ProofOf("boot 2", new("clone")).FindRebootedAsync(CancellationToken.None), Is.Empty);
+        await AssertRecoveredAsync(await MountAsync("boot 2", Server).WaitAsync(TimeSpan.FromSeconds(50)));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
+    public async Task Mount_SecondNodeOfACluster_LogsThatItFollows()
+    {
+        await FormatClusterAsync(countSlots: 1);
+        _ = await MountAsync("boot 1", Server);
+        _options = "cluster";
+        _ = await MountAsync("boot 1", Server);
+        Assert.That(_log.Lines, Has.Exactly(1).Contains(": leading term"));
+        Assert.That(_log.Lines, Has.Exactly(1).Contains(": following the leader of term"));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
+    public async Task Mount_DiskRemovedWhileWaitingForALeader_Fails()
+    {
+        await FormatClusterAsync(countSlots: 3);
+        _time = new ShortWaits(DevicePollSeconds);
+        _loss = new DeviceLoss("meta was removed.", IsRemoved: true);
+        var refusal = await Assert.ThrowsAsync<NodeException>(
+            () => MountAsync("boot 1", Server).WaitAsync(TimeSpan.FromSeconds(50)));
+        Assert.That((refusal!.Message, refusal.ExitCode), Is.EqualTo(("meta was removed.", ExitCodes.Failed)));
     }
 
     [TestCase("server", "clone", "cloned, restored or moved")]
@@ -114,6 +145,7 @@ internal sealed class RecoveryTests
     [TestCase(true)]
     public async Task Serve_DiskRemovedWithAFileOpen_ExitsAndTheNextMountRecovers(bool isIsolatedBefore)
     {
+        _time = new ShortWaits(DevicePollSeconds);
         var frontEnd = new TestFrontEnd { User = "vim (process 7)" };
         var node = await MountAsync("boot 1", Server, frontEnd);
         await CreateAsync(node);
@@ -145,6 +177,13 @@ internal sealed class RecoveryTests
         Assert.That(error, Is.EqualTo(FsError.None));
     }
 
+    private async Task FormatClusterAsync(int countSlots)
+    {
+        using var slots = new LoopbackSlots(countSlots);
+        _ = await TestNode.FormatAsync(_meta, _data, slots.All, new Prng(2));
+        _options = "cluster,quorum_slot_nr=0,quorum_heartbeat_timeout_ms=2000";
+    }
+
     private async Task CrashAsync(VolumeNode node)
     {
         await CreateAsync(node);
@@ -153,7 +192,7 @@ internal sealed class RecoveryTests
     }
 
     private DeadMountProof ProofOf(string bootId, HostIdentity host) =>
-        new(new(_folder.FullName, bootId, host), _meta, areLocalImages: false, new ShortWaits(), static _ => { });
+        new(new(_folder.FullName, bootId, host), _meta, areLocalImages: false, _time, static _ => { });
 
     private async Task<VolumeNode> MountAsync(string bootId, HostIdentity host, TestFrontEnd? frontEnd = null)
     {
@@ -163,11 +202,11 @@ internal sealed class RecoveryTests
             Meta = "meta",
             Data = "data",
             MountPoint = "/mnt/test",
-            Options = NodeOptionTable.Parse([]),
+            Options = NodeOptionTable.Parse([_options]),
             SocketPath = "unused",
             UnmountPatience = TimeSpan.FromHours(1),
         };
-        var node = new VolumeNode(plan, new MountRecords(_folder.FullName, bootId, host), new ShortWaits(), _log)
+        var node = new VolumeNode(plan, new MountRecords(_folder.FullName, bootId, host), _time, _log)
         {
             FindLoss = _ => _loss,
         };
@@ -177,17 +216,17 @@ internal sealed class RecoveryTests
         return node;
     }
 
-    /// <summary>Shortens the polls for writers and for removed disks, and leaves the longer timeouts alone.</summary>
-    private sealed class ShortWaits : TimeProvider
+    /// <summary>Shortens waits of one length, and leaves all other timeouts alone.</summary>
+    private sealed class ShortWaits(int seconds) : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            new ShortTimer(base.CreateTimer(callback, state, Shorten(dueTime), period));
+            new ShortTimer(base.CreateTimer(callback, state, Shorten(dueTime), period), this);
 
-        private static TimeSpan Shorten(TimeSpan time) => time.TotalSeconds is > 0 and <= 5 ? time / 100 : time;
+        private TimeSpan Shorten(TimeSpan time) => time == TimeSpan.FromSeconds(seconds) ? time / 100 : time;
 
-        private sealed class ShortTimer(ITimer timer) : ITimer
+        private sealed class ShortTimer(ITimer timer, ShortWaits time) : ITimer
         {
-            public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(Shorten(dueTime), period);
+            public bool Change(TimeSpan dueTime, TimeSpan period) => timer.Change(time.Shorten(dueTime), period);
 
             public void Dispose() => timer.Dispose();
 

@@ -65,6 +65,7 @@ public sealed class SettingsFilesTests
         "{ \"volumes\": { \"a\": { " + Volume + ", \"metricsAddress\": \"0.0.0.0:1\" } } }",
         "volumes.a.metricsAddress is \"0.0.0.0:1\"",
         "127.0.0.1:9117")]
+    [TestCase("{ \"volumes\": { \"a\": { " + Volume + ", \"archiver\": \"a.json\" } } }", "a.archiver", "absolute")]
     [TestCase("{ \"volumes\": [ }", "Failed to load", "invalid")]
     [Platform("Linux", Reason = "Paths are those of Linux.")]
     public void Read_Impossible_NamesKeyAndRule(string text, string key, string rule)

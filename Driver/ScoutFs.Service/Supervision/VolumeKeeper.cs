@@ -117,12 +117,12 @@ internal sealed class VolumeKeeper
 
     private string? ExplainEnd(int code)
     {
-        if (code is ExitCodes.Failed or ExitCodes.NotClean)
+        if (code == ExitCodes.NotClean)
             return $"The node program ended with code {code}; its log says why.";
         if (code != ExitCodes.Success)
         {
-            return $"scoutfsd crashed or was killed (status {code}). If another node on this host fenced it, "
-                + "that node's log says why.";
+            return $"scoutfsd crashed or was killed (status {code}). Check its log. If another node on this host "
+                + "fenced it, that node's log says why.";
         }
 
         _log.VolumeUnmounted(_volume);
