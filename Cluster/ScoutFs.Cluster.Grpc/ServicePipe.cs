@@ -15,6 +15,8 @@ public static class ServicePipe
     private const int MaxLineBytes = 64 * 1024;
     private const int ErrorFileNotFound = 2;
 
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The pipe. No node has this name, because a volume name cannot begin with a dot.</summary>
     [SupportedOSPlatform("windows")]
     public static string Path => NodePipes.PathOf(".service", isPrivileged: true);
@@ -24,13 +26,11 @@ public static class ServicePipe
     /// <exception cref="IOException">The service does not accept the connection.</exception>
     public static async Task<Stream?> TryConnectAsync(CancellationToken cancellationToken)
     {
-        // Connecting would wait for a missing pipe to appear.
-        if (!OperatingSystem.IsWindows()
-            || (WaitNamedPipe(Path, 1) == 0 && Marshal.GetLastPInvokeError() == ErrorFileNotFound))
+        if (!OperatingSystem.IsWindows())
             return null;
         try
         {
-            return await NodePipes.ConnectAsync(Path, NodeChannel.Patience, cancellationToken);
+            return await ConnectIfPresentAsync(cancellationToken);
         }
         catch (UnauthorizedAccessException)
         {
@@ -90,6 +90,21 @@ public static class ServicePipe
         catch (JsonException)
         {
             return null;
+        }
+    }
+
+    // A connect with a timeout would wait for a missing pipe to appear, and one without fails for a busy pipe too.
+    [SupportedOSPlatform("windows")]
+    private static async Task<Stream?> ConnectIfPresentAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await NodePipes.ConnectAsync(Path, TimeSpan.Zero, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            bool isMissing = WaitNamedPipe(Path, 1) == 0 && Marshal.GetLastPInvokeError() == ErrorFileNotFound;
+            return isMissing ? null : await NodePipes.ConnectAsync(Path, ConnectTimeout, cancellationToken);
         }
     }
 
