@@ -137,21 +137,11 @@ internal static class CoherenceChecks
     private static void ReplaceOpen(CheckContext test)
     {
         OsFiles.Put(test.PathOf("f"), [1]);
-        using (var old = OsFiles.Open(test.SecondPathOf("f")))
-        {
-            Expect.Succeeds(OsFiles.Rename(test.PathOf("f"), test.PathOf("rotated")), "rename of an open file");
-            OsFiles.Put(test.PathOf("f"), [2]);
-            Expect.Contents(old, [1], "old handle");
-            using var file = OsFiles.TryOpen(test.SecondPathOf("f"), FileMode.Open);
-            if (!file.IsInvalid || !OperatingSystem.IsWindows() || !Expect.LastErrorIs(Win32.SharingViolation))
-            {
-                Expect.Contents(Expect.Opened(file, "open of the new file"), [2], "new file");
-                return;
-            }
-        }
-
-        Expect.Contents(test.SecondPathOf("f"), [2], "new file after the old handle was closed");
-        throw CheckStoppedException.Limit("a name that another node replaced opens only after old handles are closed");
+        using var old = OsFiles.Open(test.SecondPathOf("f"));
+        Expect.Succeeds(OsFiles.Rename(test.PathOf("f"), test.PathOf("rotated")), "rename of an open file");
+        OsFiles.Put(test.PathOf("f"), [2]);
+        Expect.Contents(test.SecondPathOf("f"), [2], "new file while the old one is open");
+        Expect.Contents(old, [1], "old handle");
     }
 
     private static void DeleteOpen(CheckContext test)

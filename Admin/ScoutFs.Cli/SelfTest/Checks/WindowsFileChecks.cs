@@ -17,8 +17,9 @@ internal static class WindowsFileChecks
         new("names.case-insensitive", CaseInsensitive),
         new("names.invalid", InvalidNames),
         new("names.long-unicode", test => UnusualName(test, new string('\u6587', 255), "names have at most 255 bytes")),
-        new("names.trailing-dot", test => UnusualName(test, "dot.", "names cannot end in a dot or a space")),
-        new("names.lone-surrogate", test => UnusualName(test, "a\ud800", "names must be valid Unicode")),
+        new("names.trailing-dot", test => UnusualName(test, "dot.")),
+        new("names.trailing-space", test => UnusualName(test, "space ")),
+        new("names.lone-surrogate", test => UnusualName(test, "a\ud800")),
         new("times.creation", CreationTime),
         new("times.suspended", SuspendedTime),
         new("attributes.set", Attributes),
@@ -88,13 +89,13 @@ internal static class WindowsFileChecks
         }
     }
 
-    // NTFS stores these names. Refusing one is a documented limit; storing it as another name is a failure.
-    private static void UnusualName(CheckContext test, string name, string limit)
+    // NTFS stores these names. Only a refusal can be a documented limit; storing another name is a failure.
+    private static void UnusualName(CheckContext test, string name, string? limit = null)
     {
         string path = Path.Join(Win32.Extended(test.Root), name);
         using (var file = OsFiles.TryOpen(path, FileMode.CreateNew))
         {
-            if (file.IsInvalid && Expect.LastErrorIs(Win32.InvalidName, Win32.NameTooLong))
+            if (file.IsInvalid && limit is not null && Expect.LastErrorIs(Win32.InvalidName, Win32.NameTooLong))
                 throw CheckStoppedException.Limit(limit);
             _ = Expect.Opened(file, "create");
         }
@@ -121,9 +122,13 @@ internal static class WindowsFileChecks
         {
             Expect.Succeeds(Win32.SetFileTime(file, 0, 0, -1L), "SetFileTime with -1");
             RandomAccess.Write(file, [2], 0);
+            Expect.Equal(File.GetLastWriteTimeUtc(file), TimeChecks.Past, "the handle's time after -1 and a write");
         }
 
-        Expect.Equal(File.GetLastWriteTimeUtc(path), TimeChecks.Past, "modification time after -1 and a write");
+        var time = File.GetLastWriteTimeUtc(path);
+        if (time > TimeChecks.Past.AddYears(1))
+            throw CheckStoppedException.Limit("a time of -1 freezes only the time that the handle reports");
+        Expect.Equal(time, TimeChecks.Past, "modification time after -1, a write and a close");
     }
 
     private static void Attributes(CheckContext test)
@@ -176,8 +181,8 @@ internal static class WindowsFileChecks
     {
         OsFiles.Put(test.PathOf("f"), []);
         File.SetAttributes(test.PathOf("f"), FileAttributes.Temporary);
-        if (!File.GetAttributes(test.PathOf("f")).HasFlag(FileAttributes.Temporary))
-            throw CheckStoppedException.Limit("FILE_ATTRIBUTE_TEMPORARY is not stored");
+        var found = File.GetAttributes(test.PathOf("f"));
+        Expect.That(found.HasFlag(FileAttributes.Temporary), "FILE_ATTRIBUTE_TEMPORARY was not stored");
     }
 
     private static void ExtendedAttributes(CheckContext test)

@@ -83,8 +83,7 @@ internal static class WindowsLinkChecks
         CreateLink(link, "missing", SymbolicLinkTag, isDirectory: false);
         Expect.Succeeds(Win32.SetFileAttributes(link, FileAttributes.Hidden), "SetFileAttributes of a link");
         ExpectKind(link, FileAttributes.None, "hidden link");
-        if (!File.GetAttributes(link).HasFlag(FileAttributes.Hidden))
-            throw CheckStoppedException.Limit("a symbolic link cannot be hidden");
+        Expect.That(File.GetAttributes(link).HasFlag(FileAttributes.Hidden), "the hidden attribute was not stored");
     }
 
     // Filter drivers keep their own reparse points on files with data. Nothing interprets this tag.
@@ -94,11 +93,9 @@ internal static class WindowsLinkChecks
         byte[] buffer = [.. BitConverter.GetBytes(0x7e57), 4, 0, 0, 0, .. test.Bytes(16 + 4)];
         OsFiles.Put(test.PathOf("f"), bytes);
         using var file = Expect.Opened(Win32.Open(test.PathOf("f"), Win32.ReadWrite, flags: Win32.OpenItself), "open");
-        bool isSet = Win32.Control(file, SetReparsePoint, buffer);
+        Expect.Succeeds(Win32.Control(file, SetReparsePoint, buffer), "FSCTL_SET_REPARSE_POINT on a file with data");
         Expect.Contents(file, bytes, "file after FSCTL_SET_REPARSE_POINT");
-        Expect.Equal(File.GetAttributes(file).HasFlag(FileAttributes.ReparsePoint), isSet, "reparse point attribute");
-        if (!isSet)
-            throw CheckStoppedException.Limit("a file with data cannot get a reparse point");
+        Expect.That(File.GetAttributes(file).HasFlag(FileAttributes.ReparsePoint), "the file is no reparse point");
     }
 
     private static void StreamOfLink(CheckContext test)
@@ -106,10 +103,9 @@ internal static class WindowsLinkChecks
         string path = test.PathOf("link:s");
         OsFiles.Put(test.PathOf("f"), []);
         CreateLink(test.PathOf("link"), "f", SymbolicLinkTag, isDirectory: false);
-        using var stream = Win32.Open(path, Win32.ReadWrite, mode: FileMode.CreateNew, flags: Win32.OpenItself);
+        using var stream = Expect.Opened(
+            Win32.Open(path, Win32.ReadWrite, mode: FileMode.CreateNew, flags: Win32.OpenItself), "create of a stream");
         Expect.Missing(test.PathOf("f:s"), "stream of the link's target");
-        if (stream.IsInvalid)
-            throw CheckStoppedException.Limit("a symbolic link cannot have streams");
         RandomAccess.Write(stream, [1], 0);
         using var again = Expect.Opened(Win32.Open(path, Win32.Read, flags: Win32.OpenItself), "open of the stream");
         Expect.Contents(again, [1], "stream of a link");
