@@ -73,6 +73,10 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
 INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
   VALUES ('LeaveVolumesUndo', 'Installed AND (REMOVE OR REINSTALL)', 1889);
 
+-- The service also keeps running when the same package is installed again.
+UPDATE `InstallExecuteSequence` SET `Condition` = 'NOT Installed OR REMOVE OR REINSTALL'
+  WHERE `Action` = 'StopServices';
+
 -- What passes from the user's part of an installation to that of the system.
 DELETE FROM `Property` WHERE `Property` = 'SecureCustomProperties';
 INSERT INTO `Property` (`Property`, `Value`) VALUES ('SecureCustomProperties',
