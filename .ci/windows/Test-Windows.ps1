@@ -54,10 +54,6 @@ $Guide = "$repository\docs\WINDOWS.md"
 $Results = (New-Item "$repository\artifacts\windows" -ItemType Directory -Force).FullName
 Get-ChildItem $Results | Remove-Item -Recurse -Force
 $Work = (New-Item $Work -ItemType Directory).FullName
-
-# Windows 10 and 11 let all users modify new folders in C:\, and elevated nodes refuse certificates from there.
-$null = icacls $Work /inheritance:d
-$null = icacls $Work /remove:g '*S-1-5-11'
 $Tree = "$Work\tree"
 $Disks = "$Work\meta.vhdx", "$Work\data.vhdx"
 $State = @{ Installed = "$Work\ScoutFs.msi"; Devices = @() }
@@ -65,7 +61,7 @@ $State = @{ Installed = "$Work\ScoutFs.msi"; Devices = @() }
 $null = Start-Transcript "$Results\transcript.txt"
 Push-Location $Work
 try {
-    # It will hold private keys, and images that SYSTEM mounts.
+    # Users can write to new folders in C:\, and elevated nodes refuse certificates from such a folder.
     Invoke-Program icacls.exe $Work, '/inheritance:r', '/grant', "*${Administrators}:(OI)(CI)F",
         "*${LocalSystem}:(OI)(CI)F"
     $failures = Invoke-Steps $Steps @($Steps.Keys | Where-Object { $_ -notin $skipped }) 'guide'
