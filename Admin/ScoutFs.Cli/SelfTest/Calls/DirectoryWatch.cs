@@ -52,6 +52,22 @@ internal sealed class DirectoryWatch : IDisposable
 
     private nint Overlapped => Marshal.UnsafeAddrOfPinnedArrayElement(_overlapped, 0);
 
+    /// <summary>Makes changes until one is reported, or fails the check.</summary>
+    /// <param name="change">Gets the number of the attempt.</param>
+    public void WaitUntilActive(Action<int> change)
+    {
+        const int Attempts = 40;
+        for (int attempt = 0; attempt < Attempts; attempt++)
+        {
+            change(attempt);
+            if (WaitHandle.WaitAny([_completed, _token.WaitHandle], Timeout / Attempts) == 0)
+                return;
+            _token.ThrowIfCancellationRequested();
+        }
+
+        throw CheckStoppedException.Fail($"no notification of {Attempts} changes in {Timeout.TotalSeconds} s");
+    }
+
     /// <summary>Waits until this change has been reported, or fails the check.</summary>
     public void WaitFor(ChangeAction action, string name)
     {

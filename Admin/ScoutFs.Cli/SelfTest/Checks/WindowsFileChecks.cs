@@ -39,6 +39,10 @@ internal static class WindowsFileChecks
     public static void Notifications(CheckContext test, string watchedRoot)
     {
         using var watch = new DirectoryWatch(watchedRoot, test.Token);
+
+        // A node reports the changes of other nodes only once the directory has been open for a moment.
+        if (watchedRoot != test.Root)
+            watch.WaitUntilActive(attempt => OsFiles.Put(test.PathOf($"probe{attempt}"), []));
         OsFiles.Put(test.PathOf("a"), []);
         watch.WaitFor(ChangeAction.Added, "a");
 
