@@ -134,6 +134,7 @@ internal sealed partial class WinFspOperations
         if (status != NtStatus.Success)
             return status;
         FsError error;
+        var emptied = default(InodeItem);
         do
         {
             (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
@@ -160,13 +161,15 @@ internal sealed partial class WinFspOperations
             var wanted = (attributes & WindowsAttributes.Stored) | WindowsAttributes.Archive;
             if (!replacesAttributes)
                 wanted |= KeptAttributes(item, traits, isDirectory: false, file.IsDotName);
-            (error, var xattrs) = await ReplaceExtrasAsync(file.Ino, item, list, cancellationToken);
+            (error, var xattrs) = await ReplaceExtrasAsync(file.Ino, traits, list, cancellationToken);
             xattrs.AddRange(ToXattrs(file, item, traits, wanted, 0) ?? []);
             var changes = new AttributeChanges { Xattrs = xattrs, Version = item.Version };
             if (error == FsError.None && _open.HasStreams(file.Ino))
                 error = await TruncateWithOpenStreamsAsync(file.Ino, changes, cancellationToken);
             else if (error == FsError.None)
-                (error, _) = await _fs.TruncateAsync(file.Ino, 0, changes, cancellationToken);
+                (error, emptied) = await _fs.TruncateAsync(file.Ino, 0, changes, cancellationToken);
+            if (error == FsError.None && xattrs.Count == 0)
+                _traits.KeepAfterTruncation(file.Ino, item, emptied);
         }
         while (error == FsError.Stale);
 
@@ -174,9 +177,11 @@ internal sealed partial class WinFspOperations
             return StatusMap.Of(error);
 
         // The overwrite has happened. If another writer took the space since the check, the file just has none.
-        error = await _fs.FallocateAsync(file.Ino, 0, allocatedBytes, keepsSize: true, cancellationToken);
+        if (allocatedBytes != 0)
+            error = await _fs.FallocateAsync(file.Ino, 0, allocatedBytes, keepsSize: true, cancellationToken);
         _open.SetAllocation(file, error == FsError.None ? allocatedBytes : 0);
-        (error, var emptied) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
+        if (allocatedBytes != 0 || emptied.Version == 0UL)
+            (error, emptied) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         return error != FsError.None ? StatusMap.Of(error) : await DescribeAsync(file, emptied, cancellationToken);
     }
 
@@ -362,6 +367,7 @@ internal sealed partial class WinFspOperations
             Dos = kept,
             IsDirectoryLink = isDirectoryLink,
             HasNeededEas = needed is not null,
+            HasExtras = list.Count > 0,
             EaBytes = extraBytes,
             NtDescriptor = rights.NtDescriptor,
             AccessAcl = rights.AccessAcl,
@@ -418,7 +424,7 @@ internal sealed partial class WinFspOperations
 
     // What takes all streams and extended attributes away, and sets these.
     private async ValueTask<(FsError Error, List<XattrChange> Xattrs)> ReplaceExtrasAsync(
-        ulong ino, InodeItem item, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
+        ulong ino, InodeTraits traits, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
     {
         var xattrs = new List<XattrChange>();
         foreach (var attribute in attributes)
@@ -429,15 +435,13 @@ internal sealed partial class WinFspOperations
 
         if (attributes.Count > 0)
             xattrs.Add(new XattrChange(NeededXattr, NeededEas.Update([], attributes)));
-        if (item.NextXattrId == 0UL)
+        if (!traits.HasExtras)
             return (FsError.None, xattrs);
         var (error, names) = await _fs.ListXattrsAsync(ino, cancellationToken);
         foreach (var listed in names)
         {
             byte[] name = listed.Name;
-            bool isExtra = StreamNames.IsOne(name) || ExtendedAttributes.IsOne(name)
-                || NeededEas.XattrName.SequenceEqual(name);
-            if (isExtra && !xattrs.Exists(xattr => xattr.Name.AsSpan().SequenceEqual(name)))
+            if (TraitCache.IsExtra(name) && !xattrs.Exists(xattr => xattr.Name.AsSpan().SequenceEqual(name)))
                 xattrs.Add(new XattrChange(name, null));
         }
 

@@ -50,11 +50,19 @@ internal sealed partial class WinFspOperations
     /// <summary>Finds out what a path leads to before it is opened.</summary>
     /// <returns>Attributes, and the descriptor where it is wanted; ObjectNameNotFound, ObjectPathNotFound; Reparse for
     /// a link on the way; FileIsOffline while the system would keep the open waiting.</returns>
-    public async ValueTask<Answer<SecurityFacts>> GetSecurityByNameAsync(
+    public ValueTask<Answer<SecurityFacts>> GetSecurityByNameAsync(
         string path, bool wantsDescriptor, CancellationToken cancellationToken)
     {
         if (Evictions.Find(path) is { } eviction)
-            return SecurityOf(eviction);
+            return new(SecurityOf(eviction));
+        return TryGetSecurity(path, wantsDescriptor, out var facts)
+            ? new(facts)
+            : GetSecuritySlowAsync(path, wantsDescriptor, cancellationToken);
+    }
+
+    private async ValueTask<Answer<SecurityFacts>> GetSecuritySlowAsync(
+        string path, bool wantsDescriptor, CancellationToken cancellationToken)
+    {
         byte[] name = RentName();
         var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
         bool isDotName = found.NameBytes > 0 && name[0] == '.';
@@ -92,7 +100,7 @@ internal sealed partial class WinFspOperations
     /// <param name="share">What programs of other nodes may do with it meanwhile.</param>
     /// <returns>The file; else as <see cref="GetSecurityByNameAsync"/>, and SharingViolation when the system would take
     /// it for another file that is open, or when an open on another node conflicts.</returns>
-    public async ValueTask<Answer<OpenedFile>> OpenAsync(
+    public ValueTask<Answer<OpenedFile>> OpenAsync(
         string path,
         OpenOptions options,
         AccessRights granted,
@@ -101,8 +109,21 @@ internal sealed partial class WinFspOperations
         FileShare share = ShareAll)
     {
         if (Has(options, OpenOptions.IsReparsePoint) && Evictions.Find(path) is { } eviction)
-            return await OpenForEvictionAsync(path, eviction, cancellationToken);
+            return OpenForEvictionAsync(path, eviction, cancellationToken);
         var bits = BitsOf(granted, share);
+        return bits == ShareBits.None && TryOpen(path, options, granted, processId, out var opened)
+            ? new(opened)
+            : OpenSlowAsync(path, options, granted, processId, bits, cancellationToken);
+    }
+
+    private async ValueTask<Answer<OpenedFile>> OpenSlowAsync(
+        string path,
+        OpenOptions options,
+        AccessRights granted,
+        int processId,
+        ShareBits bits,
+        CancellationToken cancellationToken)
+    {
         bool isAgain = false;
         for (int attempt = 1; ; attempt++)
         {
@@ -172,7 +193,6 @@ internal sealed partial class WinFspOperations
         int processId,
         CancellationToken cancellationToken)
     {
-        bool isDirectory = InodeAccess.IsDirectory(found.Item);
         byte[]? xattr = null;
         string spelled = found.Path;
         if (PathParts.StreamOf(path) is { IsEmpty: false } stream)
@@ -181,40 +201,15 @@ internal sealed partial class WinFspOperations
             if (missing != NtStatus.Success)
                 return missing;
             spelled = string.Concat(spelled.AsSpan(0, spelled.Length - stream.Length), StreamNames.NameOf(xattr));
-            isDirectory = false;
-        }
-        else if (!InodeAccess.IsSymlink(found.Item))
-        {
-            if (isDirectory && Has(options, OpenOptions.IsNoDirectory))
-                return NtStatus.FileIsADirectory;
-            if (!isDirectory && Has(options, OpenOptions.IsDirectory))
-                return NtStatus.NotADirectory;
-            if (!isDirectory && Has(options, OpenOptions.HasNoEaKnowledge))
-            {
-                var (error, traits) = await _traits.GetAsync(found.Ino, found.Item, cancellationToken);
-                if (error != FsError.None || traits.HasNeededEas)
-                    return error != FsError.None ? StatusMap.Of(error) : NtStatus.AccessDenied;
-            }
         }
 
-        // The system does not ask again before it deletes.
-        if (Has(options, OpenOptions.DeletesOnClose) && InodeAccess.IsRetained(found.Item))
-            return NtStatus.CannotDelete;
-        var file = new OpenFile
-        {
-            Ino = found.Ino,
-            Entry = entry,
-            IsDirectory = isDirectory,
-            IsLink = InodeAccess.IsSymlink(found.Item),
-            Stream = xattr,
-            Granted = granted,
-            IsWriteThrough = Has(options, OpenOptions.IsWriteThrough),
-            NeverRecalls = Has(options, OpenOptions.NeverRecalls)
-                || (Has(options, OpenOptions.HasBackupIntent) && Has(options, OpenOptions.IsReparsePoint)),
-            ProcessId = processId,
-            Path = spelled,
-            Key = KeyOf(found.Directory, spelled),
-        };
+        var (error, traits) = await _traits.GetAsync(found.Ino, found.Item, cancellationToken);
+        var refusal = error != FsError.None
+            ? StatusMap.Of(error)
+            : CheckOptions(found.Item, traits, isStream: xattr is not null, options);
+        if (refusal != NtStatus.Success)
+            return refusal;
+        var file = NewOpenFile(found, entry, xattr, spelled, options, granted, processId);
 
         // With its cache on, Windows does not query an open file again, so this answer must include preallocation.
         var (status, facts) = _options.IsCached
@@ -225,10 +220,58 @@ internal sealed partial class WinFspOperations
             status = await TakeNameAsync(file, cancellationToken);
         if (status != NtStatus.Success)
             return status;
+        return Opened(file, spelled, facts, _options.IsCached && !MayCache(found.Item, spelled));
+    }
+
+    private static NtStatus CheckOptions(in InodeItem item, InodeTraits traits, bool isStream, OpenOptions options)
+    {
+        if (!isStream && !InodeAccess.IsSymlink(item))
+        {
+            bool isDirectory = InodeAccess.IsDirectory(item);
+            if (isDirectory && Has(options, OpenOptions.IsNoDirectory))
+                return NtStatus.FileIsADirectory;
+            if (!isDirectory && Has(options, OpenOptions.IsDirectory))
+                return NtStatus.NotADirectory;
+            if (!isDirectory && Has(options, OpenOptions.HasNoEaKnowledge) && traits.HasNeededEas)
+                return NtStatus.AccessDenied;
+        }
+
+        // The system does not ask again before it deletes.
+        return Has(options, OpenOptions.DeletesOnClose) && InodeAccess.IsRetained(item)
+            ? NtStatus.CannotDelete
+            : NtStatus.Success;
+    }
+
+    private OpenFile NewOpenFile(
+        in FoundPath found,
+        VolumeEntry? entry,
+        byte[]? stream,
+        string path,
+        OpenOptions options,
+        AccessRights granted,
+        int processId) => new()
+        {
+            Ino = found.Ino,
+            Entry = entry,
+            IsDirectory = stream is null && InodeAccess.IsDirectory(found.ItemRef),
+            IsLink = InodeAccess.IsSymlink(found.ItemRef),
+            Stream = stream,
+            Granted = granted,
+            IsWriteThrough = Has(options, OpenOptions.IsWriteThrough),
+            NeverRecalls = Has(options, OpenOptions.NeverRecalls)
+                || (Has(options, OpenOptions.HasBackupIntent) && Has(options, OpenOptions.IsReparsePoint)),
+            ProcessId = processId,
+            Path = path,
+            Key = KeyOf(found.Directory, path),
+        };
+
+    // After the file was registered.
+    private OpenedFile Opened(OpenFile file, string path, FileFacts facts, bool isUncached)
+    {
         if (file.TakenBytes > facts.AllocatedBytes)
             facts = facts with { AllocatedBytes = file.TakenBytes };
         Elsewhere?.Watch(file.Ino);
-        return new OpenedFile(file, facts, spelled, _options.IsCached && !MayCache(found.Item, spelled));
+        return new OpenedFile(file, facts, path, isUncached);
     }
 
     // The system keeps contents by path, and writes them later: then every name must lead to the same ones, and every

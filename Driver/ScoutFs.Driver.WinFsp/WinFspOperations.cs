@@ -194,7 +194,10 @@ internal sealed partial class WinFspOperations : IDisposable
     private static void ReturnName(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
 
     /// <summary>Reads what Windows is told of an open file.</summary>
-    public async ValueTask<Answer<FileFacts>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken)
+    public ValueTask<Answer<FileFacts>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken) =>
+        TryGetFacts(file, out var facts) ? new(facts) : GetFactsSlowAsync(file, cancellationToken);
+
+    private async ValueTask<Answer<FileFacts>> GetFactsSlowAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
@@ -244,30 +247,46 @@ internal sealed partial class WinFspOperations : IDisposable
     }
 
     // What Windows is told of an inode; the directory is that of the name by which it was found.
-    private async ValueTask<Answer<FileFacts>> DescribeAsync(
+    private ValueTask<Answer<FileFacts>> DescribeAsync(
+        ulong ino, in InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken) =>
+        FindPlainTraits(ino, item) is { } traits
+            ? new(FactsOf(ino, item, traits, isDotName))
+            : DescribeSlowAsync(ino, item, directory, isDotName, cancellationToken);
+
+    private async ValueTask<Answer<FileFacts>> DescribeSlowAsync(
         ulong ino, InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken)
     {
         var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
+        if (!InodeAccess.IsSymlink(item))
+            return FactsOf(ino, item, traits, isDotName);
+        (error, byte[] target) = await _fs.ReadSymlinkAsync(ino, cancellationToken);
+        if (error != FsError.None)
+            return StatusMap.Of(error);
         uint tag = traits.ReparseData.IsEmpty
-            ? ReparsePoint.TagOf(item.Mode.Value)
-            : ReparsePoint.TagOf(traits.ReparseData.Span);
-        ulong size = InodeAccess.IsDirectory(item) ? 0 : item.Size.Value;
-        bool isDirectory = InodeAccess.IsDirectory(item);
-        if (InodeAccess.IsSymlink(item))
-        {
-            (error, byte[] target) = await _fs.ReadSymlinkAsync(ino, cancellationToken);
-            if (error != FsError.None)
-                return StatusMap.Of(error);
-            if (traits.ReparseData.IsEmpty)
-                tag = ReparsePoint.SymlinkTagOf(target, _options.SymlinkRoot);
-            isDirectory = traits.IsDirectoryLink
-                ?? await _links.LeadsToDirectoryAsync(directory, target, cancellationToken);
-            bool isOfLinux = traits.IsDirectoryLink is null && traits.LinkDataBytes == 0;
-            size = isDirectory ? 0 : isOfLinux ? (ulong)target.Length : ContentsOf(traits.LinkDataBytes);
-        }
+            ? ReparsePoint.SymlinkTagOf(target, _options.SymlinkRoot)
+            : TagOf(item, traits);
+        bool isDirectory = traits.IsDirectoryLink
+            ?? await _links.LeadsToDirectoryAsync(directory, target, cancellationToken);
+        bool isOfLinux = traits.IsDirectoryLink is null && traits.LinkDataBytes == 0;
+        ulong size = isOfLinux ? (ulong)target.Length : ContentsOf(traits.LinkDataBytes);
+        return FactsOf(ino, item, traits, isDotName, isDirectory, size, tag);
+    }
 
+    private static uint TagOf(in InodeItem item, InodeTraits traits) => traits.ReparseData.IsEmpty
+        ? ReparsePoint.TagOf(item.Mode.Value)
+        : ReparsePoint.TagOf(traits.ReparseData.Span);
+
+    // Not for symlinks.
+    private FileFacts FactsOf(ulong ino, in InodeItem item, InodeTraits traits, bool isDotName) =>
+        FactsOf(ino, item, traits, isDotName, InodeAccess.IsDirectory(item), item.Size, TagOf(item, traits));
+
+    private FileFacts FactsOf(
+        ulong ino, in InodeItem item, InodeTraits traits, bool isDotName, bool isDirectory, ulong size, uint tag)
+    {
+        if (isDirectory)
+            size = 0;
         return new FileFacts
         {
             Attributes = AttributesOf(item, traits, isDirectory, isDotName, tag != 0),

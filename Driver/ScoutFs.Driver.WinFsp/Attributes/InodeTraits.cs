@@ -35,6 +35,9 @@ internal sealed record InodeTraits(ulong Ino, uint Mode)
     /// <summary>Size of the extended attributes, as Windows counts it.</summary>
     public uint EaBytes { get; init; }
 
+    /// <summary>It has xattrs that an overwrite removes: streams, extended attributes or their flags.</summary>
+    public bool HasExtras { get; init; }
+
     /// <summary>At least one extended attribute has FILE_NEED_EA.</summary>
     public bool HasNeededEas { get; init; }
 

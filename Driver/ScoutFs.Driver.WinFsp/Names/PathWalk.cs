@@ -1,4 +1,5 @@
 using System;
+using System.Diagnostics.CodeAnalysis;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
@@ -12,6 +13,8 @@ namespace ScoutFs.Driver.WinFsp.Names;
 /// <summary>Where a path leads.</summary>
 internal readonly record struct FoundPath
 {
+    private readonly InodeItem _item;
+
     /// <summary>Success; ObjectNameNotFound when the last name alone is missing, ObjectPathNotFound for one before it;
     /// Reparse for a link on the way; else an error.</summary>
     public NtStatus Status { get; init; }
@@ -26,7 +29,11 @@ internal readonly record struct FoundPath
     public ulong Ino { get; init; }
 
     /// <summary>What was found; with ObjectNameNotFound the directory.</summary>
-    public InodeItem Item { get; init; }
+    public InodeItem Item { get => _item; init => _item = value; }
+
+    /// <summary>The same, without a copy.</summary>
+    [UnscopedRef]
+    public ref readonly InodeItem ItemRef => ref _item;
 
     /// <summary>Length of the last name on disk, which is in the caller's buffer.</summary>
     public int NameBytes { get; init; }
@@ -88,40 +95,38 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache trait
     /// <param name="isOpening">Takes what is found into use.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     public ValueTask<FoundPath> FollowAsync(
-        string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken) =>
-        TryFollow(path, buffer, isOpening, out var found)
-            ? new(found)
-            : FollowSlowAsync(path, buffer, isOpening, cancellationToken);
+        string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken)
+    {
+        if (TryFollow(path, isOpening) is not { } last)
+            return FollowSlowAsync(path, buffer, isOpening, cancellationToken);
+        last.Name.CopyTo(buffer);
+        return new(last.Found);
+    }
 
     /// <summary>As <see cref="FollowAsync"/>, for an existing name in its exact spelling that needs no wait.</summary>
-    /// <returns>False: nothing was taken into use; call <see cref="FollowAsync"/>.</returns>
-    public bool TryFollow(string path, byte[] buffer, bool isOpening, out FoundPath found)
+    /// <returns>The result, valid until this thread's next lookup. Null: nothing was taken into use.</returns>
+    public LastLookup? TryFollow(string path, bool isOpening)
     {
         var last = _last ??= new LastLookup();
         long hidingStamp = names.HidingStamp;
         if (last.Owner == _identity && last.HidingStamp == hidingStamp && last.Path == path
-            && fs.TryRepeatLookup(last.ChangeStamp, last.Found.Ino, isOpening))
+            && fs.TryRepeatLookup(last.ChangeStamp, last.Found.Ino, isOpening && last.IsFound))
         {
-            last.Name.AsSpan(0, last.Found.NameBytes).CopyTo(buffer);
-            found = last.Found;
-            return true;
+            return last.IsFound ? last : null;
         }
 
         long changeStamp = fs.ChangeStamp;
         int start = PathParts.NameStart(path);
         int end = PathParts.NameEnd(path, start);
-        if (end <= 1 || FindKept(path.AsSpan(0, start)) is not { } directory
-            || !names.TryFindExact(directory.Ino, path.AsSpan(start, end - start), buffer, isOpening, out var name))
-        {
-            found = default;
-            return false;
-        }
-
-        found = Join(path, directory, name);
+        if (end <= 1 || FindKept(path.AsSpan(0, start)) is not { } directory)
+            return null;
+        last.IsFound = names.TryFindExact(
+            directory.Ino, path.AsSpan(start, end - start), last.Buffer, isOpening, out var name);
         (last.Owner, last.Path, last.ChangeStamp, last.HidingStamp) = (_identity, path, changeStamp, hidingStamp);
-        last.Found = found;
-        buffer.AsSpan(0, name.NameBytes).CopyTo(last.Name);
-        return true;
+        if (!last.IsFound)
+            return null;
+        last.Found = Join(path, directory, name);
+        return last;
     }
 
     /// <summary>Finds the directory for a name that is surely new, which most are that are created.</summary>
@@ -247,13 +252,31 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache trait
         return (NtStatus.Success, directory);
     }
 
-    private sealed class LastLookup
+    /// <summary>The last lookup of a thread.</summary>
+    internal sealed class LastLookup
     {
-        public readonly byte[] Name = new byte[NameLookup.BufferBytes];
-        public object? Owner;
-        public string? Path;
-        public long ChangeStamp;
-        public long HidingStamp;
+        /// <summary>The result, if <see cref="IsFound"/>.</summary>
         public FoundPath Found;
+
+        /// <summary>Whether it found the name.</summary>
+        public bool IsFound { get; set; }
+
+        /// <summary>Holds <see cref="Name"/>.</summary>
+        public byte[] Buffer { get; } = new byte[NameLookup.BufferBytes];
+
+        /// <summary>The last name of the path, as on disk.</summary>
+        public ReadOnlySpan<byte> Name => Buffer.AsSpan(0, Found.NameBytes);
+
+        /// <summary>Identity of the walk.</summary>
+        public object? Owner { get; set; }
+
+        /// <summary>What was looked up.</summary>
+        public string? Path { get; set; }
+
+        /// <summary>The engine's stamp before the lookup.</summary>
+        public long ChangeStamp { get; set; }
+
+        /// <summary>The stamp of the case-fold indexes before the lookup.</summary>
+        public long HidingStamp { get; set; }
     }
 }

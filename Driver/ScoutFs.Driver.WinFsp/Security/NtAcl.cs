@@ -151,6 +151,12 @@ internal static class NtAcl
         return copy;
     }
 
+    /// <summary>Whether two values of the written version are equal, apart from the time of storing.</summary>
+    public static bool DifferInTimeOnly(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
+        left.Length == right.Length && left.Length >= DescriptorOffset && left[0] == WrittenVersion
+        && left[..TimeOffset].SequenceEqual(right[..TimeOffset])
+        && left[SystemHashOffset..].SequenceEqual(right[SystemHashOffset..]);
+
     private static bool IsFresh(
         ReadOnlySpan<byte> value, in InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl)
     {

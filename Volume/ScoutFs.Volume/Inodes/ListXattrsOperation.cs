@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
@@ -15,12 +16,17 @@ public readonly record struct ListedXattr(byte[] Name, uint Hash, ulong Id, int 
 {
     /// <summary>True when ordinary listings leave it out.</summary>
     public bool IsHidden => (XattrName.TagsOf(Name) & XattrTags.Hide) != 0;
+
+    /// <summary>The value, if the caller asked for it.</summary>
+    public byte[]? Value { get; init; }
 }
 
 /// <summary>Lists all xattrs of an inode in storage order.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="names">Receives them.</param>
-public struct ListXattrsOperation(ulong ino, List<ListedXattr> names) : IOperation
+/// <param name="wantsValue">Chooses by name those whose values are read too; null: none.</param>
+public struct ListXattrsOperation(ulong ino, List<ListedXattr> names, Func<byte[], bool>? wantsValue = null)
+    : IOperation
 {
     /// <summary>None, NotFound or Corrupt.</summary>
     public FsError Error { get; private set; }
@@ -40,7 +46,16 @@ public struct ListXattrsOperation(ulong ino, List<ListedXattr> names) : IOperati
                 return false;
             if (!isFound)
                 return true;
-            names.Add(new ListedXattr(name.ToArray(), xattr.Hash, xattr.Id, xattr.ValueBytes));
+            var listed = new ListedXattr(name.ToArray(), xattr.Hash, xattr.Id, xattr.ValueBytes);
+            if (wantsValue?.Invoke(listed.Name) == true)
+            {
+                listed = listed with { Value = new byte[xattr.ValueBytes] };
+                if (!Xattrs.ReadValue(context, inode, xattr, listed.Value, out error))
+                    return false;
+                Error = error;
+            }
+
+            names.Add(listed);
             hash = xattr.Hash;
             id = xattr.Id + 1;
         }

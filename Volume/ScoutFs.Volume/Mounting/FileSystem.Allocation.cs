@@ -137,26 +137,40 @@ public sealed partial class FileSystem
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>Blocks of 4 KiB. 0 if writes alone can have preallocated them, and if the extents cannot be read.
     /// </returns>
-    public ValueTask<ulong> CountPreallocatedAsync(ulong ino, in InodeItem item, CancellationToken cancellationToken)
+    public ValueTask<ulong> CountPreallocatedAsync(ulong ino, in InodeItem item, CancellationToken cancellationToken) =>
+        IsKnownToLackPreallocation(ino, item) ? default : CountPreallocatedSlowAsync(ino, item, cancellationToken);
+
+    /// <summary>Whether <see cref="CountPreallocatedAsync"/> would return 0 without a wait.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="item">The inode, just read.</param>
+    public bool IsKnownToLackPreallocation(ulong ino, in InodeItem item)
     {
-        const ulong oddMultiplier = 0x9e3779b97f4a7c15;
-        ulong hash = unchecked(ino * oddMultiplier) ^ item.Version.Value;
-        int slot = (int)(ino % (ulong)_withoutPreallocation.Length);
-        return !InodeAccess.IsRegular(item) || Volatile.Read(ref _withoutPreallocation[slot]) == hash
-            ? default
-            : CountPreallocatedAsync(ino, item, slot, hash, cancellationToken);
+        if (!InodeAccess.IsRegular(item) || Volatile.Read(ref PreallocationSlot(ino)) == HashOf(ino, item))
+            return true;
+        var batch = new CountBlocksOperation(ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
+        return _runner.TryRead(ref batch) && batch.NextBlock == EndOfBlocks
+            && Preallocated(ino, item, batch.UnwrittenBlocks) == 0;
     }
 
-    private async ValueTask<ulong> CountPreallocatedAsync(
-        ulong ino, InodeItem item, int slot, ulong hash, CancellationToken cancellationToken)
+    private static ulong HashOf(ulong ino, in InodeItem item) => unchecked(ino * 0x9e3779b97f4a7c15) ^ item.Version;
+
+    private ref ulong PreallocationSlot(ulong ino) =>
+        ref _withoutPreallocation[(int)ino & (_withoutPreallocation.Length - 1)];
+
+    private async ValueTask<ulong> CountPreallocatedSlowAsync(
+        ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
         var (error, _, unwritten) = await CountBlocksAsync(
             ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false, cancellationToken);
-        if (error != FsError.None)
-            return 0;
+        return error != FsError.None ? 0 : Preallocated(ino, item, unwritten);
+    }
+
+    // Remembers a result of 0.
+    private ulong Preallocated(ulong ino, in InodeItem item, ulong unwritten)
+    {
         if (unwritten > DataPort.MaxBlocksAhead(item, _mount.Data.Policy.PreallocBlocks))
             return unwritten;
-        Volatile.Write(ref _withoutPreallocation[slot], hash);
+        Volatile.Write(ref PreallocationSlot(ino), HashOf(ino, item));
         return 0;
     }
 

@@ -56,11 +56,17 @@ public sealed partial class FileSystem : IDisposable
     /// <summary>Reads an inode.</summary>
     /// <returns>None, NotFound, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(ulong ino, CancellationToken cancellationToken)
+        => TryGetAttributes(ino, out var item)
+            ? new((FsError.None, item))
+            : GetAttributesSlowAsync(ino, cancellationToken);
+
+    /// <summary>Reads an inode that exists, if that needs no wait.</summary>
+    public bool TryGetAttributes(ulong ino, out InodeItem item)
     {
         var operation = new GetInodeOperation(ino);
-        return _runner.TryRead(ref operation)
-            ? new((operation.Error, operation.Item))
-            : GetAttributesSlowAsync(ino, cancellationToken);
+        bool isRead = _runner.TryRead(ref operation) && operation.Error == FsError.None;
+        item = operation.Item;
+        return isRead;
     }
 
     /// <summary>Looks a name up.</summary>
@@ -368,11 +374,14 @@ public sealed partial class FileSystem : IDisposable
     }
 
     /// <summary>Lists xattrs, hidden ones too.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="wantsValue">Chooses by name those whose values are read in the same step; null: none.</param>
     public async ValueTask<(FsError Error, List<ListedXattr> Names)> ListXattrsAsync(
-        ulong ino, CancellationToken cancellationToken)
+        ulong ino, CancellationToken cancellationToken, Func<byte[], bool>? wantsValue = null)
     {
         var names = new List<ListedXattr>();
-        var (error, _) = await _runner.RunAsync(new ListXattrsOperation(ino, names), cancellationToken);
+        var (error, _) = await _runner.RunAsync(new ListXattrsOperation(ino, names, wantsValue), cancellationToken);
         return (error, names);
     }
 
