@@ -17,6 +17,9 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>Guarded by the gate.</remarks>
 public sealed class DataPort : IDisposable
 {
+    /// <summary>Default of the mount option data_prealloc_blocks: 8 MiB.</summary>
+    public const ulong DefaultPreallocBlocks = 2048;
+
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     private readonly OperationRunner _runner;

@@ -5,7 +5,6 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Volume.Offline;
 
@@ -128,7 +127,7 @@ public sealed class VolumeFinder
     private async ValueTask<bool> IsPreallocatedAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken)
     {
         const int pageExtents = 256;
-        ulong most = DataPort.MaxBlocksAhead(inode, new MountOptions().DataPreallocBlocks);
+        ulong most = DataPort.MaxBlocksAhead(inode, DataPort.DefaultPreallocBlocks);
         ulong from = DataPort.BlocksOf(inode.Size);
         ulong blocks = 0;
         var page = new List<FileExtent>();
