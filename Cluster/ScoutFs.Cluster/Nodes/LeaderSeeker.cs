@@ -103,15 +103,38 @@ internal sealed class LeaderSeeker : IDisposable
 
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connected = connected;
-        using var patience = new CancellationTokenSource(_parts.Timing.ConnectAttempt, _parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         _isLinux = !leader.IsInCluster;
-        error = _isLinux
-            ? await _parts.Network.ConnectToLinuxAsync(_channel, leader.Slot, both.Token)
-            : await _parts.Network.ConnectAsync(_channel, leader.Slot, both.Token);
+        error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
         _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
         _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
         return error == FsError.None ? connected.Task : null;
+    }
+
+    // A slow handshake gets the whole timeout, unless another leader is elected during it.
+    private async ValueTask<FsError> ConnectAsync(QuorumSlot slot, ulong term, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(_parts.Timing.ConnectAttempt, _parts.Time);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var connecting = _isLinux
+            ? _parts.Network.ConnectToLinuxAsync(_channel, slot, abort.Token).AsTask()
+            : _parts.Network.ConnectAsync(_channel, slot, abort.Token).AsTask();
+        while (!await EndsSoonAsync(connecting, abort.Token) && !abort.IsCancellationRequested)
+        {
+            var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            if (error != FsError.None || !snapshot.TryFindLeader(out var leader) || leader.Term != term)
+                timeout.CancelAfter(TimeSpan.Zero);
+        }
+
+        return await connecting;
+    }
+
+    // False: it is time to check whether the leader has a successor.
+    private async ValueTask<bool> EndsSoonAsync(Task task, CancellationToken cancellationToken)
+    {
+        using var interval = new CancellationTokenSource(SuccessorLook, _parts.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(interval.Token, cancellationToken);
+        _ = await task.OrCancelledAsync(either.Token);
+        return task.IsCompleted;
     }
 
     private async ValueTask<string> FindObstacleAsync(QuorumSnapshot snapshot, CancellationToken cancellationToken)
@@ -137,10 +160,7 @@ internal sealed class LeaderSeeker : IDisposable
     {
         while (_isLinux && !end.IsCompleted && !cancellationToken.IsCancellationRequested)
         {
-            using var pause = new CancellationTokenSource(SuccessorLook, _parts.Time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(pause.Token, cancellationToken);
-            _ = await end.OrCancelledAsync(either.Token);
-            if (end.IsCompleted)
+            if (await EndsSoonAsync(end, cancellationToken))
                 return;
             var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
             bool hasLeader = snapshot.TryFindLeader(out var leader) && error == FsError.None;

@@ -88,5 +88,5 @@ public sealed record NodeTiming
     public TimeSpan Connect { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How long an attempt to connect may take.</summary>
-    public TimeSpan ConnectAttempt { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan ConnectAttempt { get; init; } = TimeSpan.FromSeconds(5);
 }

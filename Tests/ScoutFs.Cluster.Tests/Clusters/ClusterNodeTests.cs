@@ -42,6 +42,22 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
+    public void Mount_WhenHandshakesTakeSeconds_Connects()
+    {
+        var cluster = new SimCluster(1);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            cluster.Network.Handshake = TimeSpan.FromSeconds(3);
+            var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
+            ulong ino = await nodes[0].CreateAsync("f");
+            Assert.That(await nodes[1].LookUpAsync("f"), Is.EqualTo(ino));
+            await cluster.UnmountAsync();
+            Assert.That(cluster.Fences, Is.Empty);
+        });
+    }
+
+    [Test]
     public void Contents_WrittenByTurns_AreReadByTheOthers([Range(1, 8)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);

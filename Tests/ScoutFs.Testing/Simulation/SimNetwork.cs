@@ -60,6 +60,9 @@ public sealed class SimNetwork
     /// </summary>
     public int LatePerMille { get; set; }
 
+    /// <summary>How long the handshake of a connection takes; a caller that gives up earlier gets none.</summary>
+    public TimeSpan Handshake { get; set; }
+
     /// <summary>Ends all connections of a node; new ones can be made.</summary>
     public void Break(SimPeer node)
     {
@@ -212,8 +215,11 @@ public sealed class SimPeer : INodeNetwork
         LeaderChannel mount, QuorumSlot leader, bool isLinux, CancellationToken cancellationToken)
     {
         var answered = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _network.Schedule(_network.DrawDelay(), () =>
+        _network.Schedule(_network.DrawDelay() + _network.Handshake.Ticks, () =>
         {
+            if (_network.Handshake != TimeSpan.Zero && cancellationToken.IsCancellationRequested)
+                return;
+
             // A node that is not there refuses; over a cut nobody answers.
             if (_network.Find(leader) is not { } peer)
                 answered.TrySetResult(FsError.Io);
