@@ -17,15 +17,14 @@ internal static partial class WinFspMessages
         LogLevel.Warning,
         "WinFsp {Release} has known vulnerabilities (CVE-2026-3006, CVE-2026-7162) and can deadlock when a change "
         + "notification races with a rename. Notifications are therefore off: directory watchers and mapped files do "
-        + "not see changes by archive agents or other nodes. Upgrade to WinFsp 2.2 (Beta 2 or later) from "
-        + "https://winfsp.dev")]
+        + "not see changes by archive agents or other nodes. Upgrade to WinFsp 2.2 or later from https://winfsp.dev")]
     public static partial void WinFspVulnerable(this ILogger log, WinFspRelease release);
 
     [LoggerMessage(
         1011,
         LogLevel.Warning,
-        "{MountPoint} is mounted without kernel_cache, which needs change notifications. Upgrade to WinFsp 2.2 (Beta 2 "
-        + "or later) to use it")]
+        "{MountPoint} is mounted without kernel_cache, which needs change notifications. Upgrade to WinFsp 2.2 or "
+        + "later to use it")]
     public static partial void KernelCacheDisabled(this ILogger log, string mountPoint);
 
     [LoggerMessage(3104, LogLevel.Warning, "{Path} was to be deleted and stays: {Status}")]
