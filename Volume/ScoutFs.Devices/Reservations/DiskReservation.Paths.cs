@@ -134,7 +134,7 @@ public sealed partial class DiskReservation
             return new(ReservationState.Held);
         string outlook = _gate is not null
             ? "Such a path is registered when it returns."
-            : "If such a path comes back and is used, this node is cut off: mount again as soon as all paths are "
+            : "If such a path comes back and is used, this node is isolated: mount again as soon as all paths are "
                 + "there.";
         return new(
             ReservationState.Held,

@@ -391,7 +391,7 @@ public sealed partial class DiskReservation : IDisposable
     }
 
     private ReservationAnswer Lost() =>
-        Lose($"Other nodes have removed this one's registration on {Name}: they have cut it off.");
+        Lose($"Other nodes have removed this one's registration on {Name}: it was fenced.");
 
     // Final, even if the key turns up again.
     private ReservationAnswer Lose(string text)
