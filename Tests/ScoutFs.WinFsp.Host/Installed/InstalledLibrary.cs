@@ -45,6 +45,9 @@ internal static unsafe class InstalledLibrary
         string? folder = Path.GetDirectoryName(typeof(InstalledLibrary).Assembly.Location);
         if (!OperatingSystem.IsWindows() || folder is null)
             return false;
+
+        // A process sees the drive that it mounts, as on Windows. The DLL finds the mount point, which is taken by now.
+        _ = NativeLibrary.Load(Path.Combine(folder, "drive-redirect.dll"));
         IntPtr library = NativeLibrary.Load(Path.Combine(folder, FileName));
         var connect = (delegate* unmanaged<void*, void*, void*, void>)NativeLibrary.GetExport(
             library, "SimulatedWinFspConnect");

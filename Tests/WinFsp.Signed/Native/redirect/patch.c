@@ -1,10 +1,13 @@
-// Installs the hooks when the DLL is loaded. No other thread of the program runs at that time.
+// Installs the hooks when the DLL is loaded. Other threads may be running: a process that mounts a drive loads it too.
 
 #include "redirect.h"
 #include <stdio.h>
 #include <string.h>
 
-enum { STUB_BYTES = 32, EXIT_NOT_SIMULATED = 99 };
+enum { STUB_BYTES = 32, THIRD_AT = 8, EXIT_NOT_SIMULATED = 99 };
+
+NTSTATUS NTAPI NtAllocateVirtualMemory(
+    HANDLE process, void **address, ULONG_PTR highest_address, SIZE_T *size, ULONG type, ULONG protection);
 
 void not_simulated(const char *format, ...)
 {
@@ -27,30 +30,36 @@ void *allocate(size_t bytes)
     return memory;
 }
 
-static void overwrite(void *target, const void *bytes, size_t length)
+// Replaces 8 aligned bytes atomically.
+static void overwrite(void *target, LONG64 value)
 {
     DWORD protection;
-    if (!VirtualProtect(target, length, PAGE_EXECUTE_READWRITE, &protection))
+    if (!VirtualProtect(target, sizeof(value), PAGE_EXECUTE_READWRITE, &protection))
         not_simulated("cannot patch the memory at %p: error %lu.", target, GetLastError());
-    memcpy(target, bytes, length);
-    VirtualProtect(target, length, protection, &protection);
+    InterlockedExchange64(target, value);
+    VirtualProtect(target, sizeof(value), protection, &protection);
 }
 
-// A system call stub has no relative address that leaves it, so a copy of it is the original function.
+// A system call stub has no relative address that leaves it, so a copy of it is the original function. Only its third
+// instruction is replaced, so that no thread can be in the middle of the change.
 void patch_system_call(const char *name, void *hook, void **real)
 {
-    // mov r10, rcx; mov eax, number
-    static const BYTE start[] = { 0x4C, 0x8B, 0xD1, 0xB8 };
+    // mov r10, rcx; mov eax, number; test byte [address], 1
+    static const BYTE first[] = { 0x4C, 0x8B, 0xD1, 0xB8 }, third[] = { 0xF6, 0x04, 0x25 };
     BYTE *stub = (BYTE *)GetProcAddress(GetModuleHandleA("ntdll"), name);
-    BYTE *copy = VirtualAlloc(NULL, STUB_BYTES, MEM_COMMIT | MEM_RESERVE, PAGE_EXECUTE_READWRITE);
-    if (!stub || !copy || memcmp(stub, start, sizeof(start)) != 0)
+    if (!stub || (ULONG_PTR)stub % THIRD_AT != 0 || memcmp(stub, first, sizeof(first)) != 0 ||
+        memcmp(stub + THIRD_AT, third, sizeof(third)) != 0)
         not_simulated("%s of this Wine is not a system call stub as in Wine 10.", name);
-    *real = memcpy(copy, stub, STUB_BYTES);
 
-    // mov rax, hook; jmp rax
-    BYTE jump[12] = { 0x48, 0xB8, [10] = 0xFF, 0xE0 };
-    memcpy(jump + 2, &hook, sizeof(hook));
-    overwrite(stub, jump, sizeof(jump));
+    struct { BYTE code[STUB_BYTES]; void *hook; } *low = NULL;
+    SIZE_T size = sizeof(*low);
+    if (NtAllocateVirtualMemory(
+            GetCurrentProcess(), (void **)&low, MAXLONG, &size, MEM_COMMIT | MEM_RESERVE, PAGE_EXECUTE_READWRITE) < 0)
+        not_simulated("no memory below 2 GiB for the hook of %s.", name);
+    *real = memcpy(low->code, stub, STUB_BYTES);
+    low->hook = hook;
+    // jmp [32-bit address]
+    overwrite(stub + THIRD_AT, 0x2524FF | (LONG64)&low->hook << 24);
 }
 
 // The export of Wine's kernel32 jumps to kernelbase through the import table. Replacing that entry also covers the
@@ -65,7 +74,7 @@ void patch_function(const char *name, void *hook, void **real)
     LONG *distance = (LONG *)(thunk + sizeof(start));
     void **entry = (void **)((BYTE *)(distance + 1) + *distance);
     *real = *entry;
-    overwrite(entry, &hook, sizeof(hook));
+    overwrite(entry, (LONG64)hook);
 }
 
 BOOL WINAPI DllMain(HINSTANCE module, DWORD reason, void *reserved)
@@ -76,9 +85,9 @@ BOOL WINAPI DllMain(HINSTANCE module, DWORD reason, void *reserved)
     find_drives();
     hook_handles();
     hook_completion();
+    hook_sections();
     hook_names();
     hook_files();
-    hook_sections();
     hook_win32();
     hook_streams();
     return TRUE;
