@@ -56,7 +56,7 @@ public sealed class DataPort : IDisposable
     /// <param name="item">The inode.</param>
     /// <param name="preallocBlocks">The mount option data_prealloc_blocks.</param>
     public static ulong MaxBlocksAhead(in InodeItem item, ulong preallocBlocks) =>
-        Math.Min(item.OnlineBlocks + item.OfflineBlocks, preallocBlocks);
+        Math.Min(Math.Max(item.OnlineBlocks + item.OfflineBlocks, BlocksOf(item.Size)), preallocBlocks);
 
     /// <summary>Whether quota rules allow the file more data (archive §10.8). False: attempt again.</summary>
     /// <param name="context">The running operation.</param>
