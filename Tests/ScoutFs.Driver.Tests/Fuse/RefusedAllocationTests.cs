@@ -60,6 +60,19 @@ internal sealed class RefusedAllocationTests : MountedFixture
     }
 
     [Test]
+    public async Task ZeroRange_ThatFailsWhileItAllocates_KeepsTheData([Values] bool keepsSize)
+    {
+        ulong ino = await MakeFileAsync("f", Random(8192));
+        ulong free = await FreeBlocksAsync();
+        using var interrupt = new CancellationTokenSource();
+        ((InterruptingDevice)Meta).Interrupt = interrupt;
+        var error = await Fs.ZeroAsync(ino, 0, free / 3 * Block, keepsSize, interrupt.Token);
+        Assert.That(error, Is.EqualTo(FsError.Cancelled));
+        Assert.That(await ContentsAsync(ino), Is.EqualTo(Random(8192)));
+        Assert.That(await FreeBlocksAsync(), Is.EqualTo(free));
+    }
+
+    [Test]
     public async Task Preallocation_LeftByACrash_IsFoundOffline()
     {
         ulong written = await MakeFileAsync("written", Random(4 * 4096));

@@ -162,9 +162,14 @@ public static class FileExtents
         PutItem(context, inode, merged);
     }
 
-    /// <summary>Frees all blocks of a range whose extents are known, and makes it a hole.</summary>
+    /// <summary>Frees the blocks of a range whose extents are known: all, or all but unwritten ones.</summary>
     public static void FreeRange(
-        OperationContext context, ref InodeHandle inode, ulong start, ulong end, DataBuffers buffers)
+        OperationContext context,
+        ref InodeHandle inode,
+        ulong start,
+        ulong end,
+        DataBuffers buffers,
+        bool keepsUnwritten = false)
     {
         while (start < end)
         {
@@ -174,7 +179,8 @@ public static class FileExtents
                 return;
             var part = extent.Slice(Math.Max(start, extent.Start), Math.Min(end, extent.End));
             start = part.End;
-            Free(context, ref inode, part, buffers);
+            if (!keepsUnwritten || !part.IsUnwritten || part.IsOffline)
+                Free(context, ref inode, part, buffers);
         }
     }
 

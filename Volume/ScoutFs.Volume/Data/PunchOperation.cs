@@ -17,10 +17,11 @@ namespace ScoutFs.Volume.Data;
 /// <param name="offset">First byte of the whole range.</param>
 /// <param name="end">Byte behind the whole range.</param>
 /// <param name="fromBlock">First block that earlier batches left; 0: there was none.</param>
+/// <param name="keepsUnwritten">Unwritten extents, which read as zeros already, stay allocated.</param>
 /// <param name="now">Time of the call.</param>
 /// <param name="data">The mount's data side.</param>
 public struct PunchOperation(
-    ulong ino, ulong offset, ulong end, ulong fromBlock, Timespec now, DataPort data) : IOperation
+    ulong ino, ulong offset, ulong end, ulong fromBlock, bool keepsUnwritten, Timespec now, DataPort data) : IOperation
 {
     private const int BatchExtents = 32;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -78,7 +79,7 @@ public struct PunchOperation(
         var before = inode.Item;
         data.ClearPart(context, inode, head.From, head.End);
         data.ClearPart(context, inode, tail.From, tail.End);
-        FileExtents.FreeRange(context, ref inode, first, stop, data.Buffers);
+        FileExtents.FreeRange(context, ref inode, first, stop, data.Buffers, keepsUnwritten);
         inode.Item.DataVersion = inode.Item.DataVersion + 1;
         inode.Item.Mtime = inode.Item.Ctime = now;
         InodeAccess.Store(context, ref inode, changesData: true);

@@ -60,8 +60,8 @@ public sealed partial class FileSystem
     }
 
     /// <summary>Makes a range of a file read as zeros, and keeps blocks allocated for it.</summary>
-    /// <remarks>Checks space and quota first. If another writer takes the space after that check, the range reads as
-    /// zeros and the call fails with NoSpace.</remarks>
+    /// <remarks>Allocates the holes first, so a refusal keeps the data. Once the data is gone the call succeeds, even
+    /// if other writers have taken the space that was to replace its blocks.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; 0 does nothing.</param>
@@ -71,13 +71,30 @@ public sealed partial class FileSystem
     public async ValueTask<FsError> ZeroAsync(
         ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
     {
-        var error = await CheckAllocationAsync(ino, offset, length, cancellationToken);
+        var error = await FallocateAsync(ino, offset, length, keepsSize: true, cancellationToken);
         if (error == FsError.None)
-            error = await PunchAsync(ino, offset, length, cancellationToken);
-        return error != FsError.None
+            error = await ClearAsync(ino, offset, length, keepsUnwritten: true, cancellationToken);
+        if (error != FsError.None)
+            return error;
+        error = await FallocateAsync(ino, offset, length, keepsSize, CancellationToken.None);
+        if (error is not (FsError.NoSpace or FsError.QuotaExceeded))
+            return error;
+        (error, var item) = await GetAttributesAsync(ino, CancellationToken.None);
+        return error != FsError.None || keepsSize || item.Size >= offset + length
             ? error
-            : await FallocateAsync(ino, offset, length, keepsSize, cancellationToken);
+            : (await TruncateAsync(ino, offset + length, CancellationToken.None)).Error;
     }
+
+    /// <summary>Makes a range of a file read as zeros, and gives its blocks back.</summary>
+    /// <remarks>Runs in transactions of bounded size: after a device error, the finished ones stay.</remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="length">Bytes; 0 does nothing. The size stays.</param>
+    /// <param name="cancellationToken">Ends a wait, until the first data is gone.</param>
+    /// <returns>None; Invalid for a range that wraps, FileTooLarge; IsDirectory, NotPermitted, NotFound, Corrupt,
+    /// Io.</returns>
+    public ValueTask<FsError> PunchAsync(ulong ino, ulong offset, ulong length, CancellationToken cancellationToken) =>
+        ClearAsync(ino, offset, length, keepsUnwritten: false, cancellationToken);
 
     /// <summary>Checks whether <see cref="FallocateAsync"/> could succeed now; changes and reserves nothing.</summary>
     /// <returns>As <see cref="FallocateAsync"/>.</returns>
@@ -150,6 +167,27 @@ public sealed partial class FileSystem
         var batch = new CountBlocksOperation(ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
         return _runner.TryRead(ref batch) && batch.NextBlock == EndOfBlocks
             && Preallocated(ino, item, batch.UnwrittenBlocks) == 0;
+    }
+
+    private async ValueTask<FsError> ClearAsync(
+        ulong ino, ulong offset, ulong length, bool keepsUnwritten, CancellationToken cancellationToken)
+    {
+        if (length == 0)
+            return FsError.None;
+        if (Wraps(offset, length))
+            return FsError.Invalid;
+        ulong end = offset + length;
+        if (end > long.MaxValue)
+            return FsError.FileTooLarge;
+        var now = Now;
+        for (ulong fromBlock = 0; ; cancellationToken = CancellationToken.None)
+        {
+            var (error, done) = await _runner.RunAsync(
+                new PunchOperation(ino, offset, end, fromBlock, keepsUnwritten, now, _mount.Data), cancellationToken);
+            if (error != FsError.None || done.IsDone)
+                return error;
+            fromBlock = done.NextBlock;
+        }
     }
 
     private static ulong HashOf(ulong ino, in InodeItem item) => unchecked(ino * 0x9e3779b97f4a7c15) ^ item.Version;

@@ -326,35 +326,6 @@ public sealed partial class FileSystem : IDisposable
     public bool WouldMoveAccessTime(in InodeItem item) => InodeAccess.IsRegular(item) && item.OnlineBlocks != 0UL
         && _mount.Options.AccessTimes != AccessTimeRule.Never && AccessTimes.IsDue(item, Now);
 
-    /// <summary>Makes a range of a file read as zeros, and gives its blocks back.</summary>
-    /// <remarks>Goes in transactions of bounded size: after an error, what was done before stays done.</remarks>
-    /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; 0 does nothing. The size stays.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None; Invalid for a range that wraps, FileTooLarge; IsDirectory, NotPermitted, NotFound, Corrupt,
-    /// Io.</returns>
-    public async ValueTask<FsError> PunchAsync(
-        ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
-    {
-        if (length == 0)
-            return FsError.None;
-        if (Wraps(offset, length))
-            return FsError.Invalid;
-        ulong end = offset + length;
-        if (end > long.MaxValue)
-            return FsError.FileTooLarge;
-        var now = Now;
-        for (ulong fromBlock = 0; ;)
-        {
-            var (error, done) = await _runner.RunAsync(
-                new PunchOperation(ino, offset, end, fromBlock, now, _mount.Data), cancellationToken);
-            if (error != FsError.None || done.IsDone)
-                return error;
-            fromBlock = done.NextBlock;
-        }
-    }
-
     /// <summary>Finds the next data or hole from a byte on.</summary>
     /// <returns>None; PastEnd when there is none; NotFound, Invalid, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, ulong Offset)> SeekAsync(
