@@ -27,6 +27,8 @@ internal sealed class CliEmptyOperandTests
             ["reservation", "join", "META", "DATA"],
             ["reservation", "fence", "META", "DATA", "MOUNT", "ADDRESS"],
             ["reservation", "leave", "META", "DATA"],
+            ["reservation", "show", "META", "DATA"],
+            ["reservation", "clear", "META", "DATA"],
             ["cluster", "test", "META", "DATA"],
             ["cluster", "sessions", "DIR"],
             ["cluster", "move-leader", "DIR"],
