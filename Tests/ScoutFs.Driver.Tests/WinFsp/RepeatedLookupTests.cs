@@ -1,3 +1,4 @@
+using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp;
@@ -14,10 +15,20 @@ internal sealed class RepeatedLookupTests : WinFspFixture
     public async Task Open_AfterTheAccessCheck_SearchesNoItemsAsync()
     {
         await CheckNewFileAsync();
-        long lookups = Node.Mount.Counters[Counter.ItemLookup];
-        var file = await OpenCheckedAsync();
-        Assert.That(Node.Mount.Counters[Counter.ItemLookup], Is.EqualTo(lookups));
-        Assert.That(Fs.IsInUse(file.File.Ino), Is.True);
+
+        // The counter is the whole mount's, and its background work looks items up now and then.
+        long fewest = long.MaxValue;
+        for (int attempt = 0; attempt < 100 && fewest > 0; attempt++)
+        {
+            Assert.That(await ExistsAsync(@"\a"), Is.EqualTo(NtStatus.Success));
+            long lookups = Node.Mount.Counters[Counter.ItemLookup];
+            var file = await OpenCheckedAsync();
+            fewest = Math.Min(fewest, Node.Mount.Counters[Counter.ItemLookup] - lookups);
+            Assert.That(Fs.IsInUse(file.File.Ino), Is.True);
+            Windows.Close(file.File);
+        }
+
+        Assert.That(fewest, Is.Zero);
     }
 
     [Test]
