@@ -57,14 +57,15 @@ public sealed class ClusterMachineTests
     [Test]
     public void FailedFlushes_OfACacheThatAllNodesWriteTo_LoseWhatIsKeptWithout()
     {
-        var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1 };
+        var options = new ClusterOptions { HasFaults = true, CountRounds = 1, FailFlushPerMille = 150 };
         var cached = new ClusterMachine(options with { Cache = SimCache.Shared });
         var direct = new ClusterMachine(options with { Cache = SimCache.WrittenThrough });
 
-        // One of some hundred seeds does; the first of these, as long as the nodes take the same steps.
-        int lost = Enumerable.Range(526, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
+        // Flushes fail so often that an early seed loses data, whatever steps the nodes take.
+        int lost = Enumerable.Range(1, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
 
         Assert.That(lost, Is.Not.Zero);
+        TestContext.Out.WriteLine($"seed {lost}: {cached.Run((ulong)lost).Failure?.Split('\n')[0]}");
         Assert.That(direct.Run((ulong)lost).Failure, Is.Null);
     }
 

@@ -41,6 +41,9 @@ public sealed record ClusterOptions
 
     /// <summary>Nodes die, and networks fail, while the callers work.</summary>
     public bool HasFaults { get; init; }
+
+    /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
+    public int? FailFlushPerMille { get; init; }
 }
 
 /// <summary>Lets programs work on several nodes that share a volume, and compares every answer with a model.</summary>
@@ -308,7 +311,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                 World.Network.LossPerMille = _prng.NextInt32(3) == 0 ? _prng.NextInt32(500) : 0;
                 World.Network.LatePerMille = _prng.NextInt32(3) == 0 ? _prng.NextInt32(500) : 0;
                 World.FailFencePerMille = _prng.NextInt32(4) == 0 ? 300 : 0;
-                World.Faults.FailFlushPerMille = _prng.NextInt32(4) == 0 ? 50 : 0;
+                World.Faults.FailFlushPerMille = _options.FailFlushPerMille ?? (_prng.NextInt32(4) == 0 ? 50 : 0);
                 if (_prng.NextInt32(2) == 0)
                     World.Ambush(_prng.NextInt32(_prng.NextInt32(2) == 0 ? 8 : 100), Strike);
                 switch (_prng.NextInt32(10))
