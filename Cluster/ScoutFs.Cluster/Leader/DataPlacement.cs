@@ -1,9 +1,7 @@
 using System;
-using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
@@ -15,14 +13,8 @@ namespace ScoutFs.Cluster.Leader;
 /// </remarks>
 internal static class DataPlacement
 {
-    // Data blocks below which a mount is short of them: 1 GiB.
-    private const ulong RefillBelow = 262144;
-
-    /// <summary>Data blocks that a mount then has at most: 4 GiB.</summary>
+    /// <summary>Data blocks that a mount has at most after a refill: 4 GiB.</summary>
     public const ulong Target = 1048576;
-
-    // 256 MiB: what a mount has used up is replaced in portions, by blocks that were freed meanwhile if there are some.
-    private const ulong PortionBlocks = 65536;
 
     /// <summary>Zone size in blocks that the options ask for, 0: none.</summary>
     public static ulong ZoneBlocksOf(in VolumeOptions options) =>
@@ -30,26 +22,10 @@ internal static class DataPlacement
             ? 0
             : options.Values[VolumeOptions.DataAllocZoneBlocks];
 
-    /// <summary>Data blocks that a mount of this volume then has: on a small one that several nodes share, the first
-    /// must not take what the others need.</summary>
-    public static ulong TargetOf(in SuperBlock super)
-    {
-        int slots = BitOperations.PopCount(QuorumSlot.MaskOf(super.QuorumConfig));
-        return slots < 2 ? Target : Math.Clamp(super.TotalDataBlocks / ((ulong)slots + 1), PortionBlocks, Target);
-    }
-
-    /// <summary>Whether a mount gets more.</summary>
-    public static bool IsDue(in SuperBlock super, in LogTrees log) =>
-        log.DataAvail.TotalLen + Math.Min(PortionBlocks, TargetOf(super) / 4) <= TargetOf(super);
-
-    /// <summary>Whether a mount is short of data blocks.</summary>
-    public static bool IsLow(in SuperBlock super, in LogTrees log) =>
-        log.DataAvail.TotalLen < Math.Min(RefillBelow, TargetOf(super) / 4);
-
-    /// <summary>Moves free extents to a log tree, as far as the budget goes.</summary>
+    /// <summary>Moves free extents to a log tree until it has the target, as far as the budget goes.</summary>
     /// <returns>None and the log tree, which the caller stores; NoSpace; or a read error.</returns>
     public static async ValueTask<(FsError Error, LogTrees Log)> FillAsync(
-        LeaderTransaction transaction, LogTrees log, int budgetBlocks)
+        LeaderTransaction transaction, LogTrees log, ulong target, int budgetBlocks)
     {
         ulong zoneBlocks = ZoneBlocksOf(transaction.Super.VolumeOptions);
         int floor = transaction.RemainingBlocks - budgetBlocks;
@@ -57,16 +33,15 @@ internal static class DataPlacement
         if (zoneBlocks != 0)
         {
             var (exclusive, vacant) = ClassOf(transaction, log.Rid, zoneBlocks);
-            (error, log) = await FillFromAsync(transaction, log, exclusive, zoneBlocks, floor);
+            (error, log) = await FillFromAsync(transaction, log, exclusive, zoneBlocks, target, floor);
             if (error == FsError.None)
-                (error, log) = await FillFromAsync(transaction, log, vacant, zoneBlocks, floor);
+                (error, log) = await FillFromAsync(transaction, log, vacant, zoneBlocks, target, floor);
         }
 
-        while (error == FsError.None && Wants(transaction, log, floor))
+        while (error == FsError.None && Wants(transaction, log, target, floor))
         {
             (error, var from, var taken) = await transaction.Extents.TakeEarlyAsync(
-                transaction.Super.DataAlloc, TargetOf(transaction.Super) - log.DataAvail.TotalLen,
-                CancellationToken.None);
+                transaction.Super.DataAlloc, target - log.DataAvail.TotalLen, CancellationToken.None);
             transaction.Super.DataAlloc = from;
             if (taken.Count == 0)
                 break;
@@ -108,23 +83,22 @@ internal static class DataPlacement
         }
     }
 
-    private static bool Wants(LeaderTransaction transaction, in LogTrees log, int floor) =>
-        log.DataAvail.TotalLen < TargetOf(transaction.Super) && transaction.Super.DataAlloc.TotalLen != 0
+    private static bool Wants(LeaderTransaction transaction, in LogTrees log, ulong target, int floor) =>
+        log.DataAvail.TotalLen < target && transaction.Super.DataAlloc.TotalLen != 0
         && transaction.RemainingBlocks > floor;
 
     private static async ValueTask<(FsError Error, LogTrees Log)> FillFromAsync(
-        LeaderTransaction transaction, LogTrees log, bool[] zones, ulong zoneBlocks, int floor)
+        LeaderTransaction transaction, LogTrees log, bool[] zones, ulong zoneBlocks, ulong target, int floor)
     {
         var error = FsError.None;
         for (int zone = 0; zone < zones.Length && error == FsError.None; zone++)
         {
             ulong start = Math.Max((ulong)zone * zoneBlocks, FormatConstants.FirstDataBlkno);
             ulong end = ((ulong)zone + 1) * zoneBlocks;
-            while (zones[zone] && error == FsError.None && Wants(transaction, log, floor))
+            while (zones[zone] && error == FsError.None && Wants(transaction, log, target, floor))
             {
                 (error, var from, var taken) = await transaction.Extents.TakeWithinAsync(
-                    transaction.Super.DataAlloc, start, end, TargetOf(transaction.Super) - log.DataAvail.TotalLen,
-                    CancellationToken.None);
+                    transaction.Super.DataAlloc, start, end, target - log.DataAvail.TotalLen, CancellationToken.None);
                 transaction.Super.DataAlloc = from;
                 if (taken.Count == 0)
                     break;

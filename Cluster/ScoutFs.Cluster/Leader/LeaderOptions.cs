@@ -15,6 +15,7 @@ public sealed record LeaderOptions
     public TimeSpan LogMergeWait { get; init; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Open a mount's next transaction in the commit of the one before, rather than when it asks.</summary>
+    /// <remarks>Ignored while <see cref="LeaderServer.MayHaveLinux"/> returns true.</remarks>
     public bool OpensAhead { get; init; } = true;
 
     /// <summary>Metadata blocks of 64 KiB that changes which take space leave free; null: as many as the volume

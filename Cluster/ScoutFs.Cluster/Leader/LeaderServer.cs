@@ -81,6 +81,14 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         set => _mergeStart.Wait = value;
     }
 
+    /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it; set before the
+    /// leader serves requests.</summary>
+    public Func<bool> MayHaveLinux
+    {
+        get => _logTrees.MayHaveLinux;
+        set => _logTrees.MayHaveLinux = value;
+    }
+
     /// <summary>Completes when a bug was found in the middle of something: the leader answers Isolated to everybody and
     /// must be stopped.</summary>
     public Task Broken => _commit.Broken;

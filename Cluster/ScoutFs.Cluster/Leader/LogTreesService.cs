@@ -39,6 +39,9 @@ internal sealed class LogTreesService
     /// <summary>Whether there is something to do while a mount has no transaction open.</summary>
     public Func<bool> MustPause { get; set; } = static () => false;
 
+    /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it.</summary>
+    public Func<bool> MayHaveLinux { get; set; } = static () => false;
+
     /// <summary>Opens a mount's next transaction, or answers again with the one that is open.</summary>
     /// <returns>None; Isolated when the mount is not mounted any more; Invalid for an item that contradicts itself;
     /// NoSpace; or a device's or damage's error.</returns>
@@ -124,15 +127,16 @@ internal sealed class LogTreesService
         return error == FsError.None ? await OpenAsync(transaction, rid) : (error, default);
     }
 
-    // Not while seqs of held locks are unknown, a merge may have to start, or blocks are scarce.
+    // Not while seqs of held locks are unknown, a merge may have to start, or blocks are scarce. Not beside Linux
+    // nodes either: a Linux successor fails a repeated commit with EIO once the item has a newer get_trans_seq, and
+    // Linux mounts retry it forever.
     private bool MayOpen(LeaderTransaction transaction, ulong rid) =>
-        _opensAhead && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
+        _opensAhead && !MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
         && transaction.TryLastLogTrees(rid, out var log) && log.GetTransSeq == log.CommitTransSeq
         && transaction.FreeBlocks > 2 * transaction.ReservedBlocks
         && !_mergeStart.MayBeDue(transaction, rid);
 
-    private static async ValueTask<(FsError Error, LogTrees LogTrees)> OpenAsync(
-        LeaderTransaction transaction, ulong rid)
+    private async ValueTask<(FsError Error, LogTrees LogTrees)> OpenAsync(LeaderTransaction transaction, ulong rid)
     {
         while (true)
         {
@@ -146,7 +150,7 @@ internal sealed class LogTreesService
     }
 
     // Blocks that the mount freed go back, those it needs come; over several commits when data extents are many.
-    private static async ValueTask<(FsError Error, LogTrees LogTrees, bool IsDone)> OpenPartAsync(
+    private async ValueTask<(FsError Error, LogTrees LogTrees, bool IsDone)> OpenPartAsync(
         LeaderTransaction transaction, ulong rid, ulong leastGiven)
     {
         var error = LastOrNew(transaction, rid, out var log);
@@ -162,8 +166,9 @@ internal sealed class LogTreesService
         if (error == FsError.None)
             (error, log.DataFreed) = await transaction.GiveDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);
         bool isDone = log.DataFreed.TotalLen == 0;
+        var limits = DataLimits.Of(transaction.Super, MayHaveLinux());
         if (error == FsError.None && isDone)
-            (error, log, isDone) = await RefillAsync(transaction, log);
+            (error, log, isDone) = await RefillAsync(transaction, log, limits);
         if (error == FsError.None && isDone)
             log.GetTransSeq = transaction.NextSeq();
         if (error == FsError.None)
@@ -173,16 +178,20 @@ internal sealed class LogTreesService
 
     // Not done: so little data came within the budget that the mount would take the volume for full.
     private static async ValueTask<(FsError Error, LogTrees Log, bool IsDone)> RefillAsync(
-        LeaderTransaction transaction, LogTrees log)
+        LeaderTransaction transaction, LogTrees log, DataLimits limits)
     {
         (var error, log.MetaAvail) = await transaction.FillListAsync(log.MetaAvail, MetaTarget);
         log.MetaAvail.Flags = transaction.IsMetaLow ? AllocRoot.FlagLow : 0;
-        bool isDue = DataPlacement.IsDue(transaction.Super, log);
+        bool isDue = log.DataAvail.TotalLen < limits.RefillBelow;
         if (error == FsError.None && isDue)
-            (error, log) = await DataPlacement.FillAsync(transaction, log, LogTreesRelease.DataBudgetBlocks);
+        {
+            (error, log) = await DataPlacement.FillAsync(
+                transaction, log, limits.Target, LogTreesRelease.DataBudgetBlocks);
+        }
+
         if (error == FsError.None && (isDue || IsOtherZoneSize(transaction, log)))
             (error, log) = await DataPlacement.NoteZonesAsync(transaction, log);
-        bool isLow = DataPlacement.IsLow(transaction.Super, log);
+        bool isLow = log.DataAvail.TotalLen < limits.LowBelow;
         log.DataAvail.Flags = isLow ? AllocRoot.FlagLow : 0;
         return (error, log, !isLow || transaction.Super.DataAlloc.TotalLen == 0);
     }

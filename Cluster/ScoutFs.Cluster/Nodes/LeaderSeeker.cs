@@ -27,7 +27,6 @@ internal sealed class LeaderSeeker : IDisposable
     private readonly LeaderChannel _channel;
     private readonly IBlockDevice _meta;
     private volatile TaskCompletionSource? _connected;
-    private volatile bool _isLinux;
     private long? _lostAt;
     private volatile int _leaderNr = -1;
 
@@ -39,6 +38,7 @@ internal sealed class LeaderSeeker : IDisposable
         _meta = parts.Meta.Open();
         _records = parts.OpenRecords();
         channel.Disconnected = () => _connected?.TrySetResult();
+        channel.IsCommitted = (log, token) => RecordedLogTrees.IsCommittedAsync(_meta, log, token);
     }
 
     /// <summary>Told when a device or the leader refuses the node: it was fenced, and nobody else may ever tell it.
@@ -46,7 +46,7 @@ internal sealed class LeaderSeeker : IDisposable
     public Action<string> Fenced { get; init; } = static _ => { };
 
     /// <summary>The leader that was called last runs the Linux module.</summary>
-    public bool IsLinux => _isLinux;
+    public bool IsLinux => _channel.IsLedByLinux;
 
     /// <summary>Slot of the leader that the mount is connected with; null: with none. Any thread.</summary>
     public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
@@ -63,8 +63,8 @@ internal sealed class LeaderSeeker : IDisposable
                 await StayAsync(end, cancellationToken);
                 _leaderNr = -1;
                 bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorLook;
-                _lostAt = _isLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
-                eager = _isLinux || wasShort ? 0 : EagerLooks;
+                _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
+                eager = IsLinux || wasShort ? 0 : EagerLooks;
             }
 
             if ((_channel.IsLeaving || _lostAt is not null) && await IsRecordedAsync(cancellationToken) == false)
@@ -103,7 +103,7 @@ internal sealed class LeaderSeeker : IDisposable
 
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connected = connected;
-        _isLinux = !leader.IsInCluster;
+        _channel.IsLedByLinux = !leader.IsInCluster;
         error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
         _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
         _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
@@ -115,7 +115,7 @@ internal sealed class LeaderSeeker : IDisposable
     {
         using var timeout = new CancellationTokenSource(_parts.Timing.ConnectAttempt, _parts.Time);
         using var abort = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        var connecting = _isLinux
+        var connecting = IsLinux
             ? _parts.Network.ConnectToLinuxAsync(_channel, slot, abort.Token).AsTask()
             : _parts.Network.ConnectAsync(_channel, slot, abort.Token).AsTask();
         while (!await EndsSoonAsync(connecting, abort.Token) && !abort.IsCancellationRequested)
@@ -158,7 +158,7 @@ internal sealed class LeaderSeeker : IDisposable
     // A leader that runs the Linux module tells nobody that it has a successor, and its machine may be off (DEV-26).
     private async ValueTask StayAsync(Task end, CancellationToken cancellationToken)
     {
-        while (_isLinux && !end.IsCompleted && !cancellationToken.IsCancellationRequested)
+        while (IsLinux && !end.IsCompleted && !cancellationToken.IsCancellationRequested)
         {
             if (await EndsSoonAsync(end, cancellationToken))
                 return;

@@ -81,6 +81,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _stop.Token);
         if (leader is null)
             return $"the volume cannot be led: {FsErrorTable.TextOf(error)}. {damage}";
+        leader.MayHaveLinux = () => _parts.Admission.MayHaveLinux;
         _leader = leader;
         _handlers.Leader = leader;
         var sessions = new SessionTable(
@@ -91,6 +92,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _handlers.Sessions = sessions;
         foreach (ulong rid in expected.Where(former.Contains))
             StartRemoval(rid, reason: null);
+        Track(_parts.Admission.CheckForLinuxAsync(_stop.Token).AsTask());
         Track(AwaitMountsAsync(leader));
         Track(WatchMountsAsync(leader));
         Track(WatchAsync(leader.Broken, "it met a broken invariant"));

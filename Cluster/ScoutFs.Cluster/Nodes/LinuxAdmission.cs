@@ -37,6 +37,9 @@ internal sealed class LinuxAdmission
     // Who is refused tries again ten times a second.
     private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(2);
 
+    // Shorter than a Linux node needs to mount, crash and be fenced, which takes the reconnect timeout at least.
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
+
     // Whoever does not try any more has been told, or has gone.
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
@@ -50,6 +53,11 @@ internal sealed class LinuxAdmission
     private LinuxNodes _nodes = LinuxNodes.None;
     private string _fault = "";
     private long? _readAt;
+    private long? _checkedAt;
+
+    // Written under _turn, never reset: a Linux node stays mounted after its permission is withdrawn.
+    private volatile bool _hasAllowed;
+    private volatile bool _hasRead;
 
     // Guarded by _latch.
     private readonly Dictionary<uint, RefusedLinuxNode> _refused = [];
@@ -73,6 +81,36 @@ internal sealed class LinuxAdmission
             var oldest = _time.GetUtcNow() - Remembered;
             lock (_latch)
                 return [.. _refused.Values.Where(node => node.At >= oldest).OrderBy(node => node.Address)];
+        }
+    }
+
+    /// <summary>False only if this node has read the setting and it never allowed a Linux node; does no I/O.</summary>
+    /// <remarks>Always true before this node has a session with a Linux node.</remarks>
+    public bool MayHaveLinux => !_hasRead || _hasAllowed;
+
+    /// <summary>Returns <see cref="MayHaveLinux"/> after rereading an outdated setting; true if that fails.</summary>
+    public async ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken)
+    {
+        if (_hasAllowed || await _turn.EnterAsync(cancellationToken) != FsError.None)
+            return true;
+        try
+        {
+            if (_checkedAt is not { } last || _time.GetElapsedTime(last) >= CheckInterval)
+            {
+                long start = _time.GetTimestamp();
+                var (_, fault) = await ReadVolumeAsync(cancellationToken);
+                _checkedAt = fault.Length == 0 ? start : null;
+            }
+
+            return _checkedAt is null || _hasAllowed;
+        }
+        catch (OperationCanceledException)
+        {
+            return true;
+        }
+        finally
+        {
+            _turn.Leave();
         }
     }
 
@@ -130,7 +168,10 @@ internal sealed class LinuxAdmission
             using var reader = new VolumeReader(volume);
             byte[] value = await reader.FindXattrAsync(
                 FormatConstants.RootIno, Encoding.ASCII.GetBytes(LinuxNodes.XattrName), cancellationToken) ?? [];
-            return LinuxNodes.TryParse(value, out var nodes)
+            bool isValid = LinuxNodes.TryParse(value, out var nodes);
+            _hasAllowed |= !isValid || !nodes.Allowed.IsEmpty;
+            _hasRead = true;
+            return isValid
                 ? (nodes, "")
                 : (nodes, $"{LinuxNodes.XattrName} of the volume's root directory is damaged, so that nodes with the "
                     + $"Linux module are refused. \"scoutfs linux-nodes {_mountPoint} refuse\" clears it.");

@@ -44,6 +44,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     private bool _isLeaving;
     private bool _isIsolated;
     private bool _isResumed;
+    private volatile bool _isLedByLinux;
 
     /// <summary>Creates the end of a mount that has met no leader.</summary>
     /// <param name="fsid">Volume.</param>
@@ -97,6 +98,13 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
         }
     }
 
+    /// <summary>The leader that was contacted last runs the kernel module; set before <see cref="Connect"/>.</summary>
+    public bool IsLedByLinux
+    {
+        get => _isLedByLinux;
+        set => _isLedByLinux = value;
+    }
+
     /// <summary>True once <see cref="FarewellAsync"/> was called.</summary>
     public bool IsLeaving
     {
@@ -121,6 +129,10 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
     /// <summary>Called when the link in use has ended, without a latch; set before the first <see cref="Connect"/>.
     /// </summary>
     public Action Disconnected { get; set; } = static () => { };
+
+    /// <summary>Checks on the device whether a transaction is committed and the next one is open; set before the first
+    /// <see cref="Connect"/>.</summary>
+    public Func<LogTrees, CancellationToken, ValueTask<bool>> IsCommitted { get; set; } = static (_, _) => new(false);
 
     /// <summary>Names those who receive the leader's messages; once, before the first <see cref="Connect"/>.</summary>
     public void Attach(ILockMessages locks, IMountMessages mount)
@@ -230,8 +242,15 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
         CallAsync<LogTrees>(Submit(WireCommand.GetLogTrees), cancellationToken);
 
     /// <inheritdoc/>
-    public ValueTask<FsError> CommitLogTreesAsync(LogTrees logTrees, CancellationToken cancellationToken) =>
-        CallAsync(Submit(WireCommand.CommitLogTrees, Disk.Bytes(in logTrees)), cancellationToken);
+    public async ValueTask<FsError> CommitLogTreesAsync(LogTrees logTrees, CancellationToken cancellationToken)
+    {
+        var error = await CallAsync(Submit(WireCommand.CommitLogTrees, Disk.Bytes(in logTrees)), cancellationToken);
+
+        // A Linux leader fails a repeated commit if its predecessor has also opened the next transaction.
+        return error == FsError.Io && IsLedByLinux && await IsCommitted(logTrees, cancellationToken)
+            ? FsError.None
+            : error;
+    }
 
     /// <inheritdoc/>
     public ValueTask<(FsError Error, WireInodeRange Range)> AllocateInodesAsync(
