@@ -103,6 +103,25 @@ internal sealed class LogTreesServiceTests
         await world.CheckAsync();
     }
 
+    // A Linux mount with fewer than 65536 blocks and no low flag commits forever.
+    [Test]
+    public async Task DataAvail_BesideLinuxNodes_IsLowOnlyIfTheVolumeCannotRefillIt(
+        [Values(50_000UL, 102_400UL, 196_608UL, 400_000UL)] ulong dataBlocks)
+    {
+        await using var world = await LeaderWorld.CreateAsync(dataBlocks: dataBlocks, members: 2);
+        world.Leader.MayHaveLinux = static () => true;
+        for (ulong rid = 1; rid <= 4; rid++)
+        {
+            var mount = await world.MountAsync(rid);
+            Assert.That(await mount.OpenAsync(world.Leader), Is.EqualTo(FsError.None));
+            var avail = mount.Log.DataAvail;
+            Assert.That(avail.Flags.Value, Is.EqualTo(avail.TotalLen.Value < 65536 ? AllocRoot.FlagLow : 0));
+            Assert.That(avail.TotalLen.Value > 65536 || world.Leader.Super.DataAlloc.TotalLen == 0UL, Is.True);
+        }
+
+        await world.CheckAsync();
+    }
+
     [Test]
     public async Task FreedExtents_InGreatNumber_GoBackOverSeveralCommits()
     {

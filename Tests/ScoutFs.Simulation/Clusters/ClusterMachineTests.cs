@@ -36,8 +36,25 @@ public sealed class ClusterMachineTests
         Assert.That(machine.Run((ulong)seed).Failure, Is.Null);
     }
 
+    [TestCase(47, true, "EIO for a repeated commit")]
+    [TestCase(4, false, "without the low flag")]
+    public void MixedCluster_WithLeadersThatIgnoreLinux_IsCaught(int first, bool hasFaults, string failure)
+    {
+        var options = new ClusterOptions { HasLinux = true, HasFaults = hasFaults, CountRounds = 1 };
+        var planted = new ClusterMachine(options with { LeadersIgnoreLinux = true });
+
+        // The search ends at the first seed as long as the nodes take the same steps.
+        var found = Enumerable.Range(first, 300).Select(seed => planted.Run((ulong)seed))
+            .First(static result => result.Failure is not null);
+        TestContext.Out.WriteLine($"First seed that fails: {found.Seed}");
+
+        Assert.That(found.Failure, Does.Contain(failure));
+        Assert.That(new ClusterMachine(options).Run(found.Seed).Failure, Is.Null);
+    }
+
     [Test]
-    public void MixedClusters_ThatFailedOnce_AnswerAsTheModel([Values(1669, 2817, 4321, 4627, 4833, 4864)] int seed)
+    public void MixedClusters_ThatFailedOnce_AnswerAsTheModel(
+        [Values(121, 1669, 2817, 4321, 4627, 4833, 4864)] int seed)
     {
         var options = new ClusterOptions { HasLinux = true, CountOperations = 10, CountRounds = 2 };
 

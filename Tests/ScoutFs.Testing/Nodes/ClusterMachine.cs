@@ -39,6 +39,9 @@ public sealed record ClusterOptions
     /// <summary>Some nodes are, to the others, such with the Linux module; which ones changes with mounts.</summary>
     public bool HasLinux { get; init; }
 
+    /// <summary>Plants a bug that the Linux stand-ins must find: user-mode leaders ignore the module's rules.</summary>
+    public bool LeadersIgnoreLinux { get; init; }
+
     /// <summary>Nodes die, and networks fail, while the callers work.</summary>
     public bool HasFaults { get; init; }
 
@@ -71,6 +74,8 @@ public sealed class ClusterMachine(ClusterOptions options)
             failure = exception.ToString();
         }
 
+        // A violation explains whatever failed after it.
+        failure = run.World.Network.Violation ?? failure;
         return new CrashResult
         {
             Seed = seed,
@@ -128,7 +133,10 @@ public sealed class ClusterMachine(ClusterOptions options)
             var profile = options.HasFaults ? options.Profile with { Open = 0, Tmpfile = 0 } : options.Profile;
             var cache = options.Cache
                 ?? (_prng.Fork("cache").NextInt32(2) == 0 ? SimCache.WrittenThrough : SimCache.OfEachView);
-            World = new ClusterWorld(seed, slots, options.Latency, node, cache)
+
+            // 256 MiB a mount is where Linux mounts start to depend on the low flag. Failed mounts would need more.
+            bool isSmall = options is { HasLinux: true, HasFaults: false } && nodes == slots;
+            World = new ClusterWorld(seed, slots, options.Latency, node, cache, isSmall ? (slots + 1) * 65536L : null)
             {
                 SkewPerMille = options.HasFaults ? 100 : 0,
             };
@@ -314,6 +322,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                 World.Faults.FailFlushPerMille = _options.FailFlushPerMille ?? (_prng.NextInt32(4) == 0 ? 50 : 0);
                 if (_prng.NextInt32(2) == 0)
                     World.Ambush(_prng.NextInt32(_prng.NextInt32(2) == 0 ? 8 : 100), Strike);
+                World.LoseCommitResponse(_options.HasLinux && _prng.NextInt32(3) == 0);
                 switch (_prng.NextInt32(10))
                 {
                     case 8:
@@ -355,6 +364,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             }
 
             World.Ambush(0, null);
+            World.LoseCommitResponse(isArmed: false);
             await Task.WhenAll(_strikes);
             World.Network.LossPerMille = World.Network.LatePerMille = World.FailFencePerMille = 0;
             World.Faults.Clear();
@@ -379,6 +389,8 @@ public sealed class ClusterMachine(ClusterOptions options)
             while (!_isEnding)
             {
                 World.NoteLeaders();
+                if (_options.LeadersIgnoreLinux)
+                    World.MakeLeaderIgnoreLinux();
                 _ = _mounts.RemoveAll(static mount => mount.IsCompletedSuccessfully);
                 foreach (var lost in World.TakeLost())
                 {

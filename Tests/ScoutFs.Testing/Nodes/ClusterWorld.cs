@@ -50,8 +50,14 @@ public sealed class ClusterWorld
     /// <param name="latency">Speed of the disks.</param>
     /// <param name="options">How nodes take part; the slot does not count.</param>
     /// <param name="cache">What the disks hold until it is flushed.</param>
+    /// <param name="dataBlocks">Size of the data device; null: large enough for any number of mounts.</param>
     public ClusterWorld(
-        ulong seed, int slots, SimLatency latency, ClusterNodeOptions options, SimCache cache = SimCache.OfEachView)
+        ulong seed,
+        int slots,
+        SimLatency latency,
+        ClusterNodeOptions options,
+        SimCache cache = SimCache.OfEachView,
+        long? dataBlocks = null)
     {
         _prng = new Prng(seed);
         _options = options;
@@ -68,7 +74,7 @@ public sealed class ClusterWorld
             Cache = cache,
         };
         _data = new SimDisk(
-            "data", DataBlocks * FormatConstants.SmallBlockBytes, Faults, Scheduler, latency, seed)
+            "data", (dataBlocks ?? DataBlocks) * FormatConstants.SmallBlockBytes, Faults, Scheduler, latency, seed)
         {
             Cache = cache,
         };
@@ -247,6 +253,21 @@ public sealed class ClusterWorld
     /// <param name="strike">What is done; null: nothing any more.</param>
     public void Ambush(int writes, Action<ClusterMember>? strike) => _ambush = (writes, strike);
 
+    /// <summary>Kills the next user-mode leader that has committed another node's transaction, before it responds.
+    /// </summary>
+    /// <param name="isArmed">False cancels it.</param>
+    public void LoseCommitResponse(bool isArmed = true) => Network.DropsCommitResponse = isArmed ? KillLeader : null;
+
+    /// <summary>Plants a bug: the current user-mode leader behaves as if the volume allowed no Linux nodes.</summary>
+    public void MakeLeaderIgnoreLinux()
+    {
+        foreach (var member in Living.Where(static member => !member.Network.IsLinux))
+        {
+            if (member.Node!.Leader is { } leader)
+                leader.MayHaveLinux = static () => false;
+        }
+    }
+
     /// <summary>Looks at the disks as they are now, whoever has them mounted.</summary>
     /// <returns>What the checker found wrong, or null; and what is on them.</returns>
     public (string? Damage, ModelState? State) Inspect()
@@ -287,6 +308,16 @@ public sealed class ClusterWorld
     /// <summary>All nodes, a line each, and what happened last.</summary>
     public string Describe() =>
         $"{string.Join("\n", _members)}\nLast events:\n{string.Join("\n", _events.TakeLast(MostEvents))}";
+
+    private bool KillLeader(SimPeer leader, SimPeer mount)
+    {
+        if (leader.IsLinux || leader == mount || Living.FirstOrDefault(one => one.Network == leader) is not { } member)
+            return false;
+        Network.DropsCommitResponse = null;
+        Note("the response to a commit is lost");
+        Kill(member);
+        return true;
+    }
 
     private async ValueTask<bool> FenceAsync(
         ClusterMember leader, FenceRequest request, CancellationToken cancellationToken)

@@ -3,9 +3,11 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
+using ScoutFs.Testing.Linux;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
@@ -18,7 +20,8 @@ namespace ScoutFs.Testing.Simulation;
 /// arrive once and in order, however late, or the connection ends. 3. A cut, which may be one way, lets nothing pass; a
 /// connection over it ends on both sides after <see cref="Patience"/>. 4. A node that dies tells nobody: its
 /// connections end as over a cut, or at once when its machine lives on. 5. A node with the Linux module understands
-/// datagrams and its own sessions only, and nobody may call it in another language while it leads.</para>
+/// datagrams and its own sessions only, and nobody may call it in another language while it leads. Its sessions
+/// must pass <see cref="LinuxSessionRules"/>.</para>
 /// <para>One thread: that of the scheduler.</para>
 /// </remarks>
 public sealed class SimNetwork
@@ -41,9 +44,11 @@ public sealed class SimNetwork
     /// <summary>Messages between voters that are lost, in thousandths.</summary>
     public int LossPerMille { get; set; }
 
-    /// <summary>What somebody did that a real leader with the Linux module would take for a lost node (DEV-5); null:
-    /// nothing.</summary>
+    /// <summary>The first event that a real Linux node would not survive; null: none.</summary>
     public string? Violation { get; internal set; }
+
+    /// <summary>Called with leader and mount before a response to CommitLogTrees is delivered; true drops it.</summary>
+    internal Func<SimPeer, SimPeer, bool>? DropsCommitResponse { get; set; }
 
     /// <summary>Adds a node.</summary>
     /// <param name="slot">Where others reach it; null: nowhere.</param>
@@ -156,6 +161,7 @@ public sealed class SimNetwork
 public sealed class SimPeer : INodeNetwork
 {
     private readonly SimNetwork _network;
+    private LinuxSessionRules? _rules;
 
     internal SimPeer(SimNetwork network, QuorumSlot? slot)
     {
@@ -183,6 +189,9 @@ public sealed class SimPeer : INodeNetwork
     internal bool IsThere => !IsClosed && !IsDead;
 
     internal List<SimLink> Links { get; } = [];
+
+    /// <summary>Checks the sessions of this node's mount in which either side is a Linux node.</summary>
+    internal LinuxSessionRules Rules => _rules ??= new(IsLinux, text => _network.Violation ??= text);
 
     /// <inheritdoc/>
     public void Open(INodeReceiver receiver) => Receiver = receiver;
@@ -306,6 +315,34 @@ internal sealed class SimLink
         _network.Schedule(_network.DrawDelay(), () => _leader.Endpoint.OnDisconnected(_leader));
     }
 
+    private bool HasLinux => _mount.Peer.IsLinux || _leader.Peer.IsLinux;
+
+    // False: the frame is lost.
+    private bool Inspect(End from, Span<byte> frame)
+    {
+        if (from == _mount)
+        {
+            if (HasLinux)
+                _mount.Peer.Rules.CheckToLeader(frame, FindLog);
+            return true;
+        }
+
+        if (_network.DropsCommitResponse is { } drops && LinuxFrame.Read(frame).Command == LinuxFrame.CommitLogTrees
+            && drops(_leader.Peer, _mount.Peer))
+        {
+            return false;
+        }
+
+        if (HasLinux)
+            _mount.Peer.Rules.CheckToMount(frame, _leader.Peer.IsLinux);
+        return true;
+    }
+
+    private byte[]? FindLog(ulong rid, ulong nr) => _leader.Peer.Receiver is ClusterNode { Leader: { } server }
+        && server.Commit.Stable.Logs.TryGetValue(new LogTreesKey(rid, nr), out var log)
+        ? Disk.Bytes(in log).ToArray()
+        : null;
+
     private sealed class End(SimLink link, SimPeer peer, IFrameEndpoint endpoint) : IFrameLink
     {
         private readonly byte[] _frame = new byte[ReliableSession.MaxFrameBytes];
@@ -316,6 +353,8 @@ internal sealed class SimLink
         public IFrameEndpoint Endpoint { get; } = endpoint;
 
         public End Other { get; set; } = null!;
+
+        public LinkFeatures Features => link.HasLinux ? LinkFeatures.None : LinkFeatures.All;
 
         public void NotifyFrames()
         {
@@ -336,7 +375,7 @@ internal sealed class SimLink
             while (!link._isClosed)
             {
                 int lengthBytes = Endpoint.TakeFrame(this, _frame);
-                if (lengthBytes == 0)
+                if (lengthBytes == 0 || !link.Inspect(this, _frame.AsSpan(0, lengthBytes)))
                     return;
                 if (!Other.Endpoint.OnFrame(Other, _frame.AsSpan(0, lengthBytes)))
                     link.Close();
