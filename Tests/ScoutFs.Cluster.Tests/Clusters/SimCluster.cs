@@ -56,6 +56,9 @@ internal sealed class SimCluster : IFencing
     /// <summary>How long a fence takes.</summary>
     public TimeSpan FenceTime { get; set; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>Options of the nodes that mount from now on; the slot is ignored.</summary>
+    public ClusterNodeOptions Options { get; set; } = new();
+
     /// <summary>Fences so far, in order.</summary>
     public List<FenceRequest> Fences { get; } = [];
 
@@ -98,7 +101,7 @@ internal sealed class SimCluster : IFencing
     public async Task<(FsError Error, string Message)> StartAsync(SimMember member, int? slot)
     {
         var (error, node, message) = await ClusterNode.StartAsync(
-            member.Meta, member.Data, new ClusterNodeOptions { Slot = slot }, member.Network, this, _time,
+            member.Meta, member.Data, Options with { Slot = slot }, member.Network, this, _time,
             _prng.Fork($"node {_members.IndexOf(member)}"), None);
         member.Node = node!;
         return (error, message);
@@ -211,6 +214,18 @@ internal sealed class SimMember(SimDiskView meta, SimDiskView data, SimPeer netw
         Array.Fill(bytes, value);
         var (error, _) = await Node.Fs.WriteAsync(ino, 0, bytes, isAppend: false, clearsSetId: false, None);
         return error;
+    }
+
+    /// <summary>Sets and commits the volume's list of allowed Linux nodes.</summary>
+    public async Task AllowLinuxAsync(string addresses)
+    {
+        var error = await Node.Fs.SetXattrAsync(
+            FormatConstants.RootIno,
+            ModelText.ToBytes(LinuxNodes.XattrName),
+            ModelText.ToBytes("allow " + addresses),
+            XattrMode.Any,
+            None);
+        Assert.That(error.Or(await Node.Fs.SyncAsync(None)), Is.EqualTo(FsError.None));
     }
 
     public async Task<ulong> LookUpAsync(string name)

@@ -10,7 +10,8 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>
 /// The count of changes alone would do, were it not for nodes that die: what they overwrote since their last commit
 /// stays on the device, and the count goes back. The data_version does not, since it grows durably before anything is
-/// overwritten (DESIGN.md, "A version first, then contents").
+/// overwritten (DESIGN.md, "A version first, then contents"). The kernel module does neither for a release, a
+/// punch-offline or an overwrite: the block counts and the lock generation cover those.
 /// </remarks>
 /// <param name="Ino">Inode number.</param>
 /// <param name="Version">The inode's count of changes.</param>
@@ -18,15 +19,34 @@ namespace ScoutFs.Volume.Data;
 /// <param name="Size">Bytes.</param>
 public readonly record struct ContentState(ulong Ino, ulong Version, ulong DataVersion, ulong Size)
 {
-    /// <summary>The state that an inode item says.</summary>
-    public static ContentState Of(ulong ino, in InodeItem item) => new(ino, item.Version, item.DataVersion, item.Size);
+    /// <summary>Blocks on the data device.</summary>
+    public ulong OnlineBlocks { get; init; }
+
+    /// <summary>Released blocks.</summary>
+    public ulong OfflineBlocks { get; init; }
+
+    /// <summary>Refresh generation of the inode's lock: another mount may have written if it has changed.</summary>
+    public ulong LockGeneration { get; init; }
+
+    /// <summary>The state of an inode item that was read under a lock of that generation.</summary>
+    public static ContentState Of(ulong ino, in InodeItem item, ulong lockGeneration) =>
+        new(ino, item.Version, item.DataVersion, item.Size)
+        {
+            OnlineBlocks = item.OnlineBlocks,
+            OfflineBlocks = item.OfflineBlocks,
+            LockGeneration = lockGeneration,
+        };
+
+    /// <summary>Whether the states are equal apart from the lock generation.</summary>
+    public bool HasSameItem(in ContentState other) => this with { LockGeneration = other.LockGeneration } == other;
 }
 
 /// <summary>Contents of files that were read, for front ends that may not keep them because other nodes change the
 /// volume, too.</summary>
 /// <remarks>
 /// <para>What is here belongs to a state of its file. Whoever reads learns the present state first, under the lock, and
-/// finds nothing of an older one. So nothing has to be dropped when a lock goes or a file changes.</para>
+/// finds nothing of an older one. So nothing has to be dropped when a lock goes or a file changes. Pieces from an
+/// earlier grant of the lock are used only after <see cref="Revalidate"/>.</para>
 /// <para>Pieces of 64 KiB of a file, aligned; least recently used ones go first. Any thread, with or without the
 /// gate.</para>
 /// </remarks>
@@ -82,7 +102,8 @@ public sealed class FileCache : IDisposable
                 var piece = node.Value;
                 if (piece.State != state)
                 {
-                    Remove(node);
+                    if (!piece.State.HasSameItem(state))
+                        Remove(node);
                     return false;
                 }
 
@@ -103,6 +124,35 @@ public sealed class FileCache : IDisposable
     {
         lock (_latch)
             return _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State == state;
+    }
+
+    /// <summary>Whether a range has a piece whose state differs only in the lock generation.</summary>
+    public bool NeedsRevalidation(in ContentState state, ulong offset, int bytes)
+    {
+        lock (_latch)
+        {
+            for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
+            {
+                if (FindOfOtherGrant(state, nr) is not null)
+                    return true;
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Accepts such pieces for the current grant; only if every writer of the volume changes the inode item.
+    /// </summary>
+    public void Revalidate(in ContentState state, ulong offset, int bytes)
+    {
+        lock (_latch)
+        {
+            for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
+            {
+                if (FindOfOtherGrant(state, nr) is { } piece)
+                    piece.State = state;
+            }
+        }
     }
 
     /// <summary>Notes a read that found nothing here, and says whether reading whole pieces for it is worth the while:
@@ -183,6 +233,12 @@ public sealed class FileCache : IDisposable
         _pool.Dispose();
     }
 
+    private Piece? FindOfOtherGrant(in ContentState state, ulong nr) =>
+        _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State != state
+            && node.Value.State.HasSameItem(state)
+            ? node.Value
+            : null;
+
     private void Remove(LinkedListNode<Piece> node)
     {
         _ = _pieces.Remove((node.Value.State.Ino, node.Value.Nr));
@@ -190,5 +246,8 @@ public sealed class FileCache : IDisposable
         _pool.Return(node.Value.Block);
     }
 
-    private sealed record Piece(ContentState State, ulong Nr, PooledBlock Block);
+    private sealed record Piece(ContentState State, ulong Nr, PooledBlock Block)
+    {
+        public ContentState State { get; set; } = State;
+    }
 }

@@ -26,7 +26,7 @@ public struct LookAtFileOperation(ulong ino, Timespec? accessed) : IOperation
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
-        State = ContentState.Of(ino, inode.Item);
+        State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
         IsOffline = inode.Item.OfflineBlocks != 0UL;
         if (Error == FsError.None && accessed is { } now)
             context.AccessTimes.Note(ino, inode.Item, now);

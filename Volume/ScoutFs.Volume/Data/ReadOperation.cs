@@ -52,7 +52,7 @@ public struct ReadOperation(
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;
         Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
-        State = ContentState.Of(ino, inode.Item);
+        State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
         ulong size = inode.Item.Size;
         if (Error != FsError.None || offset >= size || target.IsEmpty)
             return true;

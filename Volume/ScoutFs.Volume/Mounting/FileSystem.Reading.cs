@@ -108,6 +108,15 @@ public sealed partial class FileSystem
         int bytes = (int)Math.Min((ulong)target.Length, state.Size - offset);
         if (cache.TryRead(state, offset, target.Span[..bytes]))
             return (FsError.None, bytes);
+
+        // A Linux node that held the lock in between may have overwritten blocks and crashed before its commit.
+        if (cache.NeedsRevalidation(state, offset, bytes) && !await _mount.CheckForLinuxAsync(cancellationToken))
+        {
+            cache.Revalidate(state, offset, bytes);
+            if (cache.TryRead(state, offset, target.Span[..bytes]))
+                return (FsError.None, bytes);
+        }
+
         if (!seen.IsOffline && bytes < FileCache.PieceBytes && cache.IsWorthWhole(ino, offset, bytes)
             && await FillAsync(cache, state, offset, bytes, cancellationToken)
             && cache.TryRead(state, offset, target.Span[..bytes]))

@@ -39,6 +39,9 @@ public sealed record MountParts(
 
     /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
     public DevicePair? WithLeader { get; init; }
+
+    /// <summary>Returns whether a kernel-module node may have written to the volume while this mount runs.</summary>
+    public Func<CancellationToken, ValueTask<bool>> CheckForLinux { get; init; } = static _ => new(false);
 }
 
 /// <summary>One instance of the filesystem on a node: puts the engine's parts together (engine §11).</summary>
@@ -183,6 +186,10 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
     /// <summary>Contents of files that were read; null: none are kept.</summary>
     internal FileCache? Files { get; }
+
+    /// <summary>Calls <see cref="MountParts.CheckForLinux"/>; without the gate.</summary>
+    internal ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken) =>
+        _parts.CheckForLinux(cancellationToken);
 
     /// <summary>Reads without locks.</summary>
     internal WeakReader Weak { get; }
