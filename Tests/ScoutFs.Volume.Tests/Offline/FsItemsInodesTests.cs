@@ -245,6 +245,13 @@ internal sealed class FsItemsInodesTests
     }
 
     [Test]
+    public void LostCreate_WithoutIndexItemsAndCount_IsOneWarning([Values("fifo", "docs/empty", "short")] string path)
+    {
+        LoseCreate(path);
+        FsItemsAssert.FindsOne(_fs, "I94", "Linux is known to leave one behind", FindingSeverity.Warning);
+    }
+
+    [Test]
     public void Nlink_UsedInodeWithoutEntry_IsI94()
     {
         ulong ino = _fs.Lookup("docs/b.bin");
@@ -276,5 +283,18 @@ internal sealed class FsItemsInodesTests
     {
         _fs.InodeCount += (ulong)difference;
         FsItemsAssert.FindsOne(_fs, "I102", $"count {_fs.InodeCount} inodes, but there are");
+    }
+
+    // What a Linux mount leaves when another mount has created the same name first.
+    private void LoseCreate(string path)
+    {
+        ulong ino = _fs.Lookup(path);
+        uint nlink = _fs.Inode(ino).Nlink;
+        _fs.Unlink(ino);
+        _fs.Remove(Keys.Orphan(ino));
+        _fs.EditInode(ino, (ref InodeItem inode) => inode.Nlink = nlink);
+        foreach (var key in _fs.Items.Keys.Where(key => key.Zone == KeyZone.InodeIndex && key.Third == ino).ToArray())
+            _fs.Remove(key);
+        _fs.InodeCount--;
     }
 }

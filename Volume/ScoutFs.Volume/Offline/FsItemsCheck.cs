@@ -135,8 +135,9 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
         var verdict = suspicion.Links.Judge(missing, differences.Inodes.HasStrayOrphan(suspicion.Ino));
         if (verdict == LinksVerdict.Right)
             return;
-        _findings.Blame(suspicion.Ino, InodeBlame.Links);
-        var severity = verdict == LinksVerdict.NeverLinked ? FindingSeverity.Warning : FindingSeverity.Error;
+        bool isLeak = verdict == LinksVerdict.NeverLinked;
+        _findings.Blame(suspicion.Ino, isLeak ? InodeBlame.Links | InodeBlame.NeverLinked : InodeBlame.Links);
+        var severity = isLeak ? FindingSeverity.Warning : FindingSeverity.Error;
         Report(suspicion, suspicion.Links.Describe(verdict, missing), severity);
     }
 
@@ -146,12 +147,14 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
     private void JudgeInodeCount(ulong expected)
     {
         ulong seen = InodesSeen;
-        if (seen == expected || seen + _findings.MissingInodes == expected)
+        if (IsExpected(seen) || IsExpected(seen - _findings.UncountedInodes))
             return;
         _findings.Report(
             "I102",
             "super block",
             "inode_count",
             $"The super block and the log trees count {expected} inodes, but there are {seen}.");
+
+        bool IsExpected(ulong count) => count == expected || count + _findings.MissingInodes == expected;
     }
 }

@@ -30,6 +30,9 @@ internal enum InodeBlame : byte
 
     /// <summary>The name of one of its xattrs, and so what it is tagged with, is not known.</summary>
     XattrUnknown = 64,
+
+    /// <summary>Linux left it behind when its create lost a race for the name.</summary>
+    NeverLinked = 128,
 }
 
 /// <summary>A finding that depends on what is found later.</summary>
@@ -108,6 +111,9 @@ internal sealed class ItemsFindings
 
     /// <summary>Inodes without an inode item that suspicions or findings speak of.</summary>
     public ulong MissingInodes { get; set; }
+
+    /// <summary>Inodes that Linux left behind without adding them to the indexes and the inode count.</summary>
+    public ulong UncountedInodes { get; set; }
 
     /// <summary>Xattrs whose part in a total cannot be told.</summary>
     public ulong UnknownXattrs { get; private set; }

@@ -112,6 +112,13 @@ internal sealed class ItemsInodeDifferences
 
     private static void JudgeInode(ItemsFindings findings, ulong ino, in InodeState state)
     {
+        // Linux indexes and counts a new inode only after it has added the directory entry.
+        if (findings.HasFault(ino, InodeBlame.NeverLinked) && state.Meta.Items + state.Data.Items == 0)
+        {
+            findings.UncountedInodes++;
+            return;
+        }
+
         if (!findings.HasFault(ino, InodeBlame.MetaSeq))
             JudgeIndex(findings, ino, KeyType.MetaSeq, state.Meta);
         if (!findings.HasFault(ino, InodeBlame.DataSeq | InodeBlame.TypeUnclear))
