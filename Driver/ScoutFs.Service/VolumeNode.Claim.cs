@@ -90,8 +90,9 @@ internal sealed partial class VolumeNode
                 _records.Forget(_rid);
             if (error == FsError.Cancelled)
                 throw new OperationCanceledException(cancellationToken);
+            bool offersTakeOver = message.EndsWith("take it over.", StringComparison.Ordinal);
             throw new NodeException(
-                error == FsError.VolumeInUse ? message + " (--take-over; a holder that lives would destroy the volume "
+                offersTakeOver ? message + " (--take-over; a holder that lives would destroy the volume "
                     + "together with this node.)" + proof.Refusal : message + RawBlockDevice.ReasonOf(meta, data));
         }
 

@@ -151,13 +151,29 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
             Warn("quorum", "this machine", "No slot has an address of it: its node can use the volume, not lead it.");
         foreach (var (slot, block) in snapshot.Slots)
         {
+            if (QuorumSnapshot.HasLinux(block))
+                LookAtLinux(slot, await LinuxNodes.ReadAsync(meta, cancellationToken) ?? LinuxNodes.None);
             if (IsHere(slot))
                 LookAtOwnPort(slot, _isMounted && QuorumSnapshot.HasNode(block));
-            else
+            else if (!QuorumSnapshot.HasLinux(block))
                 await LookAtOtherAsync(slot, QuorumSnapshot.HasNode(block), cancellationToken);
         }
 
         bool IsHere(QuorumSlot slot) => PeerAddresses.IsLoopback(slot) || own.Contains(slot.AddressText);
+    }
+
+    private void LookAtLinux(QuorumSlot slot, LinuxNodes nodes)
+    {
+        const string check = "linux";
+        const string text = "A Linux node has the volume mounted there, or crashed while it had";
+        if (nodes.Allowed.Contains(slot.Address))
+        {
+            Good(check, slot.ToString(), $"{text}, and is allowed. Its port is not probed: that would stop a leader.");
+            return;
+        }
+
+        Add(check, slot.ToString(), $"{text}, and is not allowed. On a Linux node, list all Linux nodes: \"setfattr -n "
+            + $"{LinuxNodes.XattrName} -v 'allow ADDRESS...' DIR && sync DIR\".", "");
     }
 
     private void LookAtOwnPort(QuorumSlot slot, bool hasNode)

@@ -316,7 +316,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Counters = new Counters(),
         };
         QuorumSlot? own = options.Slot is { } nr ? slots.First(slot => slot.Nr == nr) : null;
-        if (await FindForeignLeaderAsync(parts, cancellationToken) is { Length: > 0 } foreign)
+        if (await FindForeignLeaderAsync(parts, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
         var node = new ClusterNode(parts, cut, cutMeta, own, options.Mount);
@@ -330,15 +330,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     // An election would take the volume from it, or ask it to stop.
     private static async ValueTask<string> FindForeignLeaderAsync(
-        NodeParts parts, CancellationToken cancellationToken)
+        NodeParts parts, int? slot, CancellationToken cancellationToken)
     {
         using var records = parts.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.";
-        return await ForeignLeader.FindAsync(snapshot, parts, cancellationToken) is { } foreign
-            ? ForeignLeader.Describe(foreign, parts) + " If it is dead, take it over."
-            : "";
+        return await ForeignLeader.FindMountObstacleAsync(snapshot, parts, slot, cancellationToken);
     }
 
     private async ValueTask<FsError> StartPartsAsync(CancellationToken cancellationToken)

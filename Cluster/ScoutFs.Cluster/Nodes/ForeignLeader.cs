@@ -1,6 +1,9 @@
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
@@ -25,8 +28,42 @@ internal static class ForeignLeader
             || !await parts.Admission.MayTalkAsync(leader.Slot.Address, cancellationToken);
     }
 
+    /// <summary>Checks whether a node may mount.</summary>
+    /// <param name="snapshot">The quorum blocks.</param>
+    /// <param name="parts">The node.</param>
+    /// <param name="ownSlot">Its quorum slot; null: none.</param>
+    /// <param name="cancellationToken">Cancels the reads.</param>
+    /// <returns>Empty, or an error message.</returns>
+    public static async ValueTask<string> FindMountObstacleAsync(
+        QuorumSnapshot snapshot, NodeParts parts, int? ownSlot, CancellationToken cancellationToken)
+    {
+        if (await FindAsync(snapshot, parts, cancellationToken) is { } foreign)
+        {
+            return await DescribeAsync(foreign, parts, cancellationToken) + (foreign.IsAlone
+                ? " If it is dead, take it over."
+                : " If no Linux node is running any more, see \"Beside Linux nodes\" in OPERATIONS.md.");
+        }
+
+        if (!snapshot.TryFindLeader(out var leader) || leader.IsInCluster || parts.Fencing.IsDead(leader.Rid))
+            return "";
+
+        // This node would not follow such a member if it became the leader, and would be fenced for that.
+        var allowed = (await parts.Admission.GetAsync(cancellationToken)).Allowed;
+        foreach (var (slot, block) in snapshot.Slots)
+        {
+            if (slot.Nr != ownSlot && QuorumSnapshot.HasLinux(block) && !allowed.Contains(slot.Address))
+            {
+                return $"The Linux node in slot {slot} is not allowed on the volume, and would fence this node if it "
+                    + $"became the leader. To allow it, {await AdviseAsync(slot.Address, parts, cancellationToken)}";
+            }
+        }
+
+        return "";
+    }
+
     /// <summary>Says who leads, and what to do.</summary>
-    public static string Describe(in QuorumLeader leader, NodeParts parts)
+    public static async ValueTask<string> DescribeAsync(
+        QuorumLeader leader, NodeParts parts, CancellationToken cancellationToken)
     {
         if (leader.IsAlone)
         {
@@ -35,10 +72,30 @@ internal static class ForeignLeader
         }
 
         string way = !parts.Network.HearsLinux
-            ? "stop the program that has the UDP port of this node's slot"
-            : "let this node take part, in plain text, with this command there: \"setfattr -n "
-                + $"{LinuxNodes.XattrName} -v 'allow {leader.Slot.AddressText}' DIR\"";
+            ? "stop the program that has the UDP port of this node's slot."
+            : "let this node take part, in plain text: "
+                + await AdviseAsync(leader.Slot.Address, parts, cancellationToken);
         return $"A node of Linux scoutfs leads the volume, in slot {leader.Slot}. Unmount it on the Linux nodes first, "
-            + $"or {way}.";
+            + $"or {way}";
+    }
+
+    // setfattr replaces the list, and a Linux node that is missing from it fences a user-mode node or is fenced by one.
+    private static async ValueTask<string> AdviseAsync(
+        uint address, NodeParts parts, CancellationToken cancellationToken)
+    {
+        var addresses = (await parts.Admission.GetAsync(cancellationToken)).Allowed.Add(address);
+        using var records = parts.OpenRecords();
+        var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: true, cancellationToken);
+        var slots = error == FsError.None ? snapshot.Slots : [];
+        addresses = addresses.Union(slots.Where(static slot => QuorumSnapshot.WasLastUsedByLinux(slot.Block))
+            .Select(static slot => slot.Slot.Address));
+
+        // A mount without a slot leaves no trace of its kind, so all of them are listed.
+        var clients = await RecordedClients.ReadAsync(parts.Meta.Open(), cancellationToken) ?? [];
+        addresses = addresses.Union(clients
+            .Where(client => client.Rid != parts.Rid && (client.Client.Flags & MountedClient.FlagQuorum) == 0)
+            .Select(static client => client.Client.Address.Addr.Value)).Remove(0);
+        return $"run \"setfattr -n {LinuxNodes.XattrName} -v '{new LinuxNodes(addresses)}' DIR && sync DIR\" on a "
+            + "Linux node. The list must name every Linux node of the volume: add those that are missing.";
     }
 }

@@ -61,8 +61,21 @@ internal static class LeaderHandover
 
     private static string Describe(QuorumSnapshot snapshot, int? wanted, int[] others)
     {
+        int[] linux = [.. snapshot.Slots.Where(static slot => QuorumSnapshot.HasLinux(slot.Block))
+            .Select(static slot => slot.Slot.Nr)];
+        if (wanted is { } nr ? linux.Contains(nr) : linux.Length > 0)
+        {
+            return $"The node of quorum slot {wanted ?? linux[0]} runs the Linux module, and leadership can only be "
+                + "transferred to a user-mode node. Unmount this node to let the others elect a leader.";
+        }
+
         if (others.Length == 0)
-            return "No other node with a quorum slot has the volume mounted.";
+        {
+            return linux.Length == 0
+                ? "No other node with a quorum slot has the volume mounted."
+                : "No other user-mode node with a quorum slot has the volume mounted.";
+        }
+
         string known = $"Other nodes that could lead have slot {string.Join(", ", others)}.";
         return snapshot.Slots.Any(slot => slot.Slot.Nr == wanted)
             ? $"The node of quorum slot {wanted} does not have the volume mounted. {known}"

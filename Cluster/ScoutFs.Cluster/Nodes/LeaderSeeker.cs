@@ -144,7 +144,7 @@ internal sealed class LeaderSeeker : IDisposable
         if (leader.IsInCluster)
             return "";
         if (await ForeignLeader.MayLiveAsync(leader, _parts, cancellationToken))
-            return ForeignLeader.Describe(leader, _parts);
+            return await ForeignLeader.DescribeAsync(leader, _parts, cancellationToken);
         if (leader.IsAlone || _parts.Fencing.IsDead(leader.Rid))
             return "No node leads the volume: the one that did is dead, and another one is about to be elected.";
 

@@ -130,7 +130,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         if (error == FsError.Exists)
             return ("another node was elected in the same term, or after it", []);
         if (error == FsError.VolumeInUse)
-            return (ForeignLeader.Describe(former[0], _parts), []);
+            return (await ForeignLeader.DescribeAsync(former[0], _parts, CancellationToken.None), []);
         if (error != FsError.None)
             return ($"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}", []);
         _parts.Counters.Add(Counter.QuorumFenceLeader, former.Count);

@@ -1,12 +1,10 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
@@ -30,7 +28,6 @@ public sealed record RefusedLinuxNode(uint Address, DateTimeOffset At, string Re
 /// </remarks>
 internal sealed class LinuxAdmission
 {
-    private const long CacheBytes = 4L << 20;
     private const int MostRemembered = 64;
     private const string Leaving = "This node leaves the volume.";
 
@@ -114,6 +111,10 @@ internal sealed class LinuxAdmission
         }
     }
 
+    /// <summary>The current setting; allows no node if it cannot be read.</summary>
+    public async ValueTask<LinuxNodes> GetAsync(CancellationToken cancellationToken) =>
+        (await ReadAsync(cancellationToken)).Nodes;
+
     /// <summary>Whether this node may have a session with the one at an address, whichever of them leads.</summary>
     public async ValueTask<bool> MayTalkAsync(uint address, CancellationToken cancellationToken) =>
         (await ReadAsync(cancellationToken)).Nodes.Allowed.Contains(address);
@@ -164,17 +165,13 @@ internal sealed class LinuxAdmission
     {
         try
         {
-            using var volume = await OfflineVolume.OpenAsync(_meta, data: null, CacheBytes, cancellationToken);
-            using var reader = new VolumeReader(volume);
-            byte[] value = await reader.FindXattrAsync(
-                FormatConstants.RootIno, Encoding.ASCII.GetBytes(LinuxNodes.XattrName), cancellationToken) ?? [];
-            bool isValid = LinuxNodes.TryParse(value, out var nodes);
-            _hasAllowed |= !isValid || !nodes.Allowed.IsEmpty;
+            var nodes = await LinuxNodes.ReadAsync(_meta, cancellationToken);
+            _hasAllowed |= nodes is not { Allowed.IsEmpty: true };
             _hasRead = true;
-            return isValid
+            return nodes is not null
                 ? (nodes, "")
-                : (nodes, $"{LinuxNodes.XattrName} of the volume's root directory is damaged, so that nodes with the "
-                    + $"Linux module are refused. \"scoutfs linux-nodes {_mountPoint} refuse\" clears it.");
+                : (LinuxNodes.None, $"{LinuxNodes.XattrName} of the volume's root directory is damaged, so that nodes "
+                    + $"with the Linux module are refused. \"scoutfs linux-nodes {_mountPoint} refuse\" clears it.");
         }
         catch (VolumeException exception)
         {

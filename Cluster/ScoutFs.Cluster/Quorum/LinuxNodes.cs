@@ -3,6 +3,10 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.Linq;
 using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Quorum;
@@ -19,11 +23,24 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <summary>More than a volume can have nodes.</summary>
     public const int MostAddresses = 1000;
 
+    private const long CacheBytes = 4L << 20;
     private const string RefuseWord = "refuse";
     private const string AllowWord = "allow";
 
     /// <summary>Nobody may: what counts unless somebody says otherwise.</summary>
     public static LinuxNodes None { get; } = new(ImmutableSortedSet<uint>.Empty);
+
+    /// <summary>Reads the setting as last committed, without a lock.</summary>
+    /// <returns>Null if the xattr has an invalid value.</returns>
+    /// <exception cref="VolumeException">The volume cannot be read.</exception>
+    public static async ValueTask<LinuxNodes?> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken)
+    {
+        using var volume = await OfflineVolume.OpenAsync(meta, data: null, CacheBytes, cancellationToken);
+        using var reader = new VolumeReader(volume);
+        byte[] value = await reader.FindXattrAsync(
+            FormatConstants.RootIno, Encoding.ASCII.GetBytes(XattrName), cancellationToken) ?? [];
+        return TryParse(value, out var nodes) ? nodes : null;
+    }
 
     /// <summary>Reads the value of the xattr: <c>refuse</c>, or <c>allow 10.0.0.4 10.0.0.5</c>.</summary>
     /// <returns>False: it is something else, and nobody may.</returns>

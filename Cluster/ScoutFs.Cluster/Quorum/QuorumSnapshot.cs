@@ -98,10 +98,13 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     }
 
     /// <summary>Whether a member with the Linux module has a slot at present; perhaps it has crashed.</summary>
-    public static bool HasLinux(in QuorumBlock block)
+    public static bool HasLinux(in QuorumBlock block) => QuorumTraces.IsTaken(block) && WasLastUsedByLinux(block);
+
+    /// <summary>Whether the last member that used a slot ran the kernel module; it may have unmounted.</summary>
+    public static bool WasLastUsedByLinux(in QuorumBlock block)
     {
         var begin = Event(block, QuorumEventKind.Begin);
-        return QuorumTraces.IsTaken(block) && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: false)
+        return begin.WriteNr != 0UL && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: false)
             && begin.Pad != QuorumEvent.MarkOf(begin.Rid, isAlone: true);
     }
 

@@ -28,7 +28,8 @@ internal static class LinuxNodesSetting
         {
             throw new NodeException(
                 "The volume is not mounted yet. While a Linux node leads it, set this there: "
-                + $"setfattr -n {LinuxNodes.XattrName} -v \"allow ADDRESS\" DIR");
+                + $"setfattr -n {LinuxNodes.XattrName} -v \"allow ADDRESS...\" DIR && sync DIR. The command replaces "
+                + "the list, so name every Linux node of the volume.");
         }
 
         if (!LinuxNodes.TryParseAddresses(change.Allow, out var allowed)
