@@ -102,16 +102,28 @@ internal sealed class LinuxFrameLink : FrameLink
 
     private async Task SendAsync(IFrameEndpoint endpoint)
     {
+        var grace = new GrantGrace(TimeProvider.System);
+        byte[] batch = new byte[FrameBatch.MaxBytes];
+        var unsent = ReadOnlyMemory<byte>.Empty;
         while (!IsClosed)
         {
-            int lengthBytes = FrameBatch.Fill(endpoint, this, _pipe.Output.GetSpan(FrameBatch.MaxBytes));
-            if (lengthBytes == 0)
+            if (unsent.IsEmpty)
+                unsent = batch.AsMemory(0, FrameBatch.Fill(endpoint, this, batch));
+            if (unsent.IsEmpty)
             {
                 _ = await WaitForFramesAsync();
                 continue;
             }
 
-            _pipe.Output.Advance(lengthBytes);
+            int lengthBytes = grace.Admit(unsent.Span);
+            if (lengthBytes == 0)
+            {
+                await Task.Delay(GrantGrace.Interval, CancellationToken.None);
+                continue;
+            }
+
+            _pipe.Output.Write(unsent.Span[..lengthBytes]);
+            unsent = unsent[lengthBytes..];
             if (!await TryFlushAsync())
                 return;
         }

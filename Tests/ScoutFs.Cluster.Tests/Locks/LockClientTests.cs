@@ -43,6 +43,28 @@ internal sealed class LockClientTests
         });
     }
 
+    [TestCase(false, 2)]
+    [TestCase(true, 1)]
+    public void Request_RightAfterGivingTheLockUp_WaitsOnlyUnderALinuxLeader(bool isLinux, int requestsAtOnce) =>
+        RunWithWriteLock(async (gate, leader, locks, time) =>
+        {
+            leader.IsLedByLinux = isLinux;
+            await Task.Delay(TimeSpan.FromSeconds(1), time);
+            lock (gate)
+                locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Read));
+            var writer = locks.WaitAsync(Range, LockMode.Write, CancellationToken.None).AsTask();
+            leader.Carried.SetResult();
+
+            await Task.Delay(TimeSpan.FromMilliseconds(4), time);
+            Assert.That(leader.Answers, Is.EqualTo(new[] { LockMode.Read }));
+            Assert.That(leader.CountRequests, Is.EqualTo(requestsAtOnce));
+            await Task.Delay(TimeSpan.FromMilliseconds(4), time);
+            Assert.That(leader.CountRequests, Is.EqualTo(2));
+            lock (gate)
+                locks.OnGrant(Message(LockMode.Read, LockMode.Write));
+            Assert.That((await writer).Error, Is.EqualTo(FsError.None));
+        });
+
     // H-15: it was parked for ever.
     [Test]
     public void Invalidation_WhileAnotherIsCarriedOut_FollowsIt() => RunWithWriteLock(async (gate, leader, locks, _) =>
@@ -286,6 +308,8 @@ internal sealed class LockClientTests
 
         /// <summary>Completed when caches under a lock are written and dropped.</summary>
         public TaskCompletionSource Carried { get; set; } = new();
+
+        public bool IsLedByLinux { get; set; }
 
         public int CountRequests { get; private set; }
 

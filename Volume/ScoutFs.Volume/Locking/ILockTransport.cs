@@ -10,6 +10,9 @@ namespace ScoutFs.Volume.Locking;
 /// </remarks>
 public interface ILockTransport
 {
+    /// <summary>The leader runs the kernel module, and so invalidates a lock right after granting it.</summary>
+    bool IsLedByLinux => false;
+
     /// <summary>Requests a mode; the grant arrives later at <see cref="ILockMessages.OnGrant"/>.</summary>
     void Request(in WireLock request);
 

@@ -12,6 +12,9 @@ public sealed partial class LockClient
     private static readonly TimeSpan LeastKept = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MostKept = TimeSpan.FromMilliseconds(20);
 
+    // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
+
     // Files are scattered by no more than this each time that a lock comes back which others had taken a moment ago.
     private const int BlocksToMove = 64;
     private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
@@ -33,6 +36,35 @@ public sealed partial class LockClient
 
     private ref (ItemKey Key, long At) TakenAt(in ItemKey key) =>
         ref _taken[(uint)ByStartKey.Instance.GetHashCode(key) % (uint)_taken.Length];
+
+    // A Linux mount returns a lock unused if the invalidation arrives with the grant. Under a Linux leader it does
+    // whenever this mount requests a lock right after giving it up, and the Linux mount starves.
+    private TimeSpan BackoffOf(ClusterLock clusterLock)
+    {
+        var (key, at) = TakenAt(clusterLock.Range.Start);
+        if (!_transport.IsLedByLinux || key != clusterLock.Range.Start)
+            return TimeSpan.Zero;
+        long ticks = Math.Clamp(clusterLock.GivingUp.Ticks, MinBackoff.Ticks, MostKept.Ticks);
+        return TimeSpan.FromTicks(ticks) - _time.GetElapsedTime(at);
+    }
+
+    // A further downgrade restarts the backoff; there are at most two, from write to read to null.
+    private async Task RequestLaterAsync(ClusterLock clusterLock, LockMode mode)
+    {
+        while (true)
+        {
+            await Task.Delay(LeastKept, _time);
+            lock (_gate)
+            {
+                if (IsIsolated || _isShutDown)
+                    return;
+                if (BackoffOf(clusterLock) > TimeSpan.Zero)
+                    continue;
+                SendRequest(clusterLock, mode);
+                return;
+            }
+        }
+    }
 
     // When another mount wants the lock.
     private void KeepWhileBusy(ClusterLock clusterLock)

@@ -438,13 +438,18 @@ public sealed partial class LockClient : ILockMessages
     {
         _counters.AddGated(Counter.LockGrantRequest);
         clusterLock.IsRequested = true;
-        _transport.Request(new WireLock
-        {
-            Key = clusterLock.Range.Start,
-            OldMode = (byte)clusterLock.Mode,
-            NewMode = (byte)mode,
-        });
+        if (BackoffOf(clusterLock) > TimeSpan.Zero)
+            _ = RequestLaterAsync(clusterLock, mode);
+        else
+            SendRequest(clusterLock, mode);
     }
+
+    private void SendRequest(ClusterLock clusterLock, LockMode mode) => _transport.Request(new WireLock
+    {
+        Key = clusterLock.Range.Start,
+        OldMode = (byte)clusterLock.Mode,
+        NewMode = (byte)mode,
+    });
 
     private void Answer(ulong requestId, WireLock message, LockMode mode)
     {
