@@ -74,15 +74,15 @@ public sealed class ClusterMachineTests
     [Test]
     public void FailedFlushes_OfACacheThatAllNodesWriteTo_LoseWhatIsKeptWithout()
     {
-        var options = new ClusterOptions { HasFaults = true, CountRounds = 1, FailFlushPerMille = 150 };
+        var slow = new SimLatency(MinTicks: 500, MaxTicks: 1_000_000, SlowPerMille: 0);
+        var options = new ClusterOptions { HasFaults = true, CountRounds = 1, FailFlushPerMille = 100, Latency = slow };
         var cached = new ClusterMachine(options with { Cache = SimCache.Shared });
         var direct = new ClusterMachine(options with { Cache = SimCache.WrittenThrough });
 
-        // Flushes fail so often that an early seed loses data, whatever steps the nodes take.
+        // Flushes overlap and fail so often that about one seed in ten loses data, whatever steps the nodes take.
         int lost = Enumerable.Range(1, 3000).FirstOrDefault(seed => cached.Run((ulong)seed).Failure is not null);
 
         Assert.That(lost, Is.Not.Zero);
-        TestContext.Out.WriteLine($"seed {lost}: {cached.Run((ulong)lost).Failure?.Split('\n')[0]}");
         Assert.That(direct.Run((ulong)lost).Failure, Is.Null);
     }
 
