@@ -60,7 +60,7 @@ public sealed partial class FileSystem
     }
 
     /// <summary>Makes a range of a file read as zeros, and keeps blocks allocated for it.</summary>
-    /// <remarks>Allocates the holes first, so a refusal keeps the data. Once the data is gone the call succeeds, even
+    /// <remarks>Secures the space first, so a refusal keeps the data. Once the data is gone the call succeeds, even
     /// if other writers have taken the space that was to replace its blocks.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
@@ -71,7 +71,10 @@ public sealed partial class FileSystem
     public async ValueTask<FsError> ZeroAsync(
         ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
     {
-        var error = await FallocateAsync(ino, offset, length, keepsSize: true, cancellationToken);
+        // A range that fits in this mount's granted blocks is allocated afterwards, as one extent.
+        var error = DataPort.BlocksOf(length) < GrantedDataBlocks / 2
+            ? await CheckAllocationAsync(ino, offset, length, cancellationToken)
+            : await FallocateAsync(ino, offset, length, keepsSize: true, cancellationToken);
         if (error == FsError.None)
             error = await ClearAsync(ino, offset, length, keepsUnwritten: true, cancellationToken);
         if (error != FsError.None)
