@@ -14,7 +14,7 @@ namespace ScoutFs.Integration.Tests.Devices;
 /// <remarks>
 /// Tests for Linux carry the attribute: one that ignores itself by an exception hangs those after it under Wine.
 /// </remarks>
-public sealed class RawBlockDeviceTests
+public sealed partial class RawBlockDeviceTests
 {
     private const long SizeBytes = 16 << 20;
 
@@ -407,15 +407,6 @@ public sealed class RawBlockDeviceTests
             await device.Blocking.WriteAsync(0, [block, block], default),
             await device.Blocking.FlushAsync(default),
         ];
-    }
-
-    [Test]
-    [Platform("Win")]
-    public async Task Open_FileWithTheLongPathPrefix_IsAnImage()
-    {
-        MakeImage("a.img");
-        await using var device = TestDisk.OpenPath(@"\\?\" + At("a.img"), DeviceOpenOptions.ForWriting);
-        Assert.That(device.IsImage, Is.True);
     }
 
     [Test]
