@@ -92,7 +92,7 @@ internal sealed class InstalledDriveTests : MountedFixture
     private static NamedPipeClientStream Connect(string place, string[] arguments)
     {
         var pipe = new NamedPipeClientStream($"simulated-winfsp-C--{place}");
-        pipe.Connect(TimeSpan.FromMinutes(1));
+        pipe.Connect(TimeSpan.FromSeconds(5));
         byte[] command = Encoding.Unicode.GetBytes(string.Join('\0', arguments) + "\0");
         pipe.Write(
             [.. BitConverter.GetBytes(Environment.ProcessId), .. BitConverter.GetBytes(command.Length), .. command]);
