@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
+using System.Threading;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Cluster.Grpc.Hosts;
 
@@ -28,6 +29,9 @@ public sealed class MountRecords
         "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "reiserfs", "tmpfs", "overlay", "overlayfs",
         "NTFS", "ReFS", "exFAT", "FAT32",
     ];
+
+    // Probing a record locks it for a moment, which another thread would mistake for the lock of a running mount.
+    private static readonly Lock Probing = new();
 
     private readonly string _directory;
     private readonly string _bootId;
@@ -116,6 +120,13 @@ public sealed class MountRecords
     public bool IsHere(ulong rid) =>
         File.Exists(PathOf(rid)) && (ReadUnlocked(rid) is not { } bootId || bootId == _bootId);
 
+    /// <summary>True when the process of a mount is certainly running on this host.</summary>
+    public bool IsRunning(ulong rid)
+    {
+        using var process = FindProcess(rid);
+        return process is not null;
+    }
+
     /// <summary>Ends the process that has a mount of this machine, if it lives; then <see cref="IsDead"/> soon holds.
     /// </summary>
     /// <param name="rid">The mount.</param>
@@ -124,22 +135,37 @@ public sealed class MountRecords
     {
         try
         {
-            if (!File.Exists(PathOf(rid)))
-                return;
-
-            // Whoever has the lock is the process that wrote its number; without the lock the number may be anybody's.
-            using var unlocked = TryLock(PathOf(rid));
-            if (unlocked is not null)
-                return;
-            int id = int.Parse(File.ReadAllText(ProcessPathOf(rid)), CultureInfo.InvariantCulture);
-            using var process = Process.GetProcessById(id);
-            if (mayKill(id))
+            using var process = FindProcess(rid);
+            if (process is not null && mayKill(process.Id))
                 process.Kill();
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or FormatException
-            or ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception)
+        catch (Exception exception) when (IsProcessFailure(exception))
         {
             // It has just ended, or belongs to somebody else.
+        }
+    }
+
+    /// <summary>Distinguishes a process from all others that had or will have its PID: boot ID, PID and start time.
+    /// </summary>
+    /// <returns>Empty if there is no such process, or it cannot be inspected.</returns>
+    public string IdentityOf(int processId)
+    {
+        try
+        {
+            string id = processId.ToString(CultureInfo.InvariantCulture);
+            if (OperatingSystem.IsLinux())
+            {
+                // Field 22, in ticks since boot. Process.StartTime changes when the clock is set.
+                string stat = File.ReadAllText($"/proc/{id}/stat");
+                return $"{_bootId} {id} {stat[(stat.LastIndexOf(')') + 2)..].Split(' ')[19]}";
+            }
+
+            using var process = Process.GetProcessById(processId);
+            return string.Create(CultureInfo.InvariantCulture, $"{_bootId} {id} {process.StartTime.ToFileTimeUtc()}");
+        }
+        catch (Exception exception) when (IsProcessFailure(exception))
+        {
+            return "";
         }
     }
 
@@ -150,6 +176,7 @@ public sealed class MountRecords
         {
             File.Delete(PathOf(rid));
             File.Delete(ProcessPathOf(rid));
+            File.Delete(IdentityPathOf(rid));
             File.Delete(HostPathOf(rid));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
@@ -175,6 +202,10 @@ public sealed class MountRecords
         }
     }
 
+    private static bool IsProcessFailure(Exception exception) => exception is IOException or UnauthorizedAccessException
+        or FormatException or OverflowException or ArgumentException or InvalidOperationException
+        or System.ComponentModel.Win32Exception;
+
     private static FileStream? TryLock(string path)
     {
         try
@@ -194,6 +225,7 @@ public sealed class MountRecords
         try
         {
             File.WriteAllText(ProcessPathOf(rid), Environment.ProcessId.ToString(CultureInfo.InvariantCulture));
+            File.WriteAllText(IdentityPathOf(rid), IdentityOf(Environment.ProcessId));
             file.Write(Encoding.ASCII.GetBytes(_bootId));
             DurableFiles.Flush(file.SafeFileHandle);
             if (_host.Value.Length > 0)
@@ -213,6 +245,25 @@ public sealed class MountRecords
         }
     }
 
+    // A record that cannot be locked does not prove that its PID is current: the directory may be read-only, or
+    // another process may be probing it.
+    private Process? FindProcess(ulong rid)
+    {
+        try
+        {
+            if (!File.Exists(PathOf(rid)) || ReadUnlocked(rid) is not null)
+                return null;
+            int id = int.Parse(File.ReadAllText(ProcessPathOf(rid)), CultureInfo.InvariantCulture);
+            return IdentityOf(id) is { Length: > 0 } identity && identity == File.ReadAllText(IdentityPathOf(rid))
+                ? Process.GetProcessById(id)
+                : null;
+        }
+        catch (Exception exception) when (IsProcessFailure(exception))
+        {
+            return null;
+        }
+    }
+
     private string ReadHost(ulong rid)
     {
         try
@@ -228,14 +279,19 @@ public sealed class MountRecords
     // Null when its process lives, or there is no record.
     private string? ReadUnlocked(ulong rid)
     {
-        using var file = TryLock(PathOf(rid));
-        if (file is null)
-            return null;
-        using var reader = new StreamReader(file);
-        return reader.ReadToEnd();
+        lock (Probing)
+        {
+            using var file = TryLock(PathOf(rid));
+            if (file is null)
+                return null;
+            using var reader = new StreamReader(file);
+            return reader.ReadToEnd();
+        }
     }
 
     private string ProcessPathOf(ulong rid) => Path.ChangeExtension(PathOf(rid), ".pid");
+
+    private string IdentityPathOf(ulong rid) => Path.ChangeExtension(PathOf(rid), ".process");
 
     private string HostPathOf(ulong rid) => Path.ChangeExtension(PathOf(rid), ".host");
 

@@ -50,6 +50,13 @@ internal static partial class NodeMessages
     public static partial void FenceFailed(
         this ILogger log, ulong rid, string address, string agent, string result);
 
+    [LoggerMessage(2140, LogLevel.Warning, "Mount {Rid:x16} was declared dead but is alive; ignoring the declaration")]
+    public static partial void ConfirmationRefuted(this ILogger log, ulong rid);
+
+    [LoggerMessage(2040, LogLevel.Information,
+        "Another node is the leader and decides who is fenced; {Count} confirmations of dead mounts have expired")]
+    public static partial void ConfirmationsExpired(this ILogger log, int count);
+
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);
 

@@ -57,11 +57,14 @@ internal sealed partial class VolumeNode
             if (_plan.IsTakeOver && await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
             {
                 foreach (var holder in use.Holders)
-                    _fences.Confirm(holder.Rid);
+                {
+                    if (!_fences.Confirm(holder.Rid))
+                        _log.ConfirmationRefuted(holder.Rid);
+                }
             }
 
             (error, node, message) = await ClusterMount.StartAsync(
-                _plan, _rid, meta, data, _fences, SetMessage, _time, prng, _log, cancellationToken);
+                _plan, _rid, meta, data, _fences, SetMessage, OnJoining, _time, prng, _log, cancellationToken);
         }
         else
         {
@@ -122,6 +125,7 @@ internal sealed partial class VolumeNode
         VolumeHolder holder, DeadMountProof proof, bool areLocalImages, CancellationToken cancellationToken)
     {
         var verdict = _plan.IsTakeOver && !_records.IsDead(holder.Rid, areLocalImages)
+            && !_records.IsRunning(holder.Rid)
             ? new MountVerdict(true, "as --take-over says")
             : await proof.JudgeAsync(holder.Rid, cancellationToken);
         if (!verdict.IsDead)
@@ -139,9 +143,11 @@ internal sealed partial class VolumeNode
         foreach (var holder in await proof.FindRebootedAsync(cancellationToken))
         {
             _log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
-            fences.Confirm(holder.Rid);
+            fences.MarkDead(holder.Rid);
         }
     }
+
+    private void OnJoining(ClusterNode node) => Volatile.Write(ref _clusterNode, node);
 
     private void OnRebootCheck(string message)
     {

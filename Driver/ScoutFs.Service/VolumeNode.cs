@@ -71,6 +71,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private ulong _rid;
     private IDisposable? _record;
     private IMountedNode? _node;
+    private ClusterNode? _clusterNode;
     private NodeFences? _fences;
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
@@ -306,9 +307,12 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             throw new NodeException($"Mount {rid:x16} is the one at {_plan.MountPoint} itself, and lives.");
 
         // A wrong number must not cost a node that lives its protection, now or later.
-        if (_fences.Waits.All(wait => wait.Request.Rid != rid) && Volatile.Read(ref _node) is ClusterNode node)
-            await ClusterView.RequireGoneAsync(node, rid, cancellationToken);
-        _fences.Confirm(rid);
+        var node = Volatile.Read(ref _clusterNode)
+            ?? throw new NodeException($"{_plan.MountPoint} has not joined its cluster yet; try again in a moment.");
+        bool isAwaited = _fences.Waits.Any(wait => wait.Request.Rid == rid);
+        await ClusterView.RequireGoneAsync(node, rid, isAwaited, cancellationToken);
+        if (!_fences.Confirm(rid))
+            throw new NodeException($"Mount {rid:x16} is alive: its process is running on this host. Unmount it.");
     }
 
     /// <summary>All mounts of the volume.</summary>

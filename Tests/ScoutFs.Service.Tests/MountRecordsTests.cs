@@ -42,6 +42,22 @@ public sealed class MountRecordsTests
         Assert.That(records.IsDead(7, areLocalImages: false), Is.False);
     }
 
+    [TestCase("boot 1", "", true)]
+    [TestCase("boot 2", "", false)]
+    [TestCase("boot 1", "0", false)]
+    public void EndProcess_RecordIsLocked_SignalsOnlyItsWriter(string bootId, string otherStart, bool isSignalled)
+    {
+        using var record = new MountRecords(_directory, "boot 1").Record(7);
+        File.AppendAllText(Path.Combine(_directory, "0000000000000007.process"), otherStart);
+        bool wasChosen = false;
+        new MountRecords(_directory, bootId).EndProcess(7, _ =>
+        {
+            wasChosen = true;
+            return false;
+        });
+        Assert.That(wasChosen, Is.EqualTo(isSignalled));
+    }
+
     [Test]
     public void IsDead_Unknown_IsFalse() =>
         Assert.That(new MountRecords(_directory, "boot 1").IsDead(8, areLocalImages: true), Is.False);

@@ -32,6 +32,8 @@ internal sealed class RecoveryTests
     private IBlockDevice _data = null!;
     private ShortWaits _time = new(WriterPollSeconds);
     private string _options = "";
+    private string _records = "";
+    private bool _isTakeOver;
     private volatile DeviceLoss? _loss;
 
     [SetUp]
@@ -92,6 +94,49 @@ internal sealed class RecoveryTests
         var refusal = await Assert.ThrowsAsync<NodeException>(
             () => MountAsync("boot 1", Server).WaitAsync(TimeSpan.FromSeconds(50)));
         Assert.That((refusal!.Message, refusal.ExitCode), Is.EqualTo(("meta was removed.", ExitCodes.Failed)));
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
+    public async Task Confirm_LiveMountsOfOtherHosts_HasNoEffect()
+    {
+        await FormatClusterAsync(countSlots: 1);
+        var leader = await MountAsync("boot 1", Server);
+        (_options, _records) = ("cluster", "second");
+        var second = await MountAsync("boot 1", Server);
+        (_isTakeOver, _records) = (true, "third");
+        var third = await MountAsync("boot 1", Server);
+        await AssertRefusedAsync(third, leader, "is alive: it is the leader");
+        await AssertRefusedAsync(third, second, "Only the leader can tell");
+        await AssertRefusedAsync(leader, second, "is alive: it is connected");
+
+        static async Task AssertRefusedAsync(VolumeNode node, VolumeNode live, string reason)
+        {
+            ulong rid = live.Mount!.Transaction.Rid;
+            var refusal = await Assert.ThrowsAsync<NodeException>(
+                () => node.ConfirmFenceAsync(rid, CancellationToken.None));
+            Assert.That(refusal!.Message, Does.Contain(reason));
+            Assert.That(node.Fences!.IsDead(rid), Is.False);
+        }
+    }
+
+    [Test]
+    [Platform("Linux", Reason = "Uses addresses of 127.0.0.0/8.")]
+    public async Task TakeOver_LeaderOfAnotherHostIsDead_Recovers()
+    {
+        await FormatClusterAsync(countSlots: 1);
+        await CrashAsync(await MountAsync("boot 1", Server));
+        (_isTakeOver, _records) = (true, "second");
+        await AssertRecoveredAsync(await MountAsync("boot 1", Server).WaitAsync(TimeSpan.FromSeconds(50)));
+    }
+
+    [Test]
+    public async Task TakeOver_HolderRunsOnThisHost_IsRefused()
+    {
+        _ = await MountAsync("boot 1", Server);
+        _isTakeOver = true;
+        var refusal = await Assert.ThrowsAsync<NodeException>(() => MountAsync("boot 1", Server));
+        Assert.That(refusal!.Message, Does.Contain("still running on this host"));
     }
 
     [TestCase("server", "clone", "cloned, restored or moved")]
@@ -204,9 +249,11 @@ internal sealed class RecoveryTests
             MountPoint = "/mnt/test",
             Options = NodeOptionTable.Parse([_options]),
             SocketPath = "unused",
+            IsTakeOver = _isTakeOver,
             UnmountPatience = TimeSpan.FromHours(1),
         };
-        var node = new VolumeNode(plan, new MountRecords(_folder.FullName, bootId, host), _time, _log)
+        var records = new MountRecords(Path.Combine(_folder.FullName, _records), bootId, host);
+        var node = new VolumeNode(plan, records, _time, _log)
         {
             FindLoss = _ => _loss,
         };

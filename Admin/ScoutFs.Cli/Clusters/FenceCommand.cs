@@ -37,6 +37,7 @@ internal static class FenceCommand
                 "A mount that is confirmed but lives destroys the volume together with the others. Switch its machine "
                 + "off first. Mounts of this machine need no confirmation, nor do others that the mount option "
                 + "\"fence\" has cut off.",
+                "Confirm on the leader. A mount that shows signs of life is refused.",
             },
         };
         command.Add(directory);

@@ -28,6 +28,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // Commits of a leader at work are some milliseconds apart.
     private const int MostReads = 20;
 
+    // Many heartbeats, and shorter than it takes to switch a machine off and confirm that.
+    private static readonly TimeSpan RecentMessage = TimeSpan.FromSeconds(2);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeParts _parts;
     private readonly DeviceCut _cut;
@@ -54,7 +57,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voter = new Voter(parts, _leadership, own);
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
-        _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate };
+        _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
         _mount = new Mount(
             new MountParts(
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
@@ -98,6 +101,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <summary>Slot of the leader that the mount is connected with; null: with none.</summary>
     public QuorumSlot? LeaderSlot => _seeker.Leader;
+
+    /// <summary>Slot of the leader that the mount is connected to, if that is another node.</summary>
+    public QuorumSlot? FollowedSlot => LeaderSlot is { } leader && leader.Nr != _slot?.Nr ? leader : null;
 
     /// <summary>All mounts of the volume, from memory; null: the node does not lead.</summary>
     public IReadOnlyList<ClusterMember>? LedMembers => IsLeading && _leadership.Term is { Leader: { } leader } term
@@ -171,6 +177,23 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         ulong leading = (await FindLeaderAsync(cancellationToken))?.Rid ?? 0;
         return clients is null ? null : MembersOf(clients, leading, term: null);
+    }
+
+    /// <summary>Looks for evidence that a mount of another node is running.</summary>
+    /// <returns>A clause that states the evidence; empty if this node has none.</returns>
+    public async ValueTask<string> FindSignOfLifeAsync(ulong rid, CancellationToken cancellationToken)
+    {
+        if (_leadership.Term?.Sessions?.IsConnected(rid) == true)
+            return "it is connected";
+        using var records = _parts.OpenRecords();
+        var (error, snapshot, ages) = await _parts.Heard.ReadAsync(records, cancellationToken);
+        if (error == FsError.None && snapshot.TryFindLeader(out var leader) && leader.Rid == rid
+            && FollowedSlot?.Nr == leader.Slot.Nr)
+        {
+            return "it is the leader, and this node is connected to it";
+        }
+
+        return ages.TryGetValue(rid, out var age) && age < RecentMessage ? "it is sending election messages" : "";
     }
 
     /// <summary>Has another node lead, if this one does, and waits until one does.</summary>
@@ -307,6 +330,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Super = super,
             Network = network,
             Fencing = fencing,
+            Heard = new HeardVoters(fencing, time),
             Admission = new LinuxAdmission(shared.Open(), time, options.MountPoint),
             Leader = options.Leader,
             Timing = options.Timing,
@@ -320,6 +344,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             return (FsError.VolumeInUse, null, foreign);
 
         var node = new ClusterNode(parts, cut, cutMeta, own, options.Mount);
+        options.Joining(node);
         error = await node.StartPartsAsync(cancellationToken);
         if (error == FsError.None)
             return (FsError.None, node, "");
@@ -358,6 +383,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
                 + " See to the metadata device and that no other node uses this slot, then mount again.");
         }
+    }
+
+    private void OnConnected(QuorumLeader leader)
+    {
+        if (leader.Slot.Nr == _slot?.Nr)
+            return;
+        _parts.Fencing.OnFollowing();
     }
 
     // CancelAsync would wake whoever waits on threads of the pool.

@@ -26,6 +26,10 @@ public sealed record ClusterNodeOptions
     /// </summary>
     public Action<string> Waiting { get; init; } = static _ => { };
 
+    /// <summary>Receives the node before it joins, so that its view of the cluster is available while it waits.
+    /// </summary>
+    public Action<ClusterNode> Joining { get; init; } = static _ => { };
+
     /// <summary>How long the node waits for others.</summary>
     public NodeTiming Timing { get; init; } = new();
 }

@@ -1,3 +1,4 @@
+using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
@@ -34,6 +35,21 @@ public interface IFencing
     /// <summary>Whether a mount is known to be dead already, so that nobody need wait for it. Returns at once.
     /// </summary>
     bool IsDead(ulong rid) => false;
+
+    /// <summary>Like <see cref="IsDead"/>, but an administrator's confirmation alone does not count.</summary>
+    bool IsProvenDead(ulong rid) => IsDead(rid);
+
+    /// <summary>A mount was alive <paramref name="age"/> ago, which refutes an earlier confirmation. Must not block.
+    /// </summary>
+    void OnAlive(ulong rid, TimeSpan age)
+    {
+    }
+
+    /// <summary>This node has connected to a leader on another node. That leader decides who is fenced, so the
+    /// confirmations given here expire. Must not block.</summary>
+    void OnFollowing()
+    {
+    }
 
     /// <summary>Makes sure that a mount can never write to either device again; idempotent.</summary>
     /// <returns>True when that is certain; false when it failed. Whoever asks gives up by cancelling.</returns>

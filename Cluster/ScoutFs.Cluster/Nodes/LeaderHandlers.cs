@@ -17,6 +17,9 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     /// <param name="onFault">Hears that the leader must stop.</param>
     public LeaderHandlers(Action<string> onFault) => _onFault = onFault;
 
+    /// <summary>Called with the sender of each greeting, before the leader records or recognises it.</summary>
+    public Action<ulong> Greeted { get; init; } = static _ => { };
+
     /// <summary>The leader.</summary>
     public LeaderServer Leader { get; set; } = null!;
 
@@ -36,6 +39,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     public async ValueTask<FsError> GreetAsync(
         ulong rid, WireGreeting greeting, InetAddress peer, CancellationToken cancellationToken)
     {
+        Greeted(rid);
         if (greeting.ServerTerm == 0UL)
         {
             bool isMember = (greeting.Flags & WireGreeting.FlagQuorum) != 0;

@@ -45,6 +45,9 @@ internal sealed class LeaderSeeker : IDisposable
     /// </summary>
     public Action<string> Fenced { get; init; } = static _ => { };
 
+    /// <summary>Called when a leader has accepted the connection.</summary>
+    public Action<QuorumLeader> Connected { get; init; } = static _ => { };
+
     /// <summary>The leader that was called last runs the Linux module.</summary>
     public bool IsLinux => _channel.IsLedByLinux;
 
@@ -89,7 +92,7 @@ internal sealed class LeaderSeeker : IDisposable
     // Completes when the connection has ended; null: there is none.
     private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)
     {
-        var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+        var (error, snapshot, _) = await _parts.Heard.ReadAsync(_records, cancellationToken);
         if (error == FsError.Isolated)
             Fenced("The metadata device refuses this node: it was fenced.");
         string obstacle = error != FsError.None
@@ -107,7 +110,10 @@ internal sealed class LeaderSeeker : IDisposable
         error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
         _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
         _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
-        return error == FsError.None ? connected.Task : null;
+        if (error != FsError.None)
+            return null;
+        Connected(leader);
+        return connected.Task;
     }
 
     // A slow handshake gets the whole timeout, unless another leader is elected during it.

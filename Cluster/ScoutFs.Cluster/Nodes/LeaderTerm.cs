@@ -43,7 +43,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     {
         _parts = parts;
         _term = term;
-        _handlers = new LeaderHandlers(End);
+        _handlers = new LeaderHandlers(End) { Greeted = rid => parts.Fencing.OnAlive(rid, TimeSpan.Zero) };
     }
 
     /// <summary>Whether a voter is taken for dead: a leader that cannot hear of its successor is not waited for.
@@ -152,7 +152,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         long start = _parts.Time.GetTimestamp();
         while (true)
         {
-            var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _stop.Token);
+            var (error, snapshot, _) = await _parts.Heard.ReadAsync(records, _stop.Token);
             if (error != FsError.None)
                 return (error, []);
             if (snapshot.HasElectedAnother(_parts.Rid, _term) || snapshot.HasElectedAfter(_term))
@@ -204,8 +204,13 @@ internal sealed class LeaderTerm : IAsyncDisposable
         long start = _parts.Time.GetTimestamp();
         while (leader.Recovery.PendingRids is { Count: > 0 } missing)
         {
-            bool isLate = _parts.Time.GetElapsedTime(start) >= _parts.Timing.Recovery;
-            foreach (ulong rid in missing.Where(rid => isLate || _parts.Fencing.IsDead(rid)))
+            // A mount that was wrongly confirmed dead needs time to find this leader and refute the confirmation.
+            var waited = _parts.Time.GetElapsedTime(start);
+            bool isLate = waited >= _parts.Timing.Recovery;
+            Func<ulong, bool> isDead = waited >= _parts.Timing.ConfirmedRecovery
+                ? _parts.Fencing.IsDead
+                : _parts.Fencing.IsProvenDead;
+            foreach (ulong rid in missing.Where(rid => isLate || isDead(rid)))
                 StartRemoval(rid, FenceReason.MissedRecovery);
             if (!await DelayAsync(_parts.Timing.DeathLook))
                 return;
@@ -224,6 +229,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             if (!rids.All(_seen.ContainsKey))
                 _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _parts.Time.GetTimestamp()));
             var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
+
+            // A confirmation may have crossed the mount's greeting.
+            foreach (ulong rid in rids.Where(Sessions!.IsConnected))
+                _parts.Fencing.OnAlive(rid, TimeSpan.Zero);
             foreach (ulong rid in absent.Keys.Where(rid => !missing.Contains(rid)).ToArray())
                 _ = absent.Remove(rid);
             foreach (ulong rid in missing)

@@ -32,6 +32,9 @@ internal sealed record NodeParts
     /// <summary>Cuts others off.</summary>
     public required IFencing Fencing { get; init; }
 
+    /// <summary>Which voters have sent messages.</summary>
+    public required HeardVoters Heard { get; init; }
+
     /// <summary>Which nodes with the Linux module may have sessions.</summary>
     public required LinuxAdmission Admission { get; init; }
 
@@ -74,6 +77,9 @@ public sealed record NodeTiming
 
     /// <summary>How long a new leader waits for the mounts of the last one.</summary>
     public TimeSpan Recovery { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>How long a new leader waits for a mount that only an administrator has declared dead.</summary>
+    public TimeSpan ConfirmedRecovery { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a mount without a connection keeps what it has.</summary>
     public TimeSpan Reconnect { get; init; } = TimeSpan.FromSeconds(20);

@@ -86,6 +86,7 @@ internal sealed class Voter : IDisposable
     /// <summary>A message has arrived.</summary>
     public void Hear(in QuorumMessage message)
     {
+        _parts.Heard.OnMessage(message.From);
         lock (_latch)
         {
             _heard[message.From] = _parts.Time.GetTimestamp();

@@ -32,6 +32,7 @@ public sealed class SessionTable
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, LeaderSession> _sessions = [];
     private readonly HashSet<ulong> _expected = [];
+    private readonly HashSet<ulong> _reclaimed = [];
     private readonly LockServer _locks;
     private readonly OpenMapService _openMap;
     private readonly ShareServer _shares;
@@ -131,6 +132,7 @@ public sealed class SessionTable
     {
         lock (_latch)
         {
+            _reclaimed.Add(rid);
             _shares.Reclaim(rid);
             _locks.Reclaim(rid);
         }
@@ -212,6 +214,12 @@ public sealed class SessionTable
             if (isNew && !isFirstContact && !isLeaving)
                 return FsError.Isolated;
 
+            // Its locks belong to others now. A mount that has never met a leader has none, and starts afresh.
+            if (greeting.ServerTerm == 0UL)
+                _reclaimed.Remove(rid);
+            else if (!isLeaving && _reclaimed.Contains(rid))
+                return FsError.Isolated;
+
             // A mount that met this leader knows it. One that does not know may only have missed our answer.
             if (!isNew && isFirstContact && session!.HasReceived)
                 return FsError.Invalid;
@@ -251,7 +259,7 @@ public sealed class SessionTable
     internal bool OnLockRequest(ulong rid, ulong requestId, in WireLock request)
     {
         lock (_latch)
-            return _locks.OnRequest(rid, requestId, request) == FsError.None;
+            return IsServed(rid) && _locks.OnRequest(rid, requestId, request) == FsError.None;
     }
 
     /// <summary>A mount has lowered a lock; false: close its connection.</summary>
@@ -290,8 +298,7 @@ public sealed class SessionTable
     {
         lock (_latch)
         {
-            // The last frame of a fenced mount may come after its reclaim, and nobody would answer recalls.
-            if (_sessions.ContainsKey(rid))
+            if (IsServed(rid))
                 _shares.OnRequest(rid, requestId, wanted);
         }
     }
@@ -301,7 +308,7 @@ public sealed class SessionTable
     {
         lock (_latch)
         {
-            if (!_sessions.ContainsKey(rid))
+            if (!IsServed(rid))
                 return;
             for (; !rows.IsEmpty; rows = rows[Disk.SizeOf<WireShare>()..])
                 _shares.OnReport(rid, ShareRows.FromWire(rows));
@@ -322,6 +329,9 @@ public sealed class SessionTable
             return (FsError.Cancelled, default);
         return await Handlers.Requests.GetLogTreesAsync(rid, Stopping);
     }
+
+    // The last frame of a fenced mount may arrive after its reclaim. What it was granted then would never be released.
+    private bool IsServed(ulong rid) => _sessions.ContainsKey(rid) && !_reclaimed.Contains(rid);
 
     private void NoteGreeted(ulong rid)
     {

@@ -28,6 +28,7 @@ internal static class ClusterMount
         IBlockDevice data,
         IFencing fencing,
         Action<string> waiting,
+        Action<ClusterNode> joining,
         TimeProvider time,
         Prng prng,
         ILogger log,
@@ -60,6 +61,7 @@ internal static class ClusterMount
             MountPoint = plan.MountPoint,
             Mount = plan.Options.Engine with { FileCacheBytes = plan.Options.FileCacheBytes },
             Waiting = waiting,
+            Joining = joining,
             Timing = new NodeTiming { Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs) },
         };
         return await ClusterNode.StartAsync(meta, data, options, network, fencing, time, prng, cancellationToken);

@@ -44,22 +44,27 @@ internal static class ClusterView
     }
 
     /// <summary>Makes sure that a mount which an administrator takes for dead may be so.</summary>
-    /// <exception cref="NodeException">The volume has no such mount, or it is connected.</exception>
-    public static async Task RequireGoneAsync(ClusterNode node, ulong rid, CancellationToken cancellationToken)
+    /// <param name="node">The node that receives the confirmation.</param>
+    /// <param name="rid">The mount.</param>
+    /// <param name="isAwaited">The node is trying to fence it, so the volume knows it, if only as a leader.</param>
+    /// <param name="cancellationToken">Gives up.</param>
+    /// <exception cref="NodeException">The mount is unknown or alive, or this node cannot tell.</exception>
+    public static async Task RequireGoneAsync(
+        ClusterNode node, ulong rid, bool isAwaited, CancellationToken cancellationToken)
     {
-        if (await node.ListMembersAsync(cancellationToken) is not { } members)
-            return;
-        var found = members.Where(member => member.Rid == rid).ToArray();
-        if (found.Length == 0)
+        if (!isAwaited && (await ListSessionsAsync(node, cancellationToken)).Sessions.All(known => known.Rid != rid))
         {
             throw new NodeException(
                 $"The volume has no mount {rid:x16}: \"scoutfs status\" shows those that are waited for.");
         }
 
-        if (found[0].IsConnected == true)
+        if (await node.FindSignOfLifeAsync(rid, cancellationToken) is { Length: > 0 } sign)
+            throw new NodeException($"Mount {rid:x16} is alive: {sign}. Unmount it on its host.");
+        if (node.FollowedSlot is { } leader)
         {
             throw new NodeException(
-                $"Mount {rid:x16} at {TextOf(found[0].Address)} lives: it is connected. Unmount it there.");
+                $"Only the leader can tell whether mount {rid:x16} is still connected. Confirm it on the node of "
+                + $"quorum slot {leader.Nr} at {leader.AddressText}.");
         }
     }
 

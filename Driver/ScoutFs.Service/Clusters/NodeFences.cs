@@ -13,6 +13,8 @@ namespace ScoutFs.Service.Clusters;
 /// <see cref="IFenceAgent"/> of the volume, or when an administrator confirms that they are dead.</summary>
 /// <remarks>
 /// <para>Any thread. Who was cut off once stays so: a mount's number is never used again.</para>
+/// <para>An administrator's confirmation may be wrong, so it is kept apart from proofs and applies to one incident: it
+/// expires when the mount shows a sign of life, or when this node follows another leader.</para>
 /// <para>A leader that cannot cut somebody off gives up after a while, and this node or another one leads next and asks
 /// again. So what is known of a mount outlives the question, and a try that has begun is not broken off.</para>
 /// </remarks>
@@ -40,6 +42,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, Work> _works = [];
     private readonly HashSet<ulong> _dead = [];
+    private readonly Dictionary<ulong, long> _confirmedAt = [];
     private long _countFenced;
 
     /// <summary>Creates it for a mount.</summary>
@@ -72,7 +75,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         {
             lock (_latch)
             {
-                Forget();
+                Forget(Memory);
                 return
                 [
                     .. _works.Values.Select(static work => work.Wait with { IsWanted = work.CountAsking > 0 })
@@ -83,14 +86,56 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     }
 
     /// <summary>An administrator says that a mount can never write to the devices again.</summary>
-    public void Confirm(ulong rid)
+    /// <returns>False: refused, because its process is running on this host.</returns>
+    public bool Confirm(ulong rid)
+    {
+        if (_records.IsRunning(rid))
+            return false;
+        lock (_latch)
+            _confirmedAt[rid] = _time.GetTimestamp();
+        return true;
+    }
+
+    /// <summary>Records proof that a mount can never write to the devices again.</summary>
+    public void MarkDead(ulong rid)
     {
         lock (_latch)
             _ = _dead.Add(rid);
     }
 
     /// <inheritdoc/>
-    public bool IsDead(ulong rid) => IsKnownDead(rid) || _records.IsDead(rid, _areLocalImages);
+    public bool IsDead(ulong rid) => IsConfirmed(rid) || IsProvenDead(rid);
+
+    /// <inheritdoc/>
+    public bool IsProvenDead(ulong rid) => IsKnownDead(rid) || _records.IsDead(rid, _areLocalImages);
+
+    /// <inheritdoc/>
+    public void OnAlive(ulong rid, TimeSpan age)
+    {
+        lock (_latch)
+        {
+            if (!_confirmedAt.TryGetValue(rid, out long at) || _time.GetElapsedTime(at) < age)
+                return;
+            _ = _confirmedAt.Remove(rid);
+        }
+
+        _log.ConfirmationRefuted(rid);
+    }
+
+    /// <inheritdoc/>
+    public void OnFollowing()
+    {
+        int count;
+        lock (_latch)
+        {
+            count = _confirmedAt.Count;
+            _confirmedAt.Clear();
+            Forget(TimeSpan.Zero);
+        }
+
+        if (count > 0)
+            _log.ConfirmationsExpired(count);
+    }
 
     /// <inheritdoc/>
     public async ValueTask<bool> FenceAsync(FenceRequest request, CancellationToken cancellationToken)
@@ -124,6 +169,12 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         _stop.Dispose();
     }
 
+    private bool IsConfirmed(ulong rid)
+    {
+        lock (_latch)
+            return _confirmedAt.ContainsKey(rid);
+    }
+
     private bool IsKnownDead(ulong rid)
     {
         lock (_latch)
@@ -135,7 +186,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         Work? work;
         lock (_latch)
         {
-            Forget();
+            Forget(Memory);
             if (!_works.TryGetValue(request.Rid, out work))
             {
                 work = new Work(new FenceWait(request, _time.GetUtcNow(), 0, ""));
@@ -154,11 +205,11 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     }
 
     // With the latch held.
-    private void Forget()
+    private void Forget(TimeSpan age)
     {
         foreach (var (rid, work) in _works.ToArray())
         {
-            if (!work.IsRunning && _time.GetElapsedTime(work.LastAsked) >= Memory)
+            if (!work.IsRunning && _time.GetElapsedTime(work.LastAsked) >= age)
                 _ = _works.Remove(rid);
         }
     }
@@ -194,11 +245,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         }
 
         lock (_latch)
-        {
-            _ = _dead.Add(rid);
             _ = _works.Remove(rid);
-        }
-
         _ = Interlocked.Increment(ref _countFenced);
         _log.Fenced(rid);
         _ = work.Done.TrySetResult();
@@ -245,7 +292,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     {
         var wait = work.Wait;
         if (answer.IsFenced)
-            Confirm(wait.Request.Rid);
+            MarkDead(wait.Request.Rid);
         else if (answer.Text != wait.Result)
             _log.FenceFailed(wait.Request.Rid, wait.Address, Agent.Name, answer.Text);
         work.Wait = wait with { CountTries = wait.CountTries + 1, Result = answer.Text };

@@ -62,6 +62,9 @@ internal sealed class SimCluster : IFencing
     /// <summary>Fences so far, in order.</summary>
     public List<FenceRequest> Fences { get; } = [];
 
+    /// <summary>Mounts that an administrator has declared dead, and that have shown no sign of life since.</summary>
+    public HashSet<ulong> Confirmed { get; } = [];
+
     public void Run(Func<Task> main)
     {
         try
@@ -155,6 +158,12 @@ internal sealed class SimCluster : IFencing
             await member.Node.DisposeAsync();
         await MountedFixture.CheckAsync(_meta.Open("check"), _data.Open("check"));
     }
+
+    bool IFencing.IsDead(ulong rid) => Confirmed.Contains(rid);
+
+    bool IFencing.IsProvenDead(ulong rid) => false;
+
+    void IFencing.OnAlive(ulong rid, TimeSpan age) => Confirmed.Remove(rid);
 
     async ValueTask<bool> IFencing.FenceAsync(FenceRequest request, CancellationToken cancellationToken)
     {

@@ -380,6 +380,21 @@ internal sealed class SessionTableTests
         Assert.That(_leader.Calls, Is.Empty);
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task LockRequest_ArrivesAfterTheReclaim_BlocksNoOtherMount(bool isClosed)
+    {
+        _ = await MountAsync(1);
+        var (other, _) = await MountAsync(2);
+        if (isClosed)
+            _table.Close(1);
+        _table.DropLocks(1);
+        var request = new WireLock { Key = new ItemKey(KeyZone.Fs, 0, 0), NewMode = (byte)LockMode.Write };
+        Assert.That(_table.OnLockRequest(1, 9, request), Is.False);
+        other.RequestLock(0, LockMode.Write);
+        Assert.That(await other.NextAsync(), Does.StartWith("grant"));
+    }
+
     [Test]
     public async Task Mounts_OnManyThreads_KeepLocksApart()
     {

@@ -85,7 +85,7 @@ internal sealed class NodeFencesTests
     {
         await using var fences = Create(new TestAgent());
         var fencing = fences.FenceAsync(Request, cancellationToken).AsTask();
-        fences.Confirm(Request.Rid);
+        _ = fences.Confirm(Request.Rid);
         Assert.That(await fencing, Is.True);
     }
 
@@ -97,7 +97,7 @@ internal sealed class NodeFencesTests
         var status = ClusterStatusText.Of(null, fences, "/mnt/a").Fences[0];
         Assert.That(status.Tries, Is.Zero);
         Assert.That(status.Advice, Does.StartWith("Make sure that its machine is off"));
-        fences.Confirm(Request.Rid);
+        _ = fences.Confirm(Request.Rid);
         Assert.That(await fencing, Is.True);
     }
 
@@ -107,7 +107,7 @@ internal sealed class NodeFencesTests
         var agent = new TestAgent { IsHarmless = true };
         agent.Answer.SetResult(new FenceAnswer(false, "The disk does not answer."));
         await using var fences = Create(agent);
-        fences.Confirm(Request.Rid);
+        _ = fences.Confirm(Request.Rid);
         Assert.That(await fences.FenceAsync(Request, cancellationToken), Is.True);
         Assert.That(agent.CountTries, Is.EqualTo(1));
     }
@@ -117,7 +117,12 @@ internal sealed class NodeFencesTests
     public async Task Fence_MountOfThisHost_LogsWhichProcessItKillsAndWhy(CancellationToken cancellationToken)
     {
         using var victim = Process.Start("sleep", "60");
-        using var record = new MountRecords(_folder.FullName, "boot").Record(Request.Rid);
+        var records = new MountRecords(_folder.FullName, "boot");
+        using var record = records.Record(Request.Rid);
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder.FullName, "0000000000000123.process"),
+            records.IdentityOf(victim.Id),
+            cancellationToken);
         await File.WriteAllTextAsync(
             Path.Combine(_folder.FullName, "0000000000000123.pid"), $"{victim.Id}", cancellationToken);
         await using var fences = Create(new ConfirmedFence());
@@ -126,6 +131,36 @@ internal sealed class NodeFencesTests
         record!.Dispose();
         Assert.That(await fencing, Is.True);
         Assert.That(_log.Lines, Has.Exactly(1).Match($"Killing process {victim.Id} .* did not step down"));
+    }
+
+    [Test]
+    public async Task Confirm_MountShowsLifeAfterwards_Expires(CancellationToken cancellationToken)
+    {
+        await using var fences = Create(new ConfirmedFence());
+        _ = fences.Confirm(Request.Rid);
+        fences.OnAlive(Request.Rid, TimeSpan.FromHours(1));
+        Assert.That(await fences.FenceAsync(Request, cancellationToken), Is.True, "That was before the confirmation.");
+        Assert.That(fences.IsProvenDead(Request.Rid), Is.False);
+        fences.OnAlive(Request.Rid, TimeSpan.Zero);
+        Assert.That(fences.IsDead(Request.Rid), Is.False);
+    }
+
+    [Test]
+    public async Task Confirm_AnotherNodeLeads_ExpiresButProofsStay()
+    {
+        await using var fences = Create(new ConfirmedFence());
+        _ = fences.Confirm(1);
+        fences.MarkDead(2);
+        fences.OnFollowing();
+        Assert.That((fences.IsDead(1), fences.IsDead(2)), Is.EqualTo((false, true)));
+    }
+
+    [Test]
+    public async Task Confirm_ProcessRunsOnThisHost_IsRefused()
+    {
+        using var record = new MountRecords(_folder.FullName, "boot").Record(1);
+        await using var fences = Create(new ConfirmedFence());
+        Assert.That((fences.Confirm(1), fences.IsDead(1)), Is.EqualTo((false, false)));
     }
 
     private NodeFences Create(IFenceAgent agent) => new(

@@ -52,7 +52,7 @@ internal sealed class VolumeMountRecord : IDisposable
         {
             proof = "whose process on this machine has ended";
         }
-        else if (!_isTakeOver)
+        else if (!_isTakeOver || _records.IsRunning(holder.Rid))
         {
             var verdict = await _proof.JudgeAsync(holder.Rid, cancellationToken);
             if (!verdict.IsDead)
