@@ -44,6 +44,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
     private volatile string _step = "";
+    private volatile string _damage = "";
     private bool _isDown;
 
     private ClusterNode(NodeParts parts, DeviceCut cut, CutDevice meta, QuorumSlot? slot, MountOptions options)
@@ -51,7 +52,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts = parts;
         _cut = cut;
         _meta = meta;
-        _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason };
+        _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _slot = slot;
         if (slot is { } own)
             _voter = new Voter(parts, _leadership, own);
@@ -348,8 +349,14 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         error = await node.StartPartsAsync(cancellationToken);
         if (error == FsError.None)
             return (FsError.None, node, "");
+        string damage = error == FsError.Io ? LeaderDamage.Find(node.Leader) : "";
+        damage = damage.Length > 0 ? damage : node._damage;
         string reason = node.IsolationReason.Length > 0 ? " " + node.IsolationReason : "";
+        if (reason.Length == 0 && error == FsError.Io && node.Role != QuorumRole.Leader)
+            reason = " If the leader reported this error, its status and log name the cause.";
         await node.DisposeAsync();
+        if (damage.Length > 0)
+            return (FsError.Corrupt, null, $"The volume on {meta.Name} cannot be mounted. {damage}");
         return (error, null, $"The volume on {meta.Name} cannot be mounted: {FsErrorTable.TextOf(error)}.{reason}");
     }
 
@@ -383,6 +390,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
                 + " See to the metadata device and that no other node uses this slot, then mount again.");
         }
+    }
+
+    private void OnDamaged(string damage)
+    {
+        LeaderFault = _damage = damage;
+        Isolate(damage);
     }
 
     private void OnConnected(QuorumLeader leader)

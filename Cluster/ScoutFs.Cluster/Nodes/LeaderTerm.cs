@@ -50,6 +50,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// </summary>
     public Func<QuorumSlot, bool> IsSilent { get; init; } = static _ => false;
 
+    /// <summary>Called with a description when the leader finds corrupt metadata. Must isolate the node: after a mere
+    /// step-down it would be elected again and read the same block, forever.</summary>
+    public required Action<string> Damaged { get; init; }
+
     /// <summary>Sessions of the mounts; null while the leader starts.</summary>
     public SessionTable? Sessions => _handlers.Sessions;
 
@@ -79,8 +83,15 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _parts.Time,
             _parts.Counters,
             _stop.Token);
+        if (IsCorruption(error))
+        {
+            string description = LeaderDamage.Describe(damage);
+            Damaged(description);
+            return description;
+        }
+
         if (leader is null)
-            return $"the volume cannot be led: {FsErrorTable.TextOf(error)}. {damage}";
+            return $"the volume cannot be led: {FsErrorTable.TextOf(error)}";
         leader.MayHaveLinux = () => _parts.Admission.MayHaveLinux;
         _leader = leader;
         _handlers.Leader = leader;
@@ -95,8 +106,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         Track(_parts.Admission.CheckForLinuxAsync(_stop.Token).AsTask());
         Track(AwaitMountsAsync(leader));
         Track(WatchMountsAsync(leader));
-        Track(WatchAsync(leader.Broken, "it met a broken invariant"));
-        Track(WatchAsync(leader.Damaged, $"its own state is damaged. {leader.Fault}"));
+        Track(WatchAsync(leader.Broken, () => End("it met a broken invariant")));
+        Track(WatchAsync(leader.Damaged, () => Damaged(LeaderDamage.Describe(leader.Fault))));
         return "";
     }
 
@@ -121,6 +132,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _leader?.Dispose();
         _stop.Dispose();
     }
+
+    private static bool IsCorruption(FsError error) => error is FsError.Corrupt or FsError.Stale;
 
     private void End(string reason) => _ended.TrySetResult(reason);
 
@@ -276,8 +289,15 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
         // It may have been here all the time, and must not go on as if nothing had happened.
         Sessions!.Close(rid);
-        while (await _leader!.ReclaimAsync(rid) is not (FsError.None or FsError.Isolated))
+        FsError error;
+        while ((error = await _leader!.ReclaimAsync(rid)) is not (FsError.None or FsError.Isolated))
         {
+            if (IsCorruption(error))
+            {
+                Damaged(LeaderDamage.Describe(_leader.Fault));
+                return;
+            }
+
             if (!await DelayAsync(_parts.Timing.Reclaim))
                 return;
         }
@@ -297,10 +317,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
             : "";
     }
 
-    private async Task WatchAsync(Task end, string reason)
+    private async Task WatchAsync(Task end, Action onEnd)
     {
         if (await end.OrCancelledAsync(_stop.Token) == FsError.None)
-            End(reason);
+            onEnd();
     }
 
     private ValueTask<bool> DelayAsync(TimeSpan delay) => _parts.Time.DelayAsync(delay, _stop.Token);

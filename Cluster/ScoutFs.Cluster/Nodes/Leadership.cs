@@ -32,6 +32,9 @@ internal sealed class Leadership
     /// <summary>Told why a term has ended that the voter did not end.</summary>
     public Action<string> Failed { get; set; } = static _ => { };
 
+    /// <summary>Called when the leader finds corrupt metadata; must isolate the node.</summary>
+    public required Action<string> Damaged { get; init; }
+
     /// <summary>Completes when nothing of the last term is on its way to a device any more; for who starts.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
@@ -70,7 +73,7 @@ internal sealed class Leadership
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
-            _term = started = new LeaderTerm(_parts, term) { IsSilent = IsSilent };
+            _term = started = new LeaderTerm(_parts, term) { IsSilent = IsSilent, Damaged = Damaged };
         }
 
         Ended = RunAsync(started);

@@ -283,6 +283,8 @@ public sealed class LocalNode : IMountedNode
         error = await _channel.GreetAsync(cancellationToken);
         if (error == FsError.None)
             error = await _mount.StartAsync(cancellationToken);
+        if (error == FsError.Io && LeaderDamage.Find(leader) is { Length: > 0 } damage)
+            return (FsError.Corrupt, $"The volume on {meta.Name} cannot be mounted. {damage}");
         if (error != FsError.None)
         {
             string reason = IsolationReason.Length > 0 ? " " + IsolationReason : "";

@@ -120,6 +120,15 @@ internal sealed class SimCluster : IFencing
         return (error, message);
     }
 
+    /// <summary>Tries a standalone mount, which must fail.</summary>
+    public async Task<(FsError Error, string Message)> TryMountAloneAsync()
+    {
+        var (error, node, message) = await LocalNode.StartAsync(
+            _meta.Open("alone"), _data.Open("alone"), new LocalNodeOptions(), _time, _prng.Fork("alone"), None);
+        Assert.That(node, Is.Null);
+        return (error, message);
+    }
+
     /// <summary>Mounts on a node that has the volume alone.</summary>
     public async Task<LocalNode> MountAloneAsync(LocalNodeOptions? options = null)
     {
