@@ -37,8 +37,8 @@ internal static partial class NodeMessages
     [LoggerMessage(2030, LogLevel.Information, "{Message}")]
     public static partial void CheckingForWriters(this ILogger log, string message);
 
-    [LoggerMessage(2020, LogLevel.Information, "Mount {Rid:x16} is cut off from the volume")]
-    public static partial void Fenced(this ILogger log, ulong rid);
+    [LoggerMessage(2020, LogLevel.Information, "Mount {Rid:x16} is cut off from the volume: {Proof}")]
+    public static partial void Fenced(this ILogger log, ulong rid, string proof);
 
     [LoggerMessage(2121, LogLevel.Error,
         "Mount {Rid:x16} at {Address} is gone, and nobody has confirmed that it is dead. Until then the volume waits. "
@@ -56,6 +56,21 @@ internal static partial class NodeMessages
     [LoggerMessage(2040, LogLevel.Information,
         "Another node is the leader and decides who is fenced; {Count} confirmations of dead mounts have expired")]
     public static partial void ConfirmationsExpired(this ILogger log, int count);
+
+    [LoggerMessage(2041, LogLevel.Information, "Starting an election for term {Term}: {Reason}")]
+    public static partial void ElectionStarted(this ILogger log, ulong term, string reason);
+
+    [LoggerMessage(2042, LogLevel.Information, "This node was elected leader of term {Term}; {Detail}")]
+    public static partial void Elected(this ILogger log, ulong term, string detail);
+
+    [LoggerMessage(2043, LogLevel.Information, "Recovery in term {Term}: {Detail}")]
+    public static partial void Recovering(this ILogger log, ulong term, string detail);
+
+    [LoggerMessage(2044, LogLevel.Information, "Stepped down as leader of term {Term}: {Reason}")]
+    public static partial void SteppedDown(this ILogger log, ulong term, string reason);
+
+    [LoggerMessage(2045, LogLevel.Information, "The leader of term {Term} is {Leader}")]
+    public static partial void Following(this ILogger log, ulong term, string leader);
 
     [LoggerMessage(2021, LogLevel.Information, "{Path}: {Line}")]
     public static partial void FenceProgramSays(this ILogger log, string path, string line);

@@ -248,7 +248,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         }
 
         // Others take a node that has ended for dead, and do not fence it.
-        _leadership.Stop();
+        _leadership.Stop("the node is shutting down");
         await _leadership.Ended;
         await _mount.DisposeAsync();
         _voter?.Dispose();
@@ -336,6 +336,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Leader = options.Leader,
             Timing = options.Timing,
             Waiting = options.Waiting,
+            Report = options.Report,
             Time = time,
             Prng = prng,
             Counters = new Counters(),
@@ -403,6 +404,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (leader.Slot.Nr == _slot?.Nr)
             return;
         _parts.Fencing.OnFollowing();
+        _parts.Report(new(ClusterEventKind.Following, leader.Term, $"mount {leader.Rid:x16} in slot {leader.Slot}"));
     }
 
     // CancelAsync would wake whoever waits on threads of the pool.
@@ -415,7 +417,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Network.Close();
         _voter?.Isolate();
         _channel.Isolate();
-        _leadership.Stop();
+        _leadership.Stop($"the node is isolated. {IsolationReason}");
     }
 
     private async Task GuardAsync(Task work, string part)

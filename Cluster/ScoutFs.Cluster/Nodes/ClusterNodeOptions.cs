@@ -30,6 +30,9 @@ public sealed record ClusterNodeOptions
     /// </summary>
     public Action<ClusterNode> Joining { get; init; } = static _ => { };
 
+    /// <summary>Receives elections, step-downs and recoveries. Any thread, and must not block.</summary>
+    public Action<ClusterEvent> Report { get; init; } = static _ => { };
+
     /// <summary>How long the node waits for others.</summary>
     public NodeTiming Timing { get; init; } = new();
 }

@@ -101,6 +101,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         foreach (ulong rid in expected)
             sessions.ExpectMount(rid);
         _handlers.Sessions = sessions;
+        if (expected.Count > 0)
+            ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));
         foreach (ulong rid in expected.Where(former.Contains))
             StartRemoval(rid, reason: null);
         Track(_parts.Admission.CheckForLinuxAsync(_stop.Token).AsTask());
@@ -134,6 +136,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
     }
 
     private static bool IsCorruption(FsError error) => error is FsError.Corrupt or FsError.Stale;
+
+    private void ReportRecovery(string detail) => _parts.Report(new(ClusterEventKind.Recovery, _term, detail));
 
     private void End(string reason) => _ended.TrySetResult(reason);
 
@@ -228,6 +232,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
             if (!await DelayAsync(_parts.Timing.DeathLook))
                 return;
         }
+
+        ReportRecovery("complete; all earlier mounts have reconnected or were reclaimed");
     }
 
     // By the volume's own list, not by connections that end: a mount may have died while it greeted, or have been
@@ -302,6 +308,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 return;
         }
 
+        if (error == FsError.None)
+            ReportRecovery($"reclaimed the locks and space of fenced mount {rid:x16}");
         lock (_latch)
             _ = _leaving.Remove(rid);
     }

@@ -19,6 +19,7 @@ internal sealed class Leadership
     // Guarded by _latch.
     private LeaderServerStatus _status;
     private LeaderTerm? _term;
+    private string? _stopReason;
 
     /// <summary>Creates the leadership of a node that does not lead.</summary>
     public Leadership(NodeParts parts) => _parts = parts;
@@ -76,22 +77,25 @@ internal sealed class Leadership
             _term = started = new LeaderTerm(_parts, term) { IsSilent = IsSilent, Damaged = Damaged };
         }
 
-        Ended = RunAsync(started);
+        _parts.Report(new(ClusterEventKind.Elected, term, "it fences former leaders before it serves"));
+        Ended = RunAsync(started, term);
     }
 
     /// <summary>The node leads no longer; completes later.</summary>
-    public void Stop()
+    /// <param name="reason">A clause for the log.</param>
+    public void Stop(string reason)
     {
         lock (_latch)
         {
             if (_status is LeaderServerStatus.Down or LeaderServerStatus.Stopping)
                 return;
             _status = LeaderServerStatus.Stopping;
+            _stopReason = reason;
             _term!.Cancel();
         }
     }
 
-    private async Task RunAsync(LeaderTerm term)
+    private async Task RunAsync(LeaderTerm term, ulong number)
     {
         await Task.Yield();
         string reason;
@@ -111,12 +115,15 @@ internal sealed class Leadership
 
         Become(LeaderServerStatus.Stopping, LeaderServerStatus.Up);
         await term.DisposeAsync();
+        string? stopReason;
         lock (_latch)
         {
             _status = LeaderServerStatus.Down;
             _term = null;
+            (stopReason, _stopReason) = (_stopReason, null);
         }
 
+        _parts.Report(new(ClusterEventKind.SteppedDown, number, stopReason ?? reason));
         if (reason.Length > 0)
             Failed(reason);
         Changed();

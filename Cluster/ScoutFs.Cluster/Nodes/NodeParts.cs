@@ -47,6 +47,9 @@ internal sealed record NodeParts
     /// <summary>Told what the node waits for while it has no leader.</summary>
     public required Action<string> Waiting { get; init; }
 
+    /// <summary>Receives elections, step-downs and recoveries.</summary>
+    public required Action<ClusterEvent> Report { get; init; }
+
     /// <summary>Clock.</summary>
     public required TimeProvider Time { get; init; }
 

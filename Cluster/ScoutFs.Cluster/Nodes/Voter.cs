@@ -42,6 +42,7 @@ internal sealed class Voter : IDisposable
     private readonly ITimer _timer;
     private bool _hasYielded;
     private TimeSpan _lastSent;
+    private QuorumMessage? _lastOfLeader;
 
     // Guarded by _latch.
     private readonly Lock _latch = new();
@@ -154,7 +155,7 @@ internal sealed class Voter : IDisposable
         var (_, snapshot) = await _records.ReadAllAsync(skipUnreadable: true, CancellationToken.None);
         _linux.Learn(snapshot);
         _member.Start(snapshot, Now, _effects);
-        await CarryOutAsync();
+        await CarryOutAsync(successor: null);
         while (!_member.IsEnded)
         {
             var message = TakeMessage();
@@ -170,16 +171,36 @@ internal sealed class Voter : IDisposable
             lock (_latch)
                 (isLeaving, successor, _successor) = (_isLeaving, _successor, null);
             _member.Unwanted = await FindUnwantedAsync(message);
+            var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
                 _member.HandOver(next, _leadership.Status, _effects);
             if (isLeaving)
                 _member.Leave(_leadership.Status, _effects);
             else
                 _member.Step(message, _leadership.Status, Now, _effects);
-            await CarryOutAsync();
+            ReportElection(message, role, term);
+            await CarryOutAsync(successor);
             if (!_member.IsEnded)
                 await SleepAsync();
         }
+    }
+
+    // After a step, with the role and the term from before it.
+    private void ReportElection(QuorumMessage? message, QuorumRole role, ulong term)
+    {
+        if (message is { Kind: QuorumMessageKind.Heartbeat or QuorumMessageKind.Resignation })
+            _lastOfLeader = message;
+        if (_member.Term == term || _member.Role == QuorumRole.Follower)
+            return;
+        string reason = _lastOfLeader switch
+        {
+            { Kind: QuorumMessageKind.Resignation } last when last.Term == term =>
+                $"the leader in slot {last.From} stepped down",
+            { } last when last.Term == term => $"the heartbeats of the leader in slot {last.From} timed out",
+            _ when role == QuorumRole.Candidate => $"this node got no majority in term {term}",
+            _ => "no leader is sending heartbeats",
+        };
+        _parts.Report(new(ClusterEventKind.Candidate, _member.Term, reason));
     }
 
     private async Task HearIfGenuineAsync(QuorumMessage message)
@@ -261,7 +282,7 @@ internal sealed class Voter : IDisposable
             _member.Yield(Now);
     }
 
-    private async ValueTask CarryOutAsync()
+    private async ValueTask CarryOutAsync(int? successor)
     {
         for (int i = 0; i < _effects.All.Count; i++)
         {
@@ -294,7 +315,7 @@ internal sealed class Voter : IDisposable
                     StartLeading(effect.Term);
                     break;
                 case QuorumEffectKind.StopServer:
-                    _thread.RunBeside(_leadership.Stop);
+                    StopLeading(successor);
                     break;
             }
         }
@@ -305,6 +326,18 @@ internal sealed class Voter : IDisposable
     }
 
     private void StartLeading(ulong term) => _thread.RunBeside(() => _leadership.Start(term));
+
+    private void StopLeading(int? successor)
+    {
+        bool isLeaving;
+        lock (_latch)
+            isLeaving = _isLeaving;
+        string reason = Fault != FsError.None ? $"its quorum block cannot be written: {FsErrorTable.TextOf(Fault)}"
+            : isLeaving ? "the node is unmounting"
+            : successor is { } next ? $"an administrator moved the leader to slot {next}"
+            : $"another node started term {_member.Term}";
+        _thread.RunBeside(() => _leadership.Stop(reason));
+    }
 
     // Who sends all the time looks at the slots meanwhile, and is not held up by a disk that hangs.
     private async ValueTask PrepareSendingAsync()

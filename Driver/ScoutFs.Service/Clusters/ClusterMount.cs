@@ -62,6 +62,7 @@ internal static class ClusterMount
             Mount = plan.Options.Engine with { FileCacheBytes = plan.Options.FileCacheBytes },
             Waiting = waiting,
             Joining = joining,
+            Report = change => Log(log, change),
             Timing = new NodeTiming { Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs) },
         };
         return await ClusterNode.StartAsync(meta, data, options, network, fencing, time, prng, cancellationToken);
@@ -77,6 +78,28 @@ internal static class ClusterMount
             return [];
         return use.IsComplete ? use.Holders : throw new NodeException(
             $"The mounts of the volume on {meta.Name} cannot be read. Try again; if it stays so, check the volume.");
+    }
+
+    private static void Log(ILogger log, ClusterEvent change)
+    {
+        switch (change.Kind)
+        {
+            case ClusterEventKind.Candidate:
+                log.ElectionStarted(change.Term, change.Detail);
+                break;
+            case ClusterEventKind.Elected:
+                log.Elected(change.Term, change.Detail);
+                break;
+            case ClusterEventKind.Recovery:
+                log.Recovering(change.Term, change.Detail);
+                break;
+            case ClusterEventKind.SteppedDown:
+                log.SteppedDown(change.Term, change.Detail);
+                break;
+            case ClusterEventKind.Following:
+                log.Following(change.Term, change.Detail);
+                break;
+        }
     }
 
     private static ClusterCredentials? ReadCredentials(NodeOptions options, ulong fsid)

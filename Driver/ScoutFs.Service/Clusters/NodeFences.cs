@@ -247,7 +247,10 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         lock (_latch)
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
-        _log.Fenced(rid);
+        string proof = IsKnownDead(rid) ? $"proven by fence={Agent.Name} or by a reboot of this host"
+            : IsConfirmed(rid) ? "an administrator confirmed that it is dead"
+            : "its process on this host has exited";
+        _log.Fenced(rid, proof);
         _ = work.Done.TrySetResult();
     }
 

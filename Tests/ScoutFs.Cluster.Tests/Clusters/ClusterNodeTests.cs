@@ -58,6 +58,28 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
+    public void Events_HandoverThenCrash_GiveTheirReasons()
+    {
+        var cluster = new SimCluster(1, slots: 2);
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var first = await cluster.MountAsync(0);
+            var second = await cluster.MountAsync(1);
+            _ = await first.Node.HandOverAsync(1, None);
+            await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time, None);
+            second.Kill();
+            await Task.Delay(TimeSpan.FromSeconds(20), cluster.Time, None);
+            Assert.That(
+                string.Join('\n', first.Events.Select(change => $"{change.Kind} {change.Term} {change.Detail}")),
+                Does.Match("(?s)Elected 1 .*SteppedDown 1 an administrator moved the leader to slot 1.*Following 2 "
+                    + ".*Candidate 3 the heartbeats of the leader in slot 1 timed out.*Elected 3 .*Recovery 3 waiting"
+                    + $".*reclaimed .* {second.Node.Rid:x16}").And.Contain("Recovery 3 complete"));
+            Assert.That(second.Events.Select(change => change.Detail), Has.Member("the leader in slot 0 stepped down"));
+        });
+    }
+
+    [Test]
     public void Contents_WrittenByTurns_AreReadByTheOthers([Range(1, 8)] int seed)
     {
         var cluster = new SimCluster((ulong)seed);

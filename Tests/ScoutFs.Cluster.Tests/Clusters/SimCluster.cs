@@ -103,8 +103,9 @@ internal sealed class SimCluster : IFencing
     /// <summary>Mounts on a machine that has joined.</summary>
     public async Task<(FsError Error, string Message)> StartAsync(SimMember member, int? slot)
     {
+        var options = Options with { Slot = slot, Report = member.Events.Add };
         var (error, node, message) = await ClusterNode.StartAsync(
-            member.Meta, member.Data, Options with { Slot = slot }, member.Network, this, _time,
+            member.Meta, member.Data, options, member.Network, this, _time,
             _prng.Fork($"node {_members.IndexOf(member)}"), None);
         member.Node = node!;
         return (error, message);
@@ -200,6 +201,8 @@ internal sealed class SimMember(SimDiskView meta, SimDiskView data, SimPeer netw
     public SimPeer Network { get; } = network;
 
     public ClusterNode Node { get; set; } = null!;
+
+    public List<ClusterEvent> Events { get; } = [];
 
     public bool IsDead { get; private set; }
 

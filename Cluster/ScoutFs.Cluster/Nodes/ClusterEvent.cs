@@ -1,0 +1,27 @@
+namespace ScoutFs.Cluster.Nodes;
+
+/// <summary>Steps in the life of a leader, as one node sees them.</summary>
+public enum ClusterEventKind
+{
+    /// <summary>This node started an election.</summary>
+    Candidate,
+
+    /// <summary>This node won an election.</summary>
+    Elected,
+
+    /// <summary>This node's leader made progress in recovering the mounts of its predecessor, or reclaimed one.
+    /// </summary>
+    Recovery,
+
+    /// <summary>This node stopped being the leader.</summary>
+    SteppedDown,
+
+    /// <summary>This node connected to a leader on another node.</summary>
+    Following,
+}
+
+/// <summary>A change of leadership, for the log.</summary>
+/// <param name="Kind">What happened.</param>
+/// <param name="Term">The term in which it happened.</param>
+/// <param name="Detail">A clause with the reason or the particulars.</param>
+public readonly record struct ClusterEvent(ClusterEventKind Kind, ulong Term, string Detail);
