@@ -14,6 +14,9 @@ public
 #endif
 sealed record FoundNode(string SocketPath, NodeStatus? Status, string Failure)
 {
+    /// <summary>The node is running, but the request for its status timed out.</summary>
+    public bool IsUnresponsive { get; init; }
+
     /// <summary>Finds the node in whose mount a path lies; of mounts inside of each other the inner one has
     /// it.</summary>
     /// <param name="nodes">Those to choose from.</param>

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.Cluster.Grpc;
@@ -174,7 +175,10 @@ sealed class NodeAdminClient : IDisposable
         }
         catch (NodeAdminException exception)
         {
-            return new FoundNode(path, null, exception.Message);
+            return new FoundNode(path, null, exception.Message)
+            {
+                IsUnresponsive = exception.Code == StatusCode.DeadlineExceeded,
+            };
         }
     }
 }

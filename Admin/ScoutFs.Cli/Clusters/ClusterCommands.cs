@@ -104,6 +104,5 @@ internal static class ClusterCommands
         new("DIR") { Description = "Where the volume is mounted on this machine." };
 
     private static async Task<NodeAdminClient> FindAsync(string directory, CancellationToken cancellationToken) =>
-        await NodeAdminClient.FindAsync(directory, cancellationToken)
-        ?? throw StatusCommand.NotMounted(MountPointPath.Resolve(directory));
+        await StatusCommand.ConnectAsync(MountPointPath.Resolve(directory), cancellationToken);
 }

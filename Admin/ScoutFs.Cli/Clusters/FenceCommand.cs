@@ -60,8 +60,7 @@ internal static class FenceCommand
     private static async Task<int> RunAsync(
         CliConsole console, string mountPoint, string? mount, CancellationToken cancellationToken)
     {
-        using var node = await NodeAdminClient.FindAsync(mountPoint, cancellationToken)
-            ?? throw StatusCommand.NotMounted(mountPoint);
+        using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
         if (mount is null)
             return Print(console, await node.GetStatusAsync(cancellationToken));
         ulong rid = ParseMount(mount, $"\"fence {mountPoint}\" shows those that are waited for");

@@ -72,8 +72,7 @@ internal static class LinuxNodesCommand
 
         var change = new LinuxNodesChange { IsRefusingAll = verb == Refuse && addresses.Length == 0 };
         (verb == Allow ? change.Allow : change.Refuse).AddRange(addresses);
-        using var node = await NodeAdminClient.FindAsync(mountPoint, cancellationToken)
-            ?? throw StatusCommand.NotMounted(mountPoint);
+        using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
         var allowed = await node.SetLinuxNodesAsync(change, cancellationToken);
         console.Print(allowed.Count == 0
             ? "Nodes with the Linux module are refused."

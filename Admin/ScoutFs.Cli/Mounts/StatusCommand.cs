@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
@@ -43,6 +44,7 @@ internal static class StatusCommand
             {
                 "Root sees the volumes of all users, others their own. Exit code 1 with DIR: nothing is mounted there; "
                 + "a volume that is cut off from its devices counts as mounted, and its state says so.",
+                "Exit code 1 also when a node does not answer.",
             },
         };
         command.Add(json);
@@ -63,19 +65,21 @@ internal static class StatusCommand
     private static async Task<int> ShowAsync(
         CliConsole console, string? mountPoint, bool isJson, CancellationToken cancellationToken)
     {
-        var nodes = await FindAsync(console, mountPoint, cancellationToken);
+        var found = await NodeAdminClient.FindAllAsync(cancellationToken);
+        var nodes = Select(console, found, mountPoint);
+        var failure = mountPoint is null ? FindUnresponsive(found, mountPoint: null) : null;
         string? hint = mountPoint is null ? NodeSockets.FindPrivilegeHint() : null;
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, nodes));
-        else if (nodes.Count == 0 && hint is not null)
+        else if (nodes.Count == 0 && failure is null && hint is not null)
             console.Print("No volume is mounted by this user.");
-        else if (nodes.Count == 0)
+        else if (nodes.Count == 0 && failure is null)
             console.Print("No volume is mounted. \"scoutfs up\" mounts one, and creates it the first time.");
         foreach (var status in isJson ? [] : nodes)
             Print(console, status);
         if (hint is not null)
             console.Note(hint);
-        return 0;
+        return failure is null ? 0 : throw failure;
     }
 
     private static async Task<int> WatchAsync(
@@ -143,11 +147,13 @@ internal static class StatusCommand
         }
     }
 
-    // Those that do not answer are told about, and left out.
     private static async Task<IReadOnlyList<NodeStatus>> FindAsync(
-        CliConsole console, string? mountPoint, CancellationToken cancellationToken)
+        CliConsole console, string? mountPoint, CancellationToken cancellationToken) =>
+        Select(console, await NodeAdminClient.FindAllAsync(cancellationToken), mountPoint);
+
+    // Those that do not answer are told about, and left out.
+    private static List<NodeStatus> Select(CliConsole console, IReadOnlyList<FoundNode> found, string? mountPoint)
     {
-        var found = await NodeAdminClient.FindAllAsync(cancellationToken);
         foreach (var silent in found.Where(node => node.Status is null))
             console.Note(silent.Failure);
         var nodes = found.Select(node => node.Status)
@@ -157,7 +163,39 @@ internal static class StatusCommand
             .ToList();
         return nodes.Count > 0 || mountPoint is null
             ? nodes
-            : throw NotMounted(mountPoint);
+            : throw FindUnresponsive(found, mountPoint) ?? NotMounted(mountPoint);
+    }
+
+    /// <summary>Connects to the node that serves a resolved mount point.</summary>
+    /// <exception cref="VolumeException">There is none, or it does not answer.</exception>
+    public static async Task<NodeAdminClient> ConnectAsync(string mountPoint, CancellationToken cancellationToken)
+    {
+        var found = await NodeAdminClient.FindAllAsync(cancellationToken);
+        return found.FirstOrDefault(node => node.Status?.MountPoint == mountPoint) is { } serving
+            ? NodeAdminClient.Connect(serving.SocketPath)
+            : throw FindUnresponsive(found, mountPoint) ?? NotMounted(mountPoint);
+    }
+
+    /// <summary>The error for an unresponsive node that may serve a mount point; null if there is none.</summary>
+    /// <param name="found">The nodes of this host.</param>
+    /// <param name="mountPoint">Null: any.</param>
+    public static VolumeException? FindUnresponsive(IEnumerable<FoundNode> found, string? mountPoint) =>
+        found.FirstOrDefault(node => node.IsUnresponsive && (mountPoint is null || MayServe(node, mountPoint)))
+            is { } silent
+            ? new VolumeException(
+                FsError.Io,
+                $"The node at {silent.SocketPath} is running but does not answer, so the state of "
+                + $"{mountPoint ?? "its volume"} is unknown. Check whether its process is stopped or the host is "
+                + "overloaded.")
+            : null;
+
+    // A socket is named after its mount point and ends in a hash of it, unless the configuration names the node.
+    private static bool MayServe(FoundNode node, string mountPoint)
+    {
+        string name = Path.GetFileNameWithoutExtension(node.SocketPath);
+        string hash = name[(name.LastIndexOf('-') + 1)..];
+        return name.EndsWith(NodeSockets.NameOf(mountPoint), StringComparison.Ordinal)
+            || hash.Length != 8 || !hash.All(char.IsAsciiHexDigitLower);
     }
 
     /// <summary>Refuses a directory at which nothing is mounted.</summary>
