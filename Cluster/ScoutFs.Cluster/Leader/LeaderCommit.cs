@@ -196,6 +196,10 @@ internal sealed class LeaderCommit : IDisposable
             if (error != FsError.None)
                 return (error, default);
             (error, var result) = await body(transaction);
+
+            // Holders call the extent allocator directly.
+            if (error is FsError.Corrupt or FsError.Stale && !Fault.IsFound && _extents is not null)
+                Fault = _extents.Fault;
             error = await LeaveAsync(transaction, error);
             return (error, error == FsError.None ? result : default);
         }
