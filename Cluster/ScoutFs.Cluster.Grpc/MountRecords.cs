@@ -89,7 +89,11 @@ public sealed class MountRecords
     {
         if (_bootId.Length == 0 || ReadUnlocked(rid) is not { } bootId)
             return false;
-        return bootId == _bootId || (areLocalImages && bootId.Length == _bootId.Length);
+        if (areLocalImages)
+            return bootId.Length == _bootId.Length;
+
+        // A virtual machine that was cloned with its memory has the boot ID of the original.
+        return bootId == _bootId && !IsOfAnotherHost(rid);
     }
 
     /// <summary>Checks that a mount was made by this very host, not by a clone of it, and that its process is gone.
@@ -118,7 +122,8 @@ public sealed class MountRecords
     /// <summary>True when a mount is one of this machine since it was started, alive or dead: then
     /// <see cref="EndProcess"/> and <see cref="IsDead"/> are enough.</summary>
     public bool IsHere(ulong rid) =>
-        File.Exists(PathOf(rid)) && (ReadUnlocked(rid) is not { } bootId || bootId == _bootId);
+        File.Exists(PathOf(rid)) && (ReadUnlocked(rid) is not { } bootId || bootId == _bootId)
+        && !IsOfAnotherHost(rid);
 
     /// <summary>True when the process of a mount is certainly running on this host.</summary>
     public bool IsRunning(ulong rid)
@@ -263,6 +268,9 @@ public sealed class MountRecords
             return null;
         }
     }
+
+    private bool IsOfAnotherHost(ulong rid) =>
+        _host.Value.Length > 0 && ReadHost(rid) is { Length: > 0 } host && host != _host.Value;
 
     private string ReadHost(ulong rid)
     {

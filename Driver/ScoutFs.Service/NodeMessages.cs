@@ -57,6 +57,15 @@ internal static partial class NodeMessages
         "Another node is the leader and decides who is fenced; {Count} confirmations of dead mounts have expired")]
     public static partial void ConfirmationsExpired(this ILogger log, int count);
 
+    [LoggerMessage(2050, LogLevel.Information, "This host vouches for its mount {Rid:x16}: the process has exited")]
+    public static partial void Vouching(this ILogger log, ulong rid);
+
+    [LoggerMessage(2051, LogLevel.Information, "Not fencing mount {Rid:x16} at {Address} yet. {Reason}")]
+    public static partial void FenceDelayed(this ILogger log, ulong rid, string address, string reason);
+
+    [LoggerMessage(2141, LogLevel.Warning, "Ignoring --take-over: {Reason}")]
+    public static partial void TakeOverIgnored(this ILogger log, string reason);
+
     [LoggerMessage(2041, LogLevel.Information, "Starting an election for term {Term}: {Reason}")]
     public static partial void ElectionStarted(this ILogger log, ulong term, string reason);
 

@@ -70,6 +70,11 @@ internal static class NodeOptionTable
             options => options.Fence == FenceKind.Program ? (ulong)options.FenceTimeoutSec : null,
             "seconds that a run of the program may take"),
         NodeOption.Number(
+            "fence_boot_wait_s", 0, 3600,
+            (options, value) => options with { FenceBootWaitSec = (int)value },
+            options => options.Fence == FenceKind.Program ? (ulong)options.FenceBootWaitSec : null,
+            "seconds that hosts get to boot after a restart of the cluster"),
+        NodeOption.Number(
             "ino_alloc_per_lock", 1, 1024,
             (options, value) => options.WithEngine(engine => engine with { InoAllocPerLock = value }),
             options => options.Engine.InoAllocPerLock,

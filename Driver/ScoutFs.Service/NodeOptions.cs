@@ -60,6 +60,10 @@ internal sealed record NodeOptions
     /// <summary>Seconds that a run of it may take.</summary>
     public int FenceTimeoutSec { get; init; } = 30;
 
+    /// <summary>Seconds that it is not run for hosts that may still be booting after a restart of the cluster.
+    /// </summary>
+    public int FenceBootWaitSec { get; init; } = 60;
+
     /// <summary>Metadata device, or null.</summary>
     public string? MetaPath { get; init; }
 

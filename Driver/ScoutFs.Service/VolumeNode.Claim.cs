@@ -4,11 +4,13 @@ using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
@@ -37,34 +39,13 @@ internal sealed partial class VolumeNode
         string message;
         if (_options.IsCluster)
         {
-            _fences = new NodeFences(_records, areLocalImages, CreateAgent(meta, data), _time, _log);
-            try
-            {
-                if (!_plan.IsTakeOver)
-                    await ConfirmRebootedAsync(proof, _fences, cancellationToken);
-                SetMessage("Waiting for the cluster's leader.");
-                var others = _plan.IsTakeOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
-                await _fences.Agent.JoinAsync(others, cancellationToken);
-            }
-            catch
-            {
-                _record?.Dispose();
-                _record = null;
-                _records.Forget(_rid);
-                throw;
-            }
-
-            if (_plan.IsTakeOver && await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use })
-            {
-                foreach (var holder in use.Holders)
-                {
-                    if (!_fences.Confirm(holder.Rid))
-                        _log.ConfirmationRefuted(holder.Rid);
-                }
-            }
-
+            var agent = CreateAgent(meta, data);
+            var bootWait = TimeSpan.FromSeconds(_options.Fence == FenceKind.Program ? _options.FenceBootWaitSec : 0);
+            _fences = new NodeFences(_records, areLocalImages, agent, _time, _log) { BootWait = bootWait };
+            var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
-                _plan, _rid, meta, data, _fences, SetMessage, OnJoining, _time, prng, _log, cancellationToken);
+                _plan, _rid, meta, data, network, slot, _fences, SetMessage, OnJoining, _time, prng, _log,
+                cancellationToken);
         }
         else
         {
@@ -108,15 +89,48 @@ internal sealed partial class VolumeNode
         _recovered.ForEach(_records.Forget);
     }
 
+    // Everything that precedes the first write. The agent comes last: a reservation would fence nodes that use another.
+    private async Task<(GrpcNodeNetwork Network, int? Slot)> PrepareToJoinAsync(
+        IBlockDevice meta,
+        IBlockDevice data,
+        DeadMountProof proof,
+        NodeFences fences,
+        CancellationToken cancellationToken)
+    {
+        GrpcNodeNetwork? network = null;
+        try
+        {
+            if (!_plan.IsTakeOver)
+                await ConfirmRebootedAsync(proof, fences, cancellationToken);
+            SetMessage("Waiting for the cluster's leader.");
+            (network, int? slot) = await ClusterMount.ListenAsync(
+                _plan, meta, fences.Agent.Name, _log, cancellationToken);
+            bool isTakenOver = _plan.IsTakeOver
+                && await TakeOver.ConfirmHoldersAsync(meta, network, fences, _time, _log, cancellationToken);
+            _exchange = new FenceExchange(_rid, fences, network, meta, _time);
+            await _exchange.JoinAsync(cancellationToken);
+            var others = isTakenOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
+            await fences.Agent.JoinAsync(others, cancellationToken);
+            return (network, slot);
+        }
+        catch (Exception exception)
+        {
+            if (network is not null)
+                await network.DisposeAsync();
+            _record?.Dispose();
+            _record = null;
+            _records.Forget(_rid);
+            if (exception is VolumeException)
+                throw new NodeException(exception.Message + RawBlockDevice.ReasonOf(meta, data), inner: exception);
+            throw;
+        }
+    }
+
     private IFenceAgent CreateAgent(IBlockDevice meta, IBlockDevice data) => _options.Fence switch
     {
         FenceKind.Scsi => ReservationFence.Open(meta, data, _rid, _time, _log),
         FenceKind.Program => new ProgramFence(
-            _options.FenceProgram!,
-            TimeSpan.FromSeconds(_options.FenceTimeoutSec),
-            rid => _records.IsDead(rid, areLocalImages: true),
-            _time,
-            _log),
+            _options.FenceProgram!, TimeSpan.FromSeconds(_options.FenceTimeoutSec), _time, _log),
         FenceKind.None => AssumedFence.Create(),
         _ => new ConfirmedFence(),
     };
@@ -145,9 +159,15 @@ internal sealed partial class VolumeNode
             _log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
             fences.MarkDead(holder.Rid);
         }
+
+        fences.TrustsHostIdentity = proof.Refusal.Length == 0;
     }
 
-    private void OnJoining(ClusterNode node) => Volatile.Write(ref _clusterNode, node);
+    private void OnJoining(ClusterNode node)
+    {
+        _exchange!.Start(node, _log.Fault);
+        Volatile.Write(ref _clusterNode, node);
+    }
 
     private void OnRebootCheck(string message)
     {

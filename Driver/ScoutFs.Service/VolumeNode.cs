@@ -73,6 +73,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private IMountedNode? _node;
     private ClusterNode? _clusterNode;
     private NodeFences? _fences;
+    private FenceExchange? _exchange;
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
 
@@ -309,10 +310,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         // A wrong number must not cost a node that lives its protection, now or later.
         var node = Volatile.Read(ref _clusterNode)
             ?? throw new NodeException($"{_plan.MountPoint} has not joined its cluster yet; try again in a moment.");
-        bool isAwaited = _fences.Waits.Any(wait => wait.Request.Rid == rid);
-        await ClusterView.RequireGoneAsync(node, rid, isAwaited, cancellationToken);
-        if (!_fences.Confirm(rid))
-            throw new NodeException($"Mount {rid:x16} is alive: its process is running on this host. Unmount it.");
+        await ClusterView.ConfirmAsync(node, _fences, _exchange!, rid, cancellationToken);
     }
 
     /// <summary>All mounts of the volume.</summary>
@@ -431,6 +429,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             }
         }
 
+        if (_exchange is not null)
+            await _exchange.DisposeAsync();
         if (_fences is not null)
             await _fences.DisposeAsync();
         _record?.Dispose();

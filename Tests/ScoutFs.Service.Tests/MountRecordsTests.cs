@@ -42,6 +42,15 @@ public sealed class MountRecordsTests
         Assert.That(records.IsDead(7, areLocalImages: false), Is.False);
     }
 
+    [Test]
+    public void IsDead_CloneWithTheBootIdOfTheOriginal_IsFalse()
+    {
+        new MountRecords(_directory, "boot 1", new("original")).Record(7)!.Dispose();
+        var clone = new MountRecords(_directory, "boot 1", new("clone"));
+        Assert.That((clone.IsDead(7, areLocalImages: false), clone.IsHere(7)), Is.EqualTo((false, false)));
+        Assert.That(clone.FindDoubtOfReboot(7), Does.Contain("cloned"));
+    }
+
     [TestCase("boot 1", "", true)]
     [TestCase("boot 2", "", false)]
     [TestCase("boot 1", "0", false)]

@@ -107,7 +107,7 @@ internal sealed class RecoveryTests
         (_isTakeOver, _records) = (true, "third");
         var third = await MountAsync("boot 1", Server);
         await AssertRefusedAsync(third, leader, "is alive: it is the leader");
-        await AssertRefusedAsync(third, second, "Only the leader can tell");
+        await AssertRefusedAsync(third, second, "is alive: it has just been in contact");
         await AssertRefusedAsync(leader, second, "is alive: it is connected");
 
         static async Task AssertRefusedAsync(VolumeNode node, VolumeNode live, string reason)

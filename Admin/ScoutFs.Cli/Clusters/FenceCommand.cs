@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
@@ -18,10 +19,10 @@ internal static class FenceCommand
     public static Command Create()
     {
         var directory = new Argument<string>("DIR") { Description = "Where the volume is mounted on this machine." };
-        var mount = new Argument<string?>("MOUNT")
+        var mount = new Argument<string[]>("MOUNT")
         {
-            Description = "Number of the mount whose machine is certainly off, as this command and \"status\" show it.",
-            Arity = ArgumentArity.ZeroOrOne,
+            Description = "IDs of mounts whose hosts are certainly off or have rebooted, as \"status\" shows them.",
+            Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new CliCommand(
             "fence", "Shows mounts that other nodes wait for, and confirms that one can never write again.")
@@ -37,7 +38,7 @@ internal static class FenceCommand
                 "A mount that is confirmed but lives destroys the volume together with the others. Switch its machine "
                 + "off first. Mounts of this machine need no confirmation, nor do others that the mount option "
                 + "\"fence\" has cut off.",
-                "Confirm on the leader. A mount that shows signs of life is refused.",
+                "Confirm once, on any node. A mount that shows signs of life is refused.",
             },
         };
         command.Add(directory);
@@ -45,7 +46,7 @@ internal static class FenceCommand
         command.OnRun((parse, console, cancellationToken) => RunAsync(
             console,
             MountPointPath.Resolve(parse.GetRequiredValue(directory)),
-            parse.GetValue(mount),
+            parse.GetValue(mount) ?? [],
             cancellationToken));
         return command;
     }
@@ -58,14 +59,18 @@ internal static class FenceCommand
             : throw new VolumeException(FsError.Invalid, $"\"{text}\" is no number of a mount: {advice}.");
 
     private static async Task<int> RunAsync(
-        CliConsole console, string mountPoint, string? mount, CancellationToken cancellationToken)
+        CliConsole console, string mountPoint, string[] mounts, CancellationToken cancellationToken)
     {
         using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
-        if (mount is null)
+        if (mounts.Length == 0)
             return Print(console, await node.GetStatusAsync(cancellationToken));
-        ulong rid = ParseMount(mount, $"\"fence {mountPoint}\" shows those that are waited for");
-        await node.ConfirmFenceAsync(rid, cancellationToken);
-        console.Print($"Mount {rid:x16} counts as dead. What it had is taken back now.");
+        string advice = $"\"fence {mountPoint}\" shows those that are waited for";
+        foreach (ulong rid in mounts.Select(mount => ParseMount(mount, advice)).Distinct().ToArray())
+        {
+            await node.ConfirmFenceAsync(rid, cancellationToken);
+            console.Print($"Mount {rid:x16} counts as dead. What it had is taken back now.");
+        }
+
         return 0;
     }
 
@@ -81,7 +86,8 @@ internal static class FenceCommand
         {
             console.Print(NodeStatusText.TextOf(fence));
             console.Print("  " + NodeStatusText.ProgressOf(fence, console.Time.GetUtcNow()));
-            console.Print("  " + fence.Advice);
+            if (NodeStatusText.IsLastWithItsAdvice(fence, cluster))
+                console.Print("  " + fence.Advice);
         }
 
         return 0;

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Text.Json;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Offline;
@@ -67,7 +68,8 @@ internal static class NodeStatusText
             {
                 yield return ("gone", TextOf(fence));
                 yield return ("fence", ProgressOf(fence, now));
-                yield return ("to do", fence.Advice);
+                if (IsLastWithItsAdvice(fence, cluster))
+                    yield return ("to do", fence.Advice);
             }
 
             foreach (var refused in cluster.RefusedLinuxNodes)
@@ -107,6 +109,10 @@ internal static class NodeStatusText
         return string.Create(
             CultureInfo.InvariantCulture, $"{fence.Rid:x16} at {fence.Address}, since {since:HH:mm:ss} ({reason})");
     }
+
+    /// <summary>Mounts that are confirmed together share their advice, which is printed after the last one.</summary>
+    public static bool IsLastWithItsAdvice(FenceWait fence, ClusterStatus cluster) =>
+        cluster.Fences.Last(other => other.Advice == fence.Advice).Rid == fence.Rid;
 
     /// <summary>What is done about such a mount: "fence=scsi, for 42 s, tried 5 times. Its last answer."</summary>
     public static string ProgressOf(FenceWait fence, DateTimeOffset now)

@@ -34,6 +34,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly NodeDialer _dialer;
     private readonly VoterDatagrams _datagrams;
     private readonly HeartbeatTokens _tokens;
+    private readonly FenceLines _fenceLines;
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
@@ -44,6 +45,8 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     private volatile INodeReceiver? _receiver;
     private volatile bool _isClosed;
+    private volatile bool _hasHadSession;
+    private int _overheardSlots;
 
     /// <summary>Creates a network that does nothing yet.</summary>
     /// <param name="own">Quorum slot that this node runs; null: it has none, and only connects.</param>
@@ -74,6 +77,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _credentials = credentials;
         _journal = new NetworkJournal(log);
         _dialer = new NodeDialer(own, credentials);
+        _fenceLines = new FenceLines(_dialer);
         _datagrams = new VoterDatagrams(log);
         _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
     }
@@ -87,6 +91,21 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <summary>What this node offers to others; with less than all it speaks as an earlier release does.</summary>
     public LinkFeatures Features { get; init; } = LinkFeatures.All;
+
+    /// <summary>The mount option <c>fence</c>, which all nodes must share; empty: not announced or checked.</summary>
+    public string Fence { get; init; } = "";
+
+    /// <summary>Receives an error message when a leader refuses this node for its <see cref="Fence"/>.</summary>
+    public Action<string> FenceRefused { get; set; } = static _ => { };
+
+    /// <summary>Takes the fence report of another node and returns this node's; null: it sends none.</summary>
+    public Func<FenceReport, FenceReport>? AnswerFenceReport { get; set; }
+
+    /// <summary>The quorum slot of this node; null: none.</summary>
+    public QuorumSlot? OwnSlot => _own;
+
+    /// <summary>True once nothing is sent or received any more.</summary>
+    public bool IsClosed => _isClosed;
 
     /// <inheritdoc/>
     public bool HearsLinux { get; private set; } = true;
@@ -213,10 +232,31 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         var link = new LinuxFrameLink(address, new StreamPipe(stream), _journal);
         bool isUsed = TryAdd(link) && mount.Connect(link);
         if (isUsed)
+        {
+            _hasHadSession = true;
             _journal.Log.LinuxLeaderConnected(address);
+        }
+
         _ = CarryAsync(link, mount, stream);
         return isUsed ? FsError.None : FsError.Io;
     }
+
+    /// <summary>Sends a fence report to a slot, which must not be that of a kernel-module node.</summary>
+    /// <returns>The report of the other node; null: it is down, late, or runs an earlier release.</returns>
+    public Task<FenceReport?> ExchangeFenceReportsAsync(QuorumSlot to, FenceReport report, TimeSpan timeout) =>
+        _fenceLines.ExchangeAsync(to, report, timeout);
+
+    /// <summary>Closes the connections for fence reports to all other slots than these.</summary>
+    public void KeepFenceLines(IReadOnlyCollection<QuorumSlot> slots) =>
+        _fenceLines.Close(slot => !slots.Contains(slot));
+
+    /// <summary>Whether a datagram came from a slot between <see cref="ListenAsync"/> and <see cref="Open"/>.</summary>
+    public bool HasOverheard(QuorumSlot slot) => (Volatile.Read(ref _overheardSlots) & (1 << slot.Nr)) != 0;
+
+    /// <summary>The error message about a node with another <see cref="Fence"/>.</summary>
+    public string DescribeMismatch(string address, string fence) =>
+        $"The node at {address} uses fence={fence}, but this node uses fence={Fence}. All nodes of a volume need the "
+        + "same setting. To change it, unmount the volume on all nodes first.";
 
     /// <inheritdoc/>
     public Task DrainAsync()
@@ -243,6 +283,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         foreach (var link in links)
             link.Close();
         _datagrams.Dispose();
+        _fenceLines.Dispose();
         foreach (var line in lines)
             line.Dispose();
     }
@@ -257,9 +298,18 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <summary>The leader's end for a connection that is known already; null: this node does not lead.</summary>
     internal IFrameEndpoint? Accept(InetAddress peer) => _isClosed ? null : _receiver?.Accept(peer);
 
+    /// <summary>Checks the <c>fence</c> option that another node announces, and logs a mismatch.</summary>
+    internal bool AcceptsFence(string address, string fence)
+    {
+        if (fence.Length == 0 || Fence.Length == 0 || fence == Fence)
+            return true;
+        _journal.Refuse(address, DescribeMismatch(address, fence));
+        return false;
+    }
+
     /// <summary>Why a node that runs the Linux module may not have a session; empty: it may.</summary>
     internal ValueTask<string> FindLinuxObstacleAsync(uint address) =>
-        _receiver!.FindLinuxObstacleAsync(address, CancellationToken.None);
+        _receiver?.FindLinuxObstacleAsync(address, CancellationToken.None) ?? new("");
 
     /// <summary>The leader's end for a connection; null: this node does not lead.</summary>
     internal IFrameEndpoint? Accept(InetAddress peer, GrpcFrameLink link)
@@ -313,6 +363,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     private void HearDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
     {
+        const ushort allSlots = (1 << FormatConstants.QuorumSlots) - 1;
+        if (_receiver is null && QuorumMessage.TryRead(datagram, _fsid, allSlots, out var early))
+            _ = Interlocked.Or(ref _overheardSlots, 1 << early.From);
         if (_isClosed || _receiver is not { } receiver)
             return;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
@@ -326,9 +379,19 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         try
         {
-            await call.RequestStream.WriteAsync(Hello, link.Stopping);
+            // A leader that refused a mounted node would have to fence it.
+            var hello = Hello;
+            hello.Hello.Fence = _hasHadSession ? "" : Fence;
+            await call.RequestStream.WriteAsync(hello, link.Stopping);
             if (!await call.ResponseStream.MoveNext(link.Stopping))
                 return false;
+            if (call.ResponseStream.Current.Hello?.Fence is { Length: > 0 } fence)
+            {
+                FenceRefused(DescribeMismatch(link.Peer, fence));
+                return false;
+            }
+
+            _hasHadSession = true;
             link.Features = Features & (LinkFeatures)(call.ResponseStream.Current.Hello?.Features ?? 0);
             return true;
         }

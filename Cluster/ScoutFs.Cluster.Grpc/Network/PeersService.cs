@@ -29,6 +29,13 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkJournal journ
         using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
         if (!await TryHearHelloAsync(requestStream, link))
             throw new RpcException(new Status(StatusCode.InvalidArgument, "A session begins with a hello."));
+        if (!network.AcceptsFence(address, requestStream.Current.Hello.Fence))
+        {
+            var refusal = new SessionMessage { Hello = new Hello { Version = 1, Fence = network.Fence } };
+            await responseStream.WriteAsync(refusal, context.CancellationToken);
+            return;
+        }
+
         link.Features = network.Features & (LinkFeatures)requestStream.Current.Hello.Features;
         var peer = PeerAddresses.ToVolume(http.Connection.RemoteIpAddress, http.Connection.RemotePort);
         if (network.Accept(peer, link) is not { } endpoint)
@@ -47,6 +54,16 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkJournal journ
         }
 
         return Task.FromResult(new QuorumReceipt());
+    }
+
+    /// <inheritdoc/>
+    public override Task<FenceReport> ReportFences(FenceReport request, ServerCallContext context)
+    {
+        string address = NodeListener.Greet(context.GetHttpContext());
+        if (network.IsClosed || network.AnswerFenceReport is not { } answer)
+            throw new RpcException(new Status(StatusCode.Unimplemented, "This node sends no fence reports."));
+        return Task.FromResult(
+            network.AcceptsFence(address, request.Fence) ? answer(request) : new FenceReport { Fence = network.Fence });
     }
 
     private async Task<bool> TryHearHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)

@@ -36,7 +36,7 @@ public interface IFencing
     /// </summary>
     bool IsDead(ulong rid) => false;
 
-    /// <summary>Like <see cref="IsDead"/>, but an administrator's confirmation alone does not count.</summary>
+    /// <summary>Like <see cref="IsDead"/>, but a <see cref="DeathClaim"/> alone does not count.</summary>
     bool IsProvenDead(ulong rid) => IsDead(rid);
 
     /// <summary>A mount was alive <paramref name="age"/> ago, which refutes an earlier confirmation. Must not block.
@@ -46,7 +46,7 @@ public interface IFencing
     }
 
     /// <summary>This node has connected to a leader on another node. That leader decides who is fenced, so the
-    /// confirmations given here expire. Must not block.</summary>
+    /// confirmations of a take-over expire. Must not block.</summary>
     void OnFollowing()
     {
     }

@@ -19,13 +19,45 @@ namespace ScoutFs.Service.Clusters;
 /// <summary>Mounts a volume beside other nodes.</summary>
 internal static class ClusterMount
 {
-    /// <summary>Joins the cluster of a volume, or begins it.</summary>
+    /// <summary>Creates the node's network, which listens at its quorum slot.</summary>
+    /// <param name="plan">What to mount.</param>
+    /// <param name="meta">Metadata device; only read.</param>
+    /// <param name="fence">The mount option <c>fence</c>.</param>
+    /// <param name="log">Log.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>The network, and the number of the slot; null: none.</returns>
+    /// <exception cref="VolumeException">That is not possible.</exception>
+    public static async Task<(GrpcNodeNetwork Network, int? Slot)> ListenAsync(
+        NodePlan plan, IBlockDevice meta, string fence, ILogger log, CancellationToken cancellationToken)
+    {
+        var super = await OfflineVolume.ReadSuperAsync(
+            meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
+        var slots = QuorumSlot.Of(super.QuorumConfig);
+        int? slot = plan.Options.QuorumSlot ?? SlotOfMachine(slots);
+        QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
+        var credentials = ReadCredentials(plan.Options, super.Header.Fsid);
+        var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials, log) { Fence = fence };
+        try
+        {
+            await network.ListenAsync(cancellationToken);
+            return (network, slot);
+        }
+        catch
+        {
+            await network.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Joins the cluster of a volume, or begins it. The network is the node's from now on.</summary>
     /// <returns>None and the node; else the error and a sentence that says what is in the way.</returns>
     public static async Task<(FsError Error, ClusterNode? Node, string Message)> StartAsync(
         NodePlan plan,
         ulong rid,
         IBlockDevice meta,
         IBlockDevice data,
+        GrpcNodeNetwork network,
+        int? slot,
         IFencing fencing,
         Action<string> waiting,
         Action<ClusterNode> joining,
@@ -34,26 +66,6 @@ internal static class ClusterMount
         ILogger log,
         CancellationToken cancellationToken)
     {
-        int? slot;
-        GrpcNodeNetwork? network = null;
-        try
-        {
-            var super = await OfflineVolume.ReadSuperAsync(
-                meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
-            var slots = QuorumSlot.Of(super.QuorumConfig);
-            slot = plan.Options.QuorumSlot ?? SlotOfMachine(slots);
-            QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
-            var credentials = ReadCredentials(plan.Options, super.Header.Fsid);
-            network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials, log);
-            await network.ListenAsync(cancellationToken);
-        }
-        catch (VolumeException exception)
-        {
-            if (network is not null)
-                await network.DisposeAsync();
-            return (exception.Error, null, exception.Message);
-        }
-
         var options = new ClusterNodeOptions
         {
             Rid = rid,
@@ -65,7 +77,15 @@ internal static class ClusterMount
             Report = change => Log(log, change),
             Timing = new NodeTiming { Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs) },
         };
-        return await ClusterNode.StartAsync(meta, data, options, network, fencing, time, prng, cancellationToken);
+        var refusal = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        network.FenceRefused = message => refusal.TrySetResult(message);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var starting = ClusterNode.StartAsync(meta, data, options, network, fencing, time, prng, abort.Token).AsTask();
+        if (await Task.WhenAny(starting, refusal.Task) == starting)
+            return await starting;
+        await abort.CancelAsync();
+        var started = await starting;
+        return started.Node is null ? (FsError.Io, null, await refusal.Task) : started;
     }
 
     /// <summary>All mounts of a volume that has members with the Linux module; else none.</summary>

@@ -37,7 +37,8 @@ internal static class ClusterStatusText
             });
         }
 
-        foreach (var wait in fences.Waits)
+        var pending = fences.Pending;
+        foreach (var wait in pending)
         {
             status.Fences.Add(new Cluster.Grpc.Admin.FenceWait
             {
@@ -48,7 +49,7 @@ internal static class ClusterStatusText
                 Agent = fences.Agent.Name,
                 Tries = (uint)wait.CountTries,
                 LastResult = wait.Result,
-                Advice = AdviceOn(wait, fences.Agent.Remedy, mountPoint),
+                Advice = AdviceOn(wait, pending, fences.Agent.Remedy, mountPoint),
             });
         }
 
@@ -70,12 +71,19 @@ internal static class ClusterStatusText
         yield return "The leader cannot be asked to hand over: it leads until it unmounts or fails.";
     }
 
-    private static string AdviceOn(FenceWait wait, string remedy, string mountPoint)
+    private static string AdviceOn(FenceWait wait, IReadOnlyList<FenceWait> all, string remedy, string mountPoint)
     {
+        if (remedy.Length == 0 && all.Count > 1)
+        {
+            string rids = string.Join(' ', all.Select(static one => $"{one.Request.Rid:x16}"));
+            return $"Make sure that the hosts of these {all.Count} mounts are off or have rebooted since, and then "
+                + $"confirm that on any node: \"scoutfs fence {mountPoint} {rids}\".";
+        }
+
         string command = $"\"scoutfs fence {mountPoint} {wait.Request.Rid:x16}\"";
         string other = wait.IsWanted ? "" : "This node does not lead now, and tries again when it does. ";
         return other + (remedy.Length > 0
             ? $"{remedy}. Or switch its machine off, and then say so: {command}."
-            : $"Make sure that its machine is off, and then say so: {command}.");
+            : $"Make sure that its machine is off or has rebooted since, and then say so: {command}.");
     }
 }

@@ -43,29 +43,40 @@ internal static class ClusterView
         return session;
     }
 
-    /// <summary>Makes sure that a mount which an administrator takes for dead may be so.</summary>
-    /// <param name="node">The node that receives the confirmation.</param>
-    /// <param name="rid">The mount.</param>
-    /// <param name="isAwaited">The node is trying to fence it, so the volume knows it, if only as a leader.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Takes an administrator's confirmation that a mount is dead, and passes it to the other nodes.</summary>
     /// <exception cref="NodeException">The mount is unknown or alive, or this node cannot tell.</exception>
-    public static async Task RequireGoneAsync(
-        ClusterNode node, ulong rid, bool isAwaited, CancellationToken cancellationToken)
+    public static async Task ConfirmAsync(
+        ClusterNode node, NodeFences fences, FenceExchange exchange, ulong rid, CancellationToken cancellationToken)
     {
+        // A former leader may have no mounted client item.
+        bool isAwaited = fences.Waits.Concat(fences.Pending).Any(wait => wait.Request.Rid == rid);
         if (!isAwaited && (await ListSessionsAsync(node, cancellationToken)).Sessions.All(known => known.Rid != rid))
         {
             throw new NodeException(
                 $"The volume has no mount {rid:x16}: \"scoutfs status\" shows those that are waited for.");
         }
 
+        var responders = await exchange.RefreshAsync(cancellationToken);
         if (await node.FindSignOfLifeAsync(rid, cancellationToken) is { Length: > 0 } sign)
             throw new NodeException($"Mount {rid:x16} is alive: {sign}. Unmount it on its host.");
-        if (node.FollowedSlot is { } leader)
+        if (responders.Any(reply => reply.Report.Rid == rid || reply.Report.Connected.Contains(rid))
+            || fences.Ledger.SilenceOf(rid) < FenceLedger.RecentLife)
         {
             throw new NodeException(
-                $"Only the leader can tell whether mount {rid:x16} is still connected. Confirm it on the node of "
-                + $"quorum slot {leader.Nr} at {leader.AddressText}.");
+                $"Mount {rid:x16} is alive: it has just been in contact with this node or the leader. Unmount it on "
+                + "its host, or try again if you have just switched that off.");
         }
+
+        if (node.FollowedSlot is { } leader && responders.All(reply => reply.Slot != leader))
+        {
+            throw new NodeException(
+                $"Only the leader can tell whether mount {rid:x16} is still connected, and it does not report to this "
+                + $"node. Confirm it on the node of quorum slot {leader.Nr} at {leader.AddressText}.");
+        }
+
+        if (!fences.Confirm(rid))
+            throw new NodeException($"Mount {rid:x16} is alive: its process is running on this host. Unmount it.");
+        await exchange.AnnounceAsync(responders.Select(static reply => reply.Slot));
     }
 
     /// <summary>Has another node lead, and waits until one does.</summary>

@@ -6,6 +6,8 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Clusters;
 
@@ -13,8 +15,7 @@ namespace ScoutFs.Service.Clusters;
 /// <see cref="IFenceAgent"/> of the volume, or when an administrator confirms that they are dead.</summary>
 /// <remarks>
 /// <para>Any thread. Who was cut off once stays so: a mount's number is never used again.</para>
-/// <para>An administrator's confirmation may be wrong, so it is kept apart from proofs and applies to one incident: it
-/// expires when the mount shows a sign of life, or when this node follows another leader.</para>
+/// <para>A confirmation or a vouch may be wrong, so it is kept apart from proofs, in the <see cref="Ledger"/>.</para>
 /// <para>A leader that cannot cut somebody off gives up after a while, and this node or another one leads next and asks
 /// again. So what is known of a mount outlives the question, and a try that has begun is not broken off.</para>
 /// </remarks>
@@ -42,8 +43,10 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, Work> _works = [];
     private readonly HashSet<ulong> _dead = [];
-    private readonly Dictionary<ulong, long> _confirmedAt = [];
+    private readonly Dictionary<ulong, (long At, IReadOnlyList<FenceWait> Waits)> _reported = [];
     private long _countFenced;
+
+    private volatile IReadOnlyList<VolumeHolder> _holders = [];
 
     /// <summary>Creates it for a mount.</summary>
     /// <param name="records">Mounts of this machine.</param>
@@ -57,12 +60,23 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         _records = records;
         _areLocalImages = areLocalImages;
         Agent = agent;
+        Ledger = new FenceLedger(time);
         _time = time;
         _log = log;
     }
 
     /// <summary>Cuts off mounts of other machines.</summary>
     public IFenceAgent Agent { get; }
+
+    /// <summary>Confirmations, vouches and signs of life.</summary>
+    public FenceLedger Ledger { get; }
+
+    /// <summary>How long after the first election the agent spares mounts that this node has never seen alive: after
+    /// a power failure their hosts may still be booting.</summary>
+    public TimeSpan BootWait { get; init; }
+
+    /// <summary>False: this host does not vouch for mounts of earlier boots, because it may be a clone.</summary>
+    public bool TrustsHostIdentity { get; set; } = true;
 
     /// <summary>Mounts that were cut off so far.</summary>
     public long CountFenced => Interlocked.Read(ref _countFenced);
@@ -85,15 +99,74 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         }
     }
 
+    /// <summary>The mounts of <see cref="Waits"/> that are not known to be dead. If there are any and only an
+    /// administrator can fence, also all other missing mounts, which the leader would ask for next.</summary>
+    public IReadOnlyList<FenceWait> OwnPending
+    {
+        get
+        {
+            var waits = Waits.Where(wait => NeedsFence(wait)
+                && (wait.IsWanted || !(Ledger.SilenceOf(wait.Request.Rid) < FenceLedger.RecentLife))).ToArray();
+            if (waits.Length == 0 || Agent.IsAutomatic)
+                return waits;
+            var missing = _holders.Where(holder => holder.IsClient && Ledger.IsMissing(holder.Rid)).Select(holder =>
+                waits[0] with { Request = new(holder.Rid, AddressOf(holder), FenceReason.MissedRecovery) });
+            return [.. waits.Concat(missing).DistinctBy(static wait => wait.Request.Rid).Where(NeedsFence)];
+        }
+    }
+
+    /// <summary>The <see cref="OwnPending"/> of this node and of all others, each mount once.</summary>
+    public IReadOnlyList<FenceWait> Pending
+    {
+        get
+        {
+            FenceWait[] reported;
+            lock (_latch)
+            {
+                reported = [.. _reported.Values.Where(report => _time.GetElapsedTime(report.At) < FenceLedger.Lease)
+                    .SelectMany(static report => report.Waits)];
+            }
+
+            return [.. OwnPending.Concat(reported.Where(NeedsFence)).OrderByDescending(static wait => wait.IsWanted)
+                .DistinctBy(static wait => wait.Request.Rid).OrderBy(static wait => wait.Since)];
+        }
+    }
+
     /// <summary>An administrator says that a mount can never write to the devices again.</summary>
     /// <returns>False: refused, because its process is running on this host.</returns>
-    public bool Confirm(ulong rid)
+    public bool Confirm(ulong rid, DeathClaimKind kind = DeathClaimKind.Confirmation) =>
+        !_records.IsRunning(rid) && Ledger.Claim(rid, kind);
+
+    /// <summary>Withdraws the confirmations of one kind that were given on this node.</summary>
+    public void Expire(DeathClaimKind kind)
     {
-        if (_records.IsRunning(rid))
-            return false;
+        if (Ledger.Withdraw(claim => claim.Kind == kind) is > 0 and var count)
+            _log.ConfirmationsExpired(count);
+    }
+
+    /// <summary>Takes the other mounts that the volume records, and vouches for the dead ones of this host.</summary>
+    public void OnHolders(IReadOnlyList<VolumeHolder> holders)
+    {
+        _holders = holders;
+        foreach (var holder in holders)
+        {
+            bool isDead = _records.IsDead(holder.Rid, _areLocalImages)
+                || (TrustsHostIdentity && _records.FindDoubtOfReboot(holder.Rid) is null);
+            if (isDead && Ledger.Claim(holder.Rid, DeathClaimKind.Vouch))
+                _log.Vouching(holder.Rid);
+        }
+    }
+
+    /// <summary>Takes the <see cref="OwnPending"/> of another node.</summary>
+    public void OnReported(ulong source, IReadOnlyList<FenceWait> waits)
+    {
         lock (_latch)
-            _confirmedAt[rid] = _time.GetTimestamp();
-        return true;
+        {
+            if (waits.Count == 0)
+                _ = _reported.Remove(source);
+            else
+                _reported[source] = (_time.GetTimestamp(), waits);
+        }
     }
 
     /// <summary>Records proof that a mount can never write to the devices again.</summary>
@@ -104,7 +177,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public bool IsDead(ulong rid) => IsConfirmed(rid) || IsProvenDead(rid);
+    public bool IsDead(ulong rid) => Ledger.IsDead(rid) || IsProvenDead(rid);
 
     /// <inheritdoc/>
     public bool IsProvenDead(ulong rid) => IsKnownDead(rid) || _records.IsDead(rid, _areLocalImages);
@@ -112,34 +185,23 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
     /// <inheritdoc/>
     public void OnAlive(ulong rid, TimeSpan age)
     {
-        lock (_latch)
-        {
-            if (!_confirmedAt.TryGetValue(rid, out long at) || _time.GetElapsedTime(at) < age)
-                return;
-            _ = _confirmedAt.Remove(rid);
-        }
-
-        _log.ConfirmationRefuted(rid);
+        if (Ledger.OnAlive(rid, age))
+            _log.ConfirmationRefuted(rid);
     }
 
     /// <inheritdoc/>
     public void OnFollowing()
     {
-        int count;
         lock (_latch)
-        {
-            count = _confirmedAt.Count;
-            _confirmedAt.Clear();
             Forget(TimeSpan.Zero);
-        }
-
-        if (count > 0)
-            _log.ConfirmationsExpired(count);
+        Ledger.OnQuorum();
+        Expire(DeathClaimKind.TakeOver);
     }
 
     /// <inheritdoc/>
     public async ValueTask<bool> FenceAsync(FenceRequest request, CancellationToken cancellationToken)
     {
+        Ledger.OnQuorum();
         var work = Begin(request);
         try
         {
@@ -148,7 +210,8 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            _log.NotFenced(request.Rid, work.Wait.Address);
+            if (NeedsFence(work.Wait))
+                _log.NotFenced(request.Rid, work.Wait.Address);
             throw;
         }
         finally
@@ -169,11 +232,10 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         _stop.Dispose();
     }
 
-    private bool IsConfirmed(ulong rid)
-    {
-        lock (_latch)
-            return _confirmedAt.ContainsKey(rid);
-    }
+    private static InetAddress AddressOf(VolumeHolder holder) =>
+        new() { Family = InetAddress.FamilyIPv4, Addr = holder.Address, Port = holder.Port };
+
+    private bool NeedsFence(FenceWait wait) => !IsDead(wait.Request.Rid) && !Ledger.IsVouchedFor(wait.Request.Rid);
 
     private bool IsKnownDead(ulong rid)
     {
@@ -229,7 +291,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
                 return;
             _records.EndProcess(rid, processId => AnnounceKill(work, processId));
             bool isTime = work.Wait.CountTries == before || _time.GetElapsedTime(last) >= Pause;
-            if (attempt is null && isTime && MayTry(rid))
+            if (attempt is null && isTime && MayTry(work))
                 attempt = TryAsync(work.Wait.Request);
             var look = Task.Delay(LookInterval, _time, CancellationToken.None);
             if (attempt is null || await Task.WhenAny(attempt, look) != attempt)
@@ -248,8 +310,9 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
         string proof = IsKnownDead(rid) ? $"proven by fence={Agent.Name} or by a reboot of this host"
-            : IsConfirmed(rid) ? "an administrator confirmed that it is dead"
-            : "its process on this host has exited";
+            : Ledger.IsConfirmed(rid) ? "an administrator confirmed that it is dead"
+            : IsProvenDead(rid) ? "its process on this host has exited"
+            : "its host vouches that its process has exited";
         _log.Fenced(rid, proof);
         _ = work.Done.TrySetResult();
     }
@@ -279,8 +342,26 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         return !isSelf || _time.GetElapsedTime(work.KillAnnouncedAt.Value) >= LogFlushTime;
     }
 
-    // Whoever switches machines off must not be sent after this one.
-    private bool MayTry(ulong rid) => Agent.IsAutomatic && (Agent.IsHarmless || !_records.IsHere(rid));
+    // Whoever switches machines off must not be sent after this one, nor after one that is up again or still booting.
+    private bool MayTry(Work work)
+    {
+        ulong rid = work.Wait.Request.Rid;
+        if (!Agent.IsAutomatic || Agent.IsHarmless)
+            return Agent.IsAutomatic;
+        if (_records.IsHere(rid) || Ledger.IsVouchedFor(rid))
+            return false;
+        if (!Ledger.MayBeBooting(rid, BootWait))
+            return true;
+        if (work.Wait.Result.Length == 0)
+        {
+            string result = $"Waiting up to {BootWait.TotalSeconds:0} seconds for its host to boot and rejoin "
+                + "(fence_boot_wait_s).";
+            work.Wait = work.Wait with { Result = result };
+            _log.FenceDelayed(rid, work.Wait.Address, result);
+        }
+
+        return false;
+    }
 
     private bool GoesOn(Work work, bool isTrying)
     {

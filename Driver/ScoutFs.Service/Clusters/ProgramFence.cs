@@ -26,20 +26,16 @@ internal sealed class ProgramFence : IFenceAgent
 
     private readonly string _path;
     private readonly TimeSpan _patience;
-    private readonly Func<ulong, bool> _wasHere;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
 
     /// <summary>Creates it for a program.</summary>
     /// <param name="path">Absolute path.</param>
     /// <param name="patience">How long a run may take; then it is ended.</param>
-    /// <param name="wasHere">Whether a mount was one of this machine before it was started anew.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Gets what the program prints.</param>
-    public ProgramFence(
-        string path, TimeSpan patience, Func<ulong, bool> wasHere, TimeProvider time, ILogger log)
+    public ProgramFence(string path, TimeSpan patience, TimeProvider time, ILogger log)
     {
-        _wasHere = wasHere;
         _path = path;
         _patience = patience;
         _time = time;
@@ -76,9 +72,8 @@ internal sealed class ProgramFence : IFenceAgent
         string address = request.AddressText;
         if (!MachineAddresses.Others().Contains(address))
             return RunAsync(request, cancellationToken);
-        return Task.FromResult(_wasHere(request.Rid)
-            ? new FenceAnswer(true, "It was a mount of this machine before that was started anew.")
-            : new FenceAnswer(false, $"{address} is this machine, and {_path} is not run against that."));
+        return Task.FromResult(
+            new FenceAnswer(false, $"{address} is this machine, and {_path} is not run against that."));
     }
 
     /// <inheritdoc/>

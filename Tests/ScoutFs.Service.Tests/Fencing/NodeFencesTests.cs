@@ -146,10 +146,10 @@ internal sealed class NodeFencesTests
     }
 
     [Test]
-    public async Task Confirm_AnotherNodeLeads_ExpiresButProofsStay()
+    public async Task TakeOver_AnotherNodeLeads_ExpiresButProofsStay()
     {
         await using var fences = Create(new ConfirmedFence());
-        _ = fences.Confirm(1);
+        _ = fences.Confirm(1, DeathClaimKind.TakeOver);
         fences.MarkDead(2);
         fences.OnFollowing();
         Assert.That((fences.IsDead(1), fences.IsDead(2)), Is.EqualTo((false, true)));

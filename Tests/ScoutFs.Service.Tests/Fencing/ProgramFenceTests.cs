@@ -79,27 +79,25 @@ internal sealed class ProgramFenceTests
         Assert.That((await fence.TryAsync(Request, cancellationToken)).Text, Does.Contain("could not be started"));
     }
 
-    [TestCase(true, "started anew")]
-    [TestCase(false, "is not run against that")]
-    public async Task Try_OwnAddress_SwitchesNothingOff(bool wasHere, string expected)
+    [Test]
+    public async Task Try_OwnAddress_SwitchesNothingOff()
     {
         string? own = MachineAddresses.Others().FirstOrDefault();
         if (own is null)
             return;
         uint address = BinaryPrimitives.ReadUInt32BigEndian(IPAddress.Parse(own).GetAddressBytes());
         var request = Request with { Address = new InetAddress { Family = 1, Addr = address } };
-        var answer = await Create("echo off", wasHere: wasHere).TryAsync(request, CancellationToken.None);
-        Assert.That(answer.IsFenced, Is.EqualTo(wasHere));
-        Assert.That(answer.Text, Does.Contain(expected));
+        var answer = await Create("echo off").TryAsync(request, CancellationToken.None);
+        Assert.That(answer.IsFenced, Is.False, "A clone of this host may have had the address.");
+        Assert.That(answer.Text, Does.Contain("is not run against that"));
         Assert.That(_log.Lines, Is.Empty);
     }
 
-    private ProgramFence Create(string script, int patienceMs = 20_000, bool wasHere = false)
+    private ProgramFence Create(string script, int patienceMs = 20_000)
     {
         string path = Path.Combine(_folder.FullName, "fence");
         File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        return new ProgramFence(
-            path, TimeSpan.FromMilliseconds(patienceMs), _ => wasHere, TimeProvider.System, _log);
+        return new ProgramFence(path, TimeSpan.FromMilliseconds(patienceMs), TimeProvider.System, _log);
     }
 }

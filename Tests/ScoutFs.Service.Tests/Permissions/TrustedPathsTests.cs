@@ -169,7 +169,7 @@ internal sealed class TrustedPathsTests : IDisposable
     {
         _ = _folder.Run("printf '#!/bin/sh\\ntouch %s/ran\\n' \"$PWD\" >fence; chmod 755 fence");
         await using var fence = new ProgramFence(
-            _folder.PathOf("fence"), TimeSpan.FromMinutes(1), _ => false, TimeProvider.System, new ListLog());
+            _folder.PathOf("fence"), TimeSpan.FromMinutes(1), TimeProvider.System, new ListLog());
         await fence.JoinAsync([], CancellationToken.None);
         _ = _folder.Run("chmod 777 fence");
         var address = new InetAddress { Family = 1, Addr = 0x0a000102 };
