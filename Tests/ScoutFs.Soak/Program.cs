@@ -346,7 +346,8 @@ internal static class Program
                     cluster = cluster with { CountRounds = Rounds ?? cluster.CountRounds };
                     var sound = new ClusterMachine(cluster);
                     var faulty = new ClusterMachine(cluster with { HasFaults = true });
-                    return seed => (seed % 2 == 0 ? sound : faulty).Run(seed);
+                    var administered = new ClusterMachine(cluster with { HasFaults = true, HasAdministrator = true });
+                    return seed => (seed % 2 == 0 ? sound : seed % 4 == 1 ? faulty : administered).Run(seed);
                 case "threads":
                     var watch = Stopwatch.StartNew();
                     var threads = new ThreadsOptions

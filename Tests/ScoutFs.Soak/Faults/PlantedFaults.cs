@@ -24,6 +24,7 @@ internal static class PlantedFaults
     private const string Errors = "Cluster/ScoutFs.Cluster/Sessions/WireErrors.cs";
     private const string OpenMap = "Cluster/ScoutFs.Cluster/Leader/OpenMapService.cs";
     private const string Srch = "Cluster/ScoutFs.Cluster/Leader/SrchCoordinator.cs";
+    private const string Ledger = "Cluster/ScoutFs.Cluster/Nodes/FenceLedger.cs";
     private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogFreeing.cs";
 
     /// <summary>All, by their numbers.</summary>
@@ -489,5 +490,44 @@ internal static class PlantedFaults
                             : PLANTED ? FsError.None
                             : await transaction.ForceAsync(LeaderTree.LogMerge, key, freeing);
                 """)),
+        new(
+            "F-1",
+            "A confirmation outlives the mount's signs of life.",
+            "AdministratorTests",
+            new SourceChange(
+                Ledger, "if (claim.Rid != rid || at <", "if ((PLANTED && !isVouch) || claim.Rid != rid || at <")),
+        new(
+            "F-2",
+            "The vouch of a clone outlives the original's signs of life.",
+            "AdministratorTests",
+            new SourceChange(
+                Ledger, "since + StaleLife : since", "(PLANTED ? TimeSpan.MaxValue : since + StaleLife) : since")),
+        new(
+            "F-3",
+            "After a power failure, the leader powers off hosts that are still booting.",
+            "AdministratorTests",
+            new SourceChange(Ledger, "Now - _quorumAt < bootWait;", "Now - _quorumAt < bootWait && !PLANTED;")),
+        new(
+            "F-4",
+            "The leader ignores the vouches of other hosts, and powers them off.",
+            "AdministratorTests",
+            new SourceChange(
+                Ledger,
+                "|| HasReceived(rid, DeathClaimKind.Vouch, StaleLife);",
+                "|| (!PLANTED && HasReceived(rid, DeathClaimKind.Vouch, StaleLife));")),
+        new(
+            "F-5",
+            "A commit opens the next transaction, so that a Linux successor rejects its repetition.",
+            "LinuxSuccessorTests",
+            new SourceChange(
+                LogTrees, "_opensAhead && !MayHaveLinux()", "_opensAhead && (PLANTED || !MayHaveLinux())")),
+        new(
+            "F-6",
+            "A reclaimed mount is granted a lock.",
+            "SessionTableTests",
+            new SourceChange(
+                Sessions,
+                "return IsServed(rid) && _locks.OnRequest",
+                "return (PLANTED || IsServed(rid)) && _locks.OnRequest")),
     ];
 }

@@ -45,6 +45,10 @@ public sealed record ClusterOptions
     /// <summary>Nodes die, and networks fail, while the callers work.</summary>
     public bool HasFaults { get; init; }
 
+    /// <summary>With faults: administrators declare live mounts dead, all hosts lose power at once, and hosts vouch
+    /// for their dead mounts.</summary>
+    public bool HasAdministrator { get; init; }
+
     /// <summary>With faults: how many of 1000 flushes fail, all the time; null: a few, now and then.</summary>
     public int? FailFlushPerMille { get; init; }
 }
@@ -75,7 +79,7 @@ public sealed class ClusterMachine(ClusterOptions options)
         }
 
         // A violation explains whatever failed after it.
-        failure = run.World.Network.Violation ?? failure;
+        failure = run.World.Violation ?? failure;
         return new CrashResult
         {
             Seed = seed,
@@ -139,6 +143,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             World = new ClusterWorld(seed, slots, options.Latency, node, cache, isSmall ? (slots + 1) * 65536L : null)
             {
                 SkewPerMille = options.HasFaults ? 100 : 0,
+                HasFenceReports = options.HasAdministrator,
             };
             Callers =
             [
@@ -200,6 +205,8 @@ public sealed class ClusterMachine(ClusterOptions options)
 
         private async Task<string?> RoundAsync()
         {
+            if (_options.HasAdministrator)
+                await MakeMistakesAsync();
             var (damage, state) = World.Inspect();
             if (damage is not null)
                 return damage;
@@ -286,11 +293,51 @@ public sealed class ClusterMachine(ClusterOptions options)
             }
 
             await member.UnmountAsync();
-            _ = await MountAsync(member.Slot);
+
+            // A node ignores --take-over while it hears a Linux node.
+            bool isTakeOver = _options is { HasAdministrator: true, HasLinux: false };
+            _ = await MountAsync(
+                member.Slot, isTakeOver ? World.Living.Select(static live => (live, DeathClaimKind.TakeOver)) : []);
         }
 
-        private Task<ClusterMember> MountAsync(int? slot) =>
-            World.MountAsync(slot, _options.HasLinux && _prng.NextInt32(2) == 0);
+        private Task<ClusterMember> MountAsync(int? slot) => MountAsync(slot, []);
+
+        private Task<ClusterMember> MountAsync(int? slot, IEnumerable<(ClusterMember, DeathClaimKind)> claims) =>
+            World.MountAsync(slot, _options.HasLinux && _prng.NextInt32(2) == 0, claims);
+
+        // Nothing can expose a mistake about a mount that is unreachable, so the faults come afterwards. The vouch is
+        // that of a perfect clone; only the reports of a user-mode leader are sure to reach and refute it.
+        private async Task MakeMistakesAsync()
+        {
+            await Task.Delay(TimeSpan.FromMinutes(1), World.Time);
+            await BecomeWholeAsync();
+            var living = World.Living.ToArray();
+            foreach (var mount in living)
+            {
+                var kind = _options.HasLinux || _prng.NextInt32(3) != 0
+                    ? DeathClaimKind.Confirmation
+                    : DeathClaimKind.Vouch;
+                World.DeclareDead(living[_prng.NextInt32(living.Length)], mount, kind);
+            }
+
+            await Task.Delay(TimeSpan.FromSeconds(20), World.Time);
+        }
+
+        // The hosts boot up to 30 seconds apart. Without other faults, none of them may be powered off.
+        private async Task CutPowerAsync(ClusterMember[] living)
+        {
+            World.Ambush(0, null);
+            World.LoseCommitResponse(isArmed: false);
+            World.Faults.Clear();
+            World.Note("all hosts lose power");
+            foreach (var member in living)
+                World.Kill(member);
+            if (!_options.HasLinux)
+                World.Rebooting.UnionWith(living);
+            await BecomeWholeAsync();
+            await Task.Delay(TimeSpan.FromSeconds(40), World.Time);
+            World.Rebooting.Clear();
+        }
 
         private async Task UnmountAsync()
         {
@@ -313,6 +360,12 @@ public sealed class ClusterMachine(ClusterOptions options)
                 var living = World.Living.ToArray();
                 if (!_isFaulty || living.Length == 0)
                     continue;
+                if (_options.HasAdministrator && living.Length == _places.Length && _prng.NextInt32(6) == 0)
+                {
+                    await CutPowerAsync(living);
+                    continue;
+                }
+
                 var one = living[_prng.NextInt32(living.Length)];
                 var other = living[_prng.NextInt32(living.Length)];
                 var length = TimeSpan.FromMilliseconds(_prng.NextInt32(_prng.NextInt32(4) == 0 ? 60_000 : 9000));
@@ -433,11 +486,12 @@ public sealed class ClusterMachine(ClusterOptions options)
             long stalled = lost.Meta.StalledUntilTicks - World.Scheduler.NowTicks;
             if (stalled > 0 && lost.Meta is { IsDead: false, Error: FsError.None })
                 await Task.Delay(TimeSpan.FromTicks(stalled) + TimeSpan.FromSeconds(1), World.Time);
+            bool hasRebooted = lost is { IsKilled: true, Network.IsLinux: false };
             while (!_isEnding)
             {
                 try
                 {
-                    _ = await MountAsync(lost.Slot);
+                    _ = await MountAsync(lost.Slot, hasRebooted ? [(lost, DeathClaimKind.Vouch)] : []);
                     return;
                 }
                 catch (Volume.Offline.VolumeException fault) when (_options.HasFaults)

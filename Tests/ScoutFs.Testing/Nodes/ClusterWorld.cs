@@ -109,8 +109,17 @@ public sealed class ClusterWorld
     /// <summary>How much faster or slower the clock of a node may go, in thousandths.</summary>
     public int SkewPerMille { get; init; }
 
+    /// <summary>User-mode nodes take confirmations and vouches, and exchange fence reports.</summary>
+    public bool HasFenceReports { get; init; }
+
+    /// <summary>Mounts whose hosts are rebooting and will vouch for them: to fence one is a violation.</summary>
+    public HashSet<ClusterMember> Rebooting { get; } = [];
+
     /// <summary>What happened that must never happen; null: nothing.</summary>
     public string? Violation => _violation ?? Network.Violation;
+
+    /// <summary>All nodes that ever began to mount.</summary>
+    internal IReadOnlyList<ClusterMember> Members => _members;
 
     /// <summary>Makes the volume.</summary>
     public Task FormatAsync() =>
@@ -135,8 +144,10 @@ public sealed class ClusterWorld
     /// <summary>Mounts on one more node; waits until there is a leader.</summary>
     /// <param name="slot">Its quorum slot; null: none.</param>
     /// <param name="isLinux">To all others it is a node with the Linux module.</param>
+    /// <param name="claims">Mounts that it declares dead before it joins, with <see cref="HasFenceReports"/>.</param>
     /// <exception cref="VolumeException">It cannot mount.</exception>
-    public async Task<ClusterMember> MountAsync(int? slot, bool isLinux = false)
+    public async Task<ClusterMember> MountAsync(
+        int? slot, bool isLinux = false, IEnumerable<(ClusterMember Mount, DeathClaimKind Kind)>? claims = null)
     {
         string name = string.Create(CultureInfo.InvariantCulture, $"node {_members.Count}");
         var prng = _prng.Fork(name);
@@ -154,13 +165,21 @@ public sealed class ClusterWorld
         member.Meta.Writing = (offsetBytes, bytes) => OnWrite(member, offsetBytes, bytes);
         member.Meta.FlushFailed = () => _lastSuper.IsUnsure |= _lastSuper.Writer == member;
         _members.Add(member);
+        if (HasFenceReports && !isLinux)
+        {
+            member.Fencing = new SimFencing(this, member);
+            foreach (var (mount, kind) in claims ?? [])
+                DeclareDead(member, mount, kind);
+            _ = member.Fencing.ReportAsync();
+        }
+
         var options = _options with { Slot = slot, Waiting = text => member.Waiting = text };
         var (error, node, message) = await ClusterNode.StartAsync(
             isLinux ? new LinuxDress(member.Meta) : member.Meta,
             member.Data,
             options,
             member.Network,
-            new Fencing(this, member),
+            member.Fencing ?? (IFencing)new Fencing(this, member),
             member.Time,
             prng,
             None);
@@ -203,6 +222,13 @@ public sealed class ClusterWorld
         Network.Kill(member.Network);
         member.IsKilled = true;
         member.EndGone("killed");
+    }
+
+    /// <summary>Declares a mount dead on a user-mode node, without any check.</summary>
+    public void DeclareDead(ClusterMember node, ClusterMember mount, DeathClaimKind kind)
+    {
+        if (node != mount && node.Fencing?.Ledger.Claim(mount.Rid, kind) == true)
+            Note($"{node.Name} declares {mount.Name} dead: {kind}");
     }
 
     /// <summary>Counts nodes as lost that have cut themselves off.</summary>
@@ -319,7 +345,15 @@ public sealed class ClusterWorld
         return true;
     }
 
-    private async ValueTask<bool> FenceAsync(
+    /// <summary>A leader goes on without a fence, so the mount must be unable to write.</summary>
+    internal void RequireDead(ClusterMember leader, ulong rid)
+    {
+        if (!leader.IsGone && _members.Find(one => one.Rid == rid) is { IsGone: false, Network.IsThere: true } alive)
+            _violation ??= $"{leader.Name} treats {alive.Name} as fenced, which is alive";
+    }
+
+    /// <summary>The fence agent.</summary>
+    internal async ValueTask<bool> FenceAsync(
         ClusterMember leader, FenceRequest request, CancellationToken cancellationToken)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(50 + _prng.NextInt32(1000)), Time, cancellationToken);
@@ -328,6 +362,8 @@ public sealed class ClusterWorld
         if (leader.IsGone || _prng.NextInt32(1000) < FailFencePerMille)
             return false;
         CountFences++;
+        if (Rebooting.FirstOrDefault(one => one.Rid == request.Rid) is { } rebooted)
+            _violation ??= $"{leader.Name} powers off the host of {rebooted.Name}, which has rebooted";
         if (_members.Find(member => member.Rid == request.Rid) is { IsKilled: false } member)
         {
             // Also one that has cut itself off: its last writes may still be on their way.
@@ -418,6 +454,9 @@ public sealed class ClusterMember
     internal ulong Rid { get; init; }
 
     internal SimTime Time { get; init; } = null!;
+
+    /// <summary>Null: it sends no fence reports.</summary>
+    internal SimFencing? Fencing { get; set; }
 
     internal SimDiskView Meta { get; }
 
