@@ -11,6 +11,10 @@ public sealed record ServiceRequest
     /// <summary>The node's command line without <c>--take-over</c>; null: stop supervising the mount point.</summary>
     public IReadOnlyList<string>? Arguments { get; init; }
 
+    /// <summary>A volume that was added to the configuration after the service started. The service keeps it mounted
+    /// and replies without waiting for the mount. Null for other requests.</summary>
+    public string? ConfiguredName { get; init; }
+
     /// <summary>The current holders of the volume are dead. Applies to the first attempt only.</summary>
     public bool IsTakeOver { get; init; }
 

@@ -26,6 +26,10 @@ static class StateDirectory
         : "/etc/scoutfs/scoutfs.json";
 
 #if !SCOUTFS_CLIENT
+    /// <summary>The fence program of a host whose mount options name none.</summary>
+    public static string FenceProgramBeside(string configurationFile) => System.IO.Path.Combine(
+        System.IO.Path.GetDirectoryName(configurationFile)!, OperatingSystem.IsWindows() ? "fence.exe" : "fence");
+
     /// <summary>Returns a subdirectory of <see cref="Path"/>, after creating it if that is possible.</summary>
     /// <exception cref="UntrustedPathException">This process is privileged, and other accounts can change the
     /// subdirectory or have left files in it.</exception>

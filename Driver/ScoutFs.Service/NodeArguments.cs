@@ -81,6 +81,11 @@ internal sealed class NodeArguments
         Description = "Unmounts and ends when standard input ends.",
     };
 
+    private readonly Option<bool> _check = new("--check")
+    {
+        Description = "Validates the command line and the configuration, and exits without opening the devices.",
+    };
+
     private readonly RootCommand _root;
     private readonly Option[] _alone;
 
@@ -96,7 +101,7 @@ internal sealed class NodeArguments
         Option[] all =
         [
             _volume, _service, _meta, _data, _mountPoint, _options, _takeOver, _socket, _metrics, _config, _readyFd,
-            _untilEof,
+            _untilEof, _check,
         ];
         foreach (var option in all)
             _root.Add(option);
@@ -153,6 +158,9 @@ internal sealed class NodeArguments
     /// <summary>The program is to keep all volumes of the configuration mounted.</summary>
     public bool IsService(ParseResult parse) => parse.GetValue(_service);
 
+    /// <summary>The program is only to validate its command line and the configuration.</summary>
+    public bool IsCheck(ParseResult parse) => parse.GetValue(_check);
+
     /// <summary>The file of the configuration, if it is not the machine's.</summary>
     public string? ConfigurationFile(ParseResult parse) =>
         parse.GetValue(_config) is { } file ? Path.GetFullPath(file) : null;
@@ -193,6 +201,8 @@ internal sealed class NodeArguments
             Data = DevicePath(Required(_data, volume?.Data)),
             MountPoint = mountPoint,
             Options = options,
+            OptionLists = lists,
+            ConfigurationFile = ConfigurationFile(parse) ?? SettingsFiles.MachineFile,
             IsTakeOver = parse.GetValue(_takeOver),
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,

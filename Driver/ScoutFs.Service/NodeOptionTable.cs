@@ -30,7 +30,7 @@ internal static class NodeOptionTable
             "cluster_authority", "a path",
             (options, text) => text.Length > 0 ? options with { AuthorityPath = text } : null,
             options => options.AuthorityPath)
-        { Meaning = "certificate of the volume's authority, which \"scoutfs cert\" makes; needed between machines" },
+        { Meaning = "CA certificate; by default the one that \"scoutfs cluster init\" or \"join\" installed" },
         new(
             "cluster_certificate", "a path",
             (options, text) => text.Length > 0 ? options with { CertificatePath = text } : null,
@@ -40,7 +40,7 @@ internal static class NodeOptionTable
             "cluster_key", "a path",
             (options, text) => text.Length > 0 ? options with { KeyPath = text } : null,
             options => options.KeyPath)
-        { Meaning = "key of this node, where it has a file of its own" },
+        { Meaning = "key of this node; by default in the certificate's file, or beside it as NAME.key" },
         NodeOption.Number(
             "data_prealloc_blocks", 1, (1UL << 52) - 1,
             (options, value) => options.WithEngine(engine => engine with { DataPreallocBlocks = value }),

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Net;
 
 namespace ScoutFs.Service;
@@ -20,6 +21,12 @@ internal sealed record NodePlan
 
     /// <summary>Mount options.</summary>
     public required NodeOptions Options { get; init; }
+
+    /// <summary>The same as they were given, each a list separated by commas.</summary>
+    public IReadOnlyList<string> OptionLists { get; init; } = [];
+
+    /// <summary>The host's configuration. The default certificates and fence program are beside it.</summary>
+    public string ConfigurationFile { get; init; } = SettingsFiles.MachineFile;
 
     /// <summary>Whoever held the volume is known to be dead.</summary>
     public bool IsTakeOver { get; init; }

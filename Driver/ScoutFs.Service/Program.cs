@@ -11,6 +11,7 @@ using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Hosts;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Devices;
+using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Mounting;
@@ -95,6 +96,13 @@ internal static class Program
         if (arguments.IsService(parse))
             return await ServiceProgram.RunAsync(settings, arguments.ConfigurationFile(parse), force);
         var plan = arguments.Plan(parse, settings);
+        if (arguments.IsCheck(parse))
+        {
+            if (OperatingSystem.IsWindows())
+                DriveOptions.RequirePossible(plan.Options);
+            return ExitCodes.Success;
+        }
+
         using var log = new NodeLog(plan.Name, settings.Log, hasConsole: !reporter.IsAwaited);
         var logger = log.CreateLogger();
         try
@@ -139,6 +147,7 @@ internal static class Program
 
         // So that no directory of somebody else's is in use for as long as the volume is mounted.
         Environment.CurrentDirectory = Path.GetPathRoot(AppContext.BaseDirectory)!;
+        plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
         await using var data = Open(plan.Data, plan.Options);
         await using var node = new VolumeNode(plan, MountRecords.OfMachine(), TimeProvider.System, logger);

@@ -156,7 +156,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
     /// <summary>The node's part in its cluster, from memory; null: it has the volume alone.</summary>
     public ClusterStatus? ClusterStatus => _fences is { } fences
-        ? ClusterStatusText.Of(Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint)
+        ? ClusterStatusText.Of(
+            Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint, Volatile.Read(ref _clusterNode))
         : null;
 
     /// <summary>Operations that wait for archived contents.</summary>

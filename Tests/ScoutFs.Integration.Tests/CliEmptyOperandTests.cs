@@ -29,6 +29,8 @@ internal sealed class CliEmptyOperandTests
             ["reservation", "leave", "META", "DATA"],
             ["reservation", "show", "META", "DATA"],
             ["reservation", "clear", "META", "DATA"],
+            ["cluster", "init", "META", "DATA", "DIR"],
+            ["cluster", "join", "META", "DATA", "DIR"],
             ["cluster", "test", "META", "DATA"],
             ["cluster", "sessions", "DIR"],
             ["cluster", "move-leader", "DIR"],

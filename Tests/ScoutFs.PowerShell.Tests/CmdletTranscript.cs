@@ -114,7 +114,7 @@ internal static partial class CmdletTranscript
         return Gap().Replace(text, "  ");
     }
 
-    [GeneratedRegex(@"\b[0-9a-f]{16}\b")]
+    [GeneratedRegex(@"\b(?:[0-9a-f]{16}){1,2}\b")]
     private static partial Regex LongNumber();
 
     [GeneratedRegex(@"\d\d/\d\d/\d{4}( \d\d:\d\d:\d\d)?")]

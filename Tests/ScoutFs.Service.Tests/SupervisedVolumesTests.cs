@@ -51,6 +51,17 @@ internal sealed class SupervisedVolumesTests : IDisposable
         Assert.That((await CallAsync(Release, cancellationToken)).Error, Does.Contain("does not supervise"));
     }
 
+    [Test]
+    public async Task Configured_AddedTwiceWhileTheServiceRuns_IsStartedOnce(CancellationToken cancellationToken)
+    {
+        _ = (Prepare(TestChild.Mounted()), Prepare(TestChild.Mounted()));
+        var request = Mount with { ConfiguredName = "archive" };
+        Assert.That((await CallAsync(request, cancellationToken)).Error, Is.Null);
+        Assert.That((await CallAsync(request, cancellationToken)).Error, Is.Null);
+        Assert.That(await _starts.Reader.ReadAsync(cancellationToken), Is.EqualTo("--volume archive"));
+        Assert.That(_children, Has.Count.EqualTo(1));
+    }
+
     [TestCase(ExitCodes.Failed)]
     [TestCase(ExitCodes.Usage)]
     public async Task Mount_FirstAttemptFails_IsReportedAndNotRetried(int code, CancellationToken cancellationToken)

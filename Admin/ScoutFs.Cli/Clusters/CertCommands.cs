@@ -21,6 +21,12 @@ internal static class CertCommands
     private const ulong NodeDays = 10 * 365;
     private const ulong MostDays = 100 * 365;
 
+    /// <summary>How long a CA is valid by default.</summary>
+    public static TimeSpan AuthorityLife => LifeOf(AuthorityDays);
+
+    /// <summary>How long a node's certificate is valid by default.</summary>
+    public static TimeSpan NodeLife => LifeOf(NodeDays);
+
     /// <summary>Creates the group.</summary>
     public static Command Create()
     {
@@ -36,6 +42,7 @@ internal static class CertCommands
             },
             Notes =
             {
+                "\"cluster init\" and \"cluster join\" create and install certificates without these commands.",
                 "Each node gets authority.crt and its own two files. authority.key goes to none: whoever has it can "
                 + "let machines in. Keep it where you keep passwords.",
             },
@@ -70,6 +77,13 @@ internal static class CertCommands
                 fsid, console.Time.GetUtcNow(), LifeOf(parse.GetValue(days) ?? AuthorityDays));
             var made = new MadeCertificate(authority, certificates.AuthorityPath, certificates.AuthorityKeyPath);
             Print(console, parse.GetValue(json), "Made the authority of a volume:", made);
+            if (!parse.GetValue(json))
+            {
+                console.Print(
+                    $"Next, for each node: scoutfs cert node {CliTyping.Quote(parse.GetRequiredValue(folder))} NAME "
+                    + "ADDRESS");
+            }
+
             return 0;
         });
         return command;
@@ -112,6 +126,12 @@ internal static class CertCommands
             var made = new MadeCertificate(
                 certificate, certificates.CertificatePathOf(node), certificates.KeyPathOf(node));
             Print(console, parse.GetValue(json), $"Made the certificate of {node}:", made);
+            if (!parse.GetValue(json))
+            {
+                console.Print("Next, copy both files and authority.crt into one folder DIR on that node, and mount:");
+                console.Print($"  -o cluster,cluster_authority=DIR/authority.crt,cluster_certificate=DIR/{node}.crt");
+            }
+
             return Task.FromResult(0);
         });
         return command;

@@ -18,15 +18,19 @@ internal static class ClusterCommands
     public static Command Create()
     {
         var group = new CliCommand(
-            "cluster", "Shows all nodes of a volume, has another one lead, and tests a machine before it joins.")
+            "cluster", "Creates or joins a cluster, tests a host for it, lists its nodes, and moves its leader.")
         {
             Examples =
             {
-                new("cluster test /dev/sdb /dev/sdc", "Before the first mount with -o cluster, on each machine"),
+                new("cluster init --node 10.0.0.1,10.0.0.2,10.0.0.3 /dev/sdb /dev/sdc /mnt/a", "On the first host"),
+                new("cluster join --token-file token /dev/sdb /dev/sdc /mnt/a", "On each other host"),
+                new("cluster test /dev/sdb /dev/sdc", "Only the preflight checks"),
                 new("cluster sessions /mnt/archive", "Which machines have the volume mounted"),
                 new("cluster move-leader /mnt/archive", "Before the machine that leads is switched off"),
             },
         };
+        group.Add(ClusterSetupCommands.CreateInit(ClusterHost.OfMachine));
+        group.Add(ClusterSetupCommands.CreateJoin(ClusterHost.OfMachine));
         group.Add(ClusterTestCommand.Create());
         group.Add(CreateSessions());
         group.Add(CreateMoveLeader());

@@ -19,21 +19,35 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary>The certificate files of a node, as typed; null: none.</summary>
-internal sealed record ClusterFiles(string? Authority, string? Certificate, string? Key);
-
 /// <summary>Looks whether this machine has what it needs to join the cluster of a volume. It changes nothing.</summary>
 /// <param name="metaPath">Metadata device.</param>
 /// <param name="dataPath">Data device.</param>
-/// <param name="files">Certificates of the node.</param>
-internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles files)
+/// <param name="files">Certificates of the node; null: the caller is about to install them. Then what only may be wrong
+/// is a warning.</param>
+internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertificateFiles? files)
 {
+    private const string NoCertificate =
+        "Nodes on several machines know each other by certificates. \"scoutfs cluster join\" installs them. Name those "
+        + "that \"scoutfs cert\" made with -o cluster_authority=FILE,cluster_certificate=FILE.";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
     private readonly List<ClusterFinding> _findings = [];
 
     // A node of this machine has the volume, and with it disks and ports.
     private bool _isMounted;
+
+    /// <summary>The node's <c>fence</c> option; null: that of the volume, if it has one.</summary>
+    public string? Fence { get; init; }
+
+    /// <summary>The slots of a volume that is about to be created or set up; null: read them from the volume.</summary>
+    public IReadOnlyList<QuorumSlot>? NewSlots { get; init; }
+
+    /// <summary>The slots that this host's node takes; null: any that has an address of this host.</summary>
+    public IReadOnlyList<QuorumSlot>? OwnSlots { get; init; }
+
+    /// <summary>Where this host's node mounts the volume, if that is known. It may still be starting.</summary>
+    public string? MountPoint { get; init; }
 
     /// <summary>Looks at everything, as far as one thing can be looked at without the other.</summary>
     public async Task<IReadOnlyList<ClusterFinding>> RunAsync(CancellationToken cancellationToken)
@@ -43,16 +57,26 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
         {
             await using var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
             await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
+            if (NewSlots is { } planned)
+            {
+                await LookAtDisksAsync(meta, data, planned, Fence);
+                LookAtQuorum(planned);
+                foreach (var slot in planned.Where(IsHere))
+                    LookAtOwnPort(slot, hasNode: false);
+                return _findings;
+            }
+
             var super = await OfflineVolume.ReadSupersAsync(
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
             Good("devices", metaPath, $"They have volume {super.Header.Fsid.Value:x16}.");
             var slots = QuorumSlot.Of(super.QuorumConfig);
-            bool isLocal = slots.All(static slot => PeerAddresses.IsLoopback(slot));
             _isMounted = (await NodeAdminClient.FindAllAsync(cancellationToken))
-                .Any(node => node.Status?.Fsid == super.Header.Fsid);
-            await LookAtDiskAsync(metaPath, meta, isLocal);
-            await LookAtDiskAsync(dataPath, data, isLocal);
-            LookAtCertificates(super.Header.Fsid, isLocal);
+                .Any(node => node.Status is { } status
+                    && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
+            await LookAtDisksAsync(
+                meta, data, slots, Fence ?? (await ClusterSettings.ReadAsync(meta, cancellationToken)).Fence);
+            if (files is not null)
+                LookAtCertificates(files, super.Header.Fsid, AreLocal(slots));
             await LookAtSlotsAsync(meta, super, slots, cancellationToken);
         }
         catch (VolumeException exception)
@@ -62,6 +86,12 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
 
         return _findings;
     }
+
+    private static bool AreLocal(IReadOnlyList<QuorumSlot> slots) =>
+        slots.All(static slot => PeerAddresses.IsLoopback(slot));
+
+    private bool IsHere(QuorumSlot slot) => OwnSlots?.Contains(slot)
+        ?? (PeerAddresses.IsLoopback(slot) || MachineAddresses.All().Contains(slot.AddressText));
 
     private void Good(string check, string target, string text) =>
         _findings.Add(new ClusterFinding(check, target, ClusterVerdict.Good, text));
@@ -73,8 +103,19 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
         ? new ClusterFinding(check, target, ClusterVerdict.Good, good)
         : new ClusterFinding(check, target, ClusterVerdict.Fault, fault));
 
+    // A member that is down, or shared storage that is not listed as a disk, must not keep a host from joining.
+    private void Doubt(string check, string target, string text) => _findings.Add(
+        new ClusterFinding(check, target, files is null ? ClusterVerdict.Warning : ClusterVerdict.Fault, text));
+
+    private async Task LookAtDisksAsync(
+        IBlockDevice meta, IBlockDevice data, IReadOnlyList<QuorumSlot> slots, string? fence)
+    {
+        await LookAtDiskAsync(metaPath, meta, AreLocal(slots), fence);
+        await LookAtDiskAsync(dataPath, data, AreLocal(slots), fence);
+    }
+
     // All machines must find the same disk, and be able to keep one that is gone from writing to it.
-    private async Task LookAtDiskAsync(string path, IBlockDevice device, bool isLocal)
+    private async Task LookAtDiskAsync(string path, IBlockDevice device, bool isLocal, string? fence)
     {
         if (await MachineDisks.FindAsync(path) is not [var disk, ..])
         {
@@ -82,7 +123,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
             if (isLocal)
                 Good("disk", path, $"{text} All quorum slots are on this machine, which has it.");
             else
-                Add("disk", path, $"{text} \"{CliTyping.Program} disks\" shows those that are there.", "");
+                Doubt("disk", path, $"{text} \"{CliTyping.Program} disks\" shows those that are there.");
+            if (fence == "scsi")
+                LookAtFencing(path, device, fence);
             return;
         }
 
@@ -92,49 +135,45 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
             Warn("disk", path, "It has no id: make sure that its path means the same disk on every machine.");
         else
             Good("disk", path, $"On all machines it has the id {disk.Ids[0]}.");
+        if (fence != "program")
+            LookAtFencing(path, device, fence);
+    }
+
+    private void LookAtFencing(string path, IBlockDevice device, string? fence)
+    {
         using var reservation = DiskReservation.Open(device, key: 0, out string refusal);
         refusal = reservation?.Probe().Text ?? refusal;
         if (refusal.Length == 0)
             Good("fencing", path, "It takes reservations: -o fence=scsi cuts off nodes that are gone.");
+        else if (fence == "scsi")
+            Add("fencing", path, $"{refusal} fence=scsi cannot work; use a fence program instead.", "");
         else
             Warn("fencing", path, $"{refusal} Nodes that are gone are cut off by -o fence=program, or by your word.");
     }
 
-    private void LookAtCertificates(ulong fsid, bool isLocal)
+    private void LookAtCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)
     {
         const string check = "certificate";
-        if (files is { Authority: { } authority, Certificate: { } certificate })
+        try
         {
-            try
-            {
-                using var credentials = ClusterCredentials.Load(fsid, authority, certificate, files.Key);
-                if (credentials.Warning.Length > 0)
-                    Warn(check, certificate, credentials.Warning);
-                else
-                    Good(check, certificate, "Other nodes of the volume accept it.");
-            }
-            catch (VolumeException exception)
-            {
-                Add(check, certificate, exception.Message, "");
-            }
+            given = given.WithDefaults(CertificateFolder.OfVolume(StateDirectory.ConfigurationFile, fsid));
+            using var credentials = given.Load(fsid);
+            if (credentials is { Warning.Length: > 0 })
+                Warn(check, given.Certificate!, credentials.Warning);
+            else if (credentials is not null)
+                Good(check, given.Certificate!, "Other nodes of the volume accept it.");
+            else if (isLocal)
+                Good(check, "none", "Nodes that are all on one machine need none.");
+            else
+                Add(check, "none", NoCertificate, "");
         }
-        else if (isLocal)
+        catch (VolumeException exception)
         {
-            Good(check, "none", "Nodes that are all on one machine need none.");
-        }
-        else
-        {
-            Add(
-                check,
-                "none",
-                "Nodes on several machines know each other by certificates, which \"scoutfs cert\" makes. Say where "
-                + "they are with --authority and --certificate.",
-                "");
+            Add(check, given.Certificate ?? "none", exception.Message, "");
         }
     }
 
-    private async Task LookAtSlotsAsync(
-        IBlockDevice meta, SuperBlock super, IReadOnlyList<QuorumSlot> slots, CancellationToken cancellationToken)
+    private void LookAtQuorum(IReadOnlyList<QuorumSlot> slots)
     {
         if (slots.Count == 1)
         {
@@ -142,24 +181,27 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
                 + "\"scoutfs change-quorum-config\" adds others.");
         }
 
+        if (!slots.Any(IsHere))
+            Warn("quorum", "this machine", "No slot has an address of it: its node can use the volume, not lead it.");
+    }
+
+    private async Task LookAtSlotsAsync(
+        IBlockDevice meta, SuperBlock super, IReadOnlyList<QuorumSlot> slots, CancellationToken cancellationToken)
+    {
+        LookAtQuorum(slots);
         using var records = new QuorumRecords(meta, super);
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: true, cancellationToken);
         if (error != FsError.None)
             throw new VolumeException(error, $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.");
-        var own = MachineAddresses.All();
-        if (!slots.Any(IsHere))
-            Warn("quorum", "this machine", "No slot has an address of it: its node can use the volume, not lead it.");
         foreach (var (slot, block) in snapshot.Slots)
         {
             if (QuorumSnapshot.HasLinux(block))
                 LookAtLinux(slot, await LinuxNodes.ReadAsync(meta, cancellationToken) ?? LinuxNodes.None);
             if (IsHere(slot))
                 LookAtOwnPort(slot, _isMounted && QuorumSnapshot.HasNode(block));
-            else if (!QuorumSnapshot.HasLinux(block))
+            else if (!QuorumSnapshot.HasLinux(block) && (files is not null || QuorumSnapshot.HasNode(block)))
                 await LookAtOtherAsync(slot, QuorumSnapshot.HasNode(block), cancellationToken);
         }
-
-        bool IsHere(QuorumSlot slot) => PeerAddresses.IsLoopback(slot) || own.Contains(slot.AddressText);
     }
 
     private void LookAtLinux(QuorumSlot slot, LinuxNodes nodes)
@@ -216,8 +258,8 @@ internal sealed class ClusterTest(string metaPath, string dataPath, ClusterFiles
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Add(check, slot.ToString(), "The node there cannot be reached. Let firewalls on both machines and between "
-                + "them pass TCP and UDP to that port.", "");
+            Doubt(check, slot.ToString(), "The node there cannot be reached. Let firewalls on both machines and "
+                + "between them pass TCP and UDP to that port.");
         }
     }
 }

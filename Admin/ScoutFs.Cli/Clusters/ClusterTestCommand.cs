@@ -2,7 +2,10 @@ using System.CommandLine;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Cli.Clusters;
 
@@ -15,6 +18,9 @@ internal static class ClusterTestCommand
         var authority = FileOption("--authority", "Certificate of the volume's authority.");
         var certificate = FileOption("--certificate", "Certificate of this machine's node.");
         var key = FileOption("--key", "Its key, when it is in a file of its own.");
+        var options = MountCommand.OptionsOption();
+        options.Description = "Mount options, as for \"mount\". The test uses cluster_authority, cluster_certificate, "
+            + "cluster_key and fence.";
         var json = CliJson.Option("Print a JSON array.");
         var meta = CliArguments.Meta();
         var data = CliArguments.Data();
@@ -25,8 +31,8 @@ internal static class ClusterTestCommand
             Examples =
             {
                 new("cluster test /dev/sdb /dev/sdc", "Disks, ports, other nodes, and what mounting needs"),
-                new("cluster test --authority authority.crt --certificate node1.crt --key node1.key /dev/sdb /dev/sdc",
-                    "With the certificates of the node, as for nodes on several machines"),
+                new("cluster test -o cluster_authority=authority.crt,cluster_certificate=node1.crt /dev/sdb /dev/sdc",
+                    "With other certificates than those that \"cluster join\" installed"),
             },
             Notes =
             {
@@ -34,18 +40,23 @@ internal static class ClusterTestCommand
                 "Other nodes are called only where the volume says that one of this product has it mounted.",
             },
         };
-        foreach (var option in new Option[] { authority, certificate, key, json })
+        foreach (var option in new Option[] { authority, certificate, key, options, json })
             command.Add(option);
         command.Add(meta);
         command.Add(data);
-        command.OnRun((parse, console, cancellationToken) => RunAsync(
-            console,
-            new ClusterTest(
-                parse.GetRequiredValue(meta),
-                parse.GetRequiredValue(data),
-                new ClusterFiles(parse.GetValue(authority), parse.GetValue(certificate), parse.GetValue(key))),
-            parse.GetValue(json),
-            cancellationToken));
+        command.OnRun((parse, console, cancellationToken) =>
+        {
+            string[] given = ClusterSettings.Split(parse.GetValue(options) ?? []);
+            var files = new NodeCertificateFiles(
+                parse.GetValue(authority) ?? ClusterSettings.ValueOf(given, "cluster_authority"),
+                parse.GetValue(certificate) ?? ClusterSettings.ValueOf(given, "cluster_certificate"),
+                parse.GetValue(key) ?? ClusterSettings.ValueOf(given, "cluster_key"));
+            var test = new ClusterTest(parse.GetRequiredValue(meta), parse.GetRequiredValue(data), files)
+            {
+                Fence = ClusterSettings.ValueOf(given, "fence"),
+            };
+            return RunAsync(console, test, parse.GetValue(json), cancellationToken);
+        });
         return command;
     }
 

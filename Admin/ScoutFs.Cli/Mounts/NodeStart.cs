@@ -185,6 +185,13 @@ internal static class NodeStart
             return;
         }
 
+        // A cluster node can wait for other hosts indefinitely.
+        if (!console.IsErrorTerminal && !request.IsQuiet && request.IsCluster)
+        {
+            await WatchAsync(report, request.MountPoint, new MountProgressNotes(console).Show, cancellationToken);
+            return;
+        }
+
         if (!console.IsErrorTerminal || request.IsQuiet)
         {
             _ = await Task.WhenAny(report, Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken));

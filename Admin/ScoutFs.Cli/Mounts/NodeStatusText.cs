@@ -55,8 +55,10 @@ internal static class NodeStatusText
         yield return ("commits", Count(activity.Commits));
         if (status.Cluster is { } cluster)
         {
-            yield return (
-                "cluster", string.Create(CultureInfo.InvariantCulture, $"{RoleOf(cluster)}, term {cluster.Term}"));
+            // A starting node has no term, and no role until it votes.
+            yield return ("cluster", status.State == NodeState.Starting
+                ? cluster.Role.Length > 0 ? $"joining as {cluster.Role}" : "joining"
+                : string.Create(CultureInfo.InvariantCulture, $"{RoleOf(cluster)}, term {cluster.Term}"));
             if (cluster.Leader.Length > 0)
                 yield return ("leader", cluster.Leader);
             foreach (var session in cluster.Sessions)

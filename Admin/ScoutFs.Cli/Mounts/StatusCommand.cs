@@ -213,7 +213,8 @@ internal static class StatusCommand
         foreach (var (label, value) in NodeStatusText.RowsOf(status, rates: null, now))
             CliQuorum.PrintField(console, label, value);
         string process = string.Create(CultureInfo.InvariantCulture, $"process {status.ProcessId}");
-        CliQuorum.PrintField(console, "node", $"{process}, {status.Transport}, version {status.Version}");
+        string transport = status.Transport.Length > 0 ? $", {status.Transport}" : "";
+        CliQuorum.PrintField(console, "node", $"{process}{transport}, version {status.Version}");
     }
 
     private static void Write(System.Text.Json.Utf8JsonWriter writer, IReadOnlyList<NodeStatus> nodes)

@@ -105,6 +105,27 @@ internal static class MkfsCommand
         bool isJson,
         CancellationToken cancellationToken)
     {
+        var plan = await FormatAsync(
+            console, metaPath, dataPath, request, createBytes, isForced, isQuiet: isJson, cancellationToken);
+        if (isJson)
+            CliJson.WriteDocument(console, writer => Write(writer, plan, metaPath, dataPath));
+        else
+            Print(console, plan, metaPath, dataPath);
+        return 0;
+    }
+
+    /// <summary>Creates a volume. With <c>isQuiet</c>, notes go to standard error only.</summary>
+    /// <exception cref="VolumeException">The devices do not fit the request, hold something, or failed.</exception>
+    public static async Task<FormatPlan> FormatAsync(
+        CliConsole console,
+        string metaPath,
+        string dataPath,
+        FormatRequest request,
+        ulong? createBytes,
+        bool isForced,
+        bool isQuiet,
+        CancellationToken cancellationToken)
+    {
         RequireTwoDevices(metaPath, dataPath);
         using var images = new MkfsImages();
         if (createBytes is { } sizeBytes)
@@ -135,7 +156,7 @@ internal static class MkfsCommand
 
         foreach (var note in plan.Notes)
         {
-            if (note.IsDiagnostic || isJson)
+            if (note.IsDiagnostic || isQuiet)
                 console.Note(note.Text);
             else
                 console.Print(note.Text);
@@ -151,13 +172,9 @@ internal static class MkfsCommand
         }
 
         images.Keep();
-        if (isJson)
-            CliJson.WriteDocument(console, writer => Write(writer, plan, metaPath, dataPath));
-        else
-            Print(console, plan, metaPath, dataPath);
         NoteWhatIsLeft(console, meta, metaHeld);
         NoteWhatIsLeft(console, data, dataHeld);
-        return 0;
+        return plan;
     }
 
     private static void RequireTwoDevices(string metaPath, string dataPath)

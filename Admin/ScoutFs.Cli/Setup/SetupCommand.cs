@@ -18,7 +18,8 @@ namespace ScoutFs.Cli.Setup;
 /// repeat any of it.</summary>
 internal static class SetupCommand
 {
-    private const string ServiceName = "ScoutFs";
+    /// <summary>Name of the Windows service.</summary>
+    public const string ServiceName = "ScoutFs";
 
     // A node that is forced gives up on devices that do not answer long before.
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);

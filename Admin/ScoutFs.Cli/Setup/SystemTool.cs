@@ -13,7 +13,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Setup;
 
-/// <summary>Tools that come with Windows. Only what they say when they fail is of interest.</summary>
+/// <summary>Runs tools of the operating system, and others by their full path, and captures their output.</summary>
 internal static class SystemTool
 {
     /// <summary>Runs one.</summary>
@@ -39,10 +39,12 @@ internal static class SystemTool
         IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
         // By its full path: the installer runs this with all rights, and programs are looked for in other places first.
-        string path = Path.Combine(Environment.SystemDirectory, command[0]);
+        string path = OperatingSystem.IsWindows() ? Path.Combine(Environment.SystemDirectory, command[0]) : command[0];
 
         // The tool's own console has the OEM code page, while that of this process has UTF-8.
-        var encoding = CodePagesEncodingProvider.Instance.GetEncoding((int)GetOEMCP()) ?? Encoding.UTF8;
+        bool isOem = OperatingSystem.IsWindows() && path != command[0];
+        var encoding = (isOem ? CodePagesEncodingProvider.Instance.GetEncoding((int)GetOEMCP()) : null)
+            ?? Encoding.UTF8;
         var start = new ProcessStartInfo(path, command.Skip(1))
         {
             CreateNoWindow = true,

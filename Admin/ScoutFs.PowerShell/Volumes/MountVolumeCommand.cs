@@ -44,6 +44,10 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
     [SameAs("mount --no-service")]
     public SwitchParameter NoService { get; set; }
 
+    /// <summary>Mount options as one word of a command line; null if there are none.</summary>
+    internal static string? OptionsWord(IDictionary? options) =>
+        string.Join(",", WordsOf(options ?? new Hashtable())) is { Length: > 0 } list ? $"--options={list}" : null;
+
     /// <inheritdoc/>
     protected override void Run()
     {
@@ -54,10 +58,9 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
             : ShouldProcess(devices, $"Mount at {mountPoint}");
         if (!isWanted)
             return;
-        string options = string.Join(",", OptionWords());
         _ = RunCommand(
             "mount",
-            options.Length > 0 ? $"--options={options}" : null,
+            OptionsWord(Option),
             TakeOver ? "--take-over" : null,
             NoService ? "--no-service" : null,
             "--",
@@ -68,7 +71,7 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
             WriteObject(new MountedVolume(status["answer"]));
     }
 
-    private IEnumerable<string> OptionWords() => (Option ?? new Hashtable()).Cast<DictionaryEntry>()
+    private static IEnumerable<string> WordsOf(IDictionary options) => options.Cast<DictionaryEntry>()
         .Where(option => option.Value is not false)
         .Select(option => option.Value is null or true ? $"{option.Key}" : $"{option.Key}={option.Value}")
         .OrderBy(word => word, System.StringComparer.Ordinal);

@@ -117,9 +117,10 @@ internal sealed class NodeListener : IAsyncDisposable
             HandshakeTimeout = NetworkTiming.Connect,
             OnConnection = context => ValueTask.FromResult(credentials.CreateServerOptions((_, certificate, _, _) =>
             {
+                // A peer with a valid certificate is a node, even if it times out before its first call.
+                Explain(context.Connection);
                 if (credentials.FaultOf(certificate, address: null) is not { } fault)
                     return true;
-                Explain(context.Connection);
                 journal.Refuse(AddressOf(context.Connection), fault);
                 return false;
             })),
@@ -134,7 +135,8 @@ internal sealed class NodeListener : IAsyncDisposable
         string expected = isProtected ? "begin with TLS" : "speak HTTP/2";
         journal.Refuse(
             AddressOf(connection),
-            $"Somebody connected and did not speak as nodes do, which {expected} and call this one.");
+            $"A peer connected and did not speak as nodes do, which {expected} and call this one. A node that timed "
+            + "out while connecting, and the port check of \"scoutfs cluster\", also cause this.");
     }
 
     private static string AddressOf(ConnectionContext connection) =>

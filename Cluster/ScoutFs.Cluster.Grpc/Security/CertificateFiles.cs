@@ -76,6 +76,10 @@ internal static class CertificateFiles
         return Guard(keyFile, "key", () => Join(certificate, key, path, keyFile, use));
     }
 
+    /// <summary>Whether a file is PEM and has no private key.</summary>
+    public static bool IsPemWithoutKey(string path) =>
+        TextOf(ReadBytes(path)) is { } pem && !pem.Contains("PRIVATE KEY-----", StringComparison.Ordinal);
+
     /// <summary>Runs checks of <see cref="TrustedPaths"/>, and reports a refusal like any other unusable file.
     /// </summary>
     public static void RequireTrusted(Action check)

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -18,6 +19,7 @@ namespace ScoutFs.Cluster.Grpc.Security;
 public sealed class CertificateFolder
 {
     private const string AuthorityName = "authority";
+    private const string HostName = "node";
     private const UnixFileMode PrivateFile = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _path;
@@ -30,6 +32,15 @@ public sealed class CertificateFolder
 
     /// <summary>Key of the authority.</summary>
     public string AuthorityKeyPath => KeyPathOf(AuthorityName);
+
+    /// <summary>The files of this host's node, in a folder from <see cref="OfVolume"/>.</summary>
+    public NodeCertificateFiles HostFiles => new(AuthorityPath, CertificatePathOf(HostName), KeyPathOf(HostName));
+
+    private string TokenPath => Path.Combine(_path, "join-token");
+
+    /// <summary>The default folder of a volume, beside the host's configuration file.</summary>
+    public static CertificateFolder OfVolume(string configurationFile, ulong fsid) =>
+        new(Path.Combine(Path.GetDirectoryName(configurationFile)!, "certs", $"{fsid:x16}"));
 
     /// <summary>Certificate of a node.</summary>
     public string CertificatePathOf(string name) => Path.Combine(_path, name + ".crt");
@@ -93,6 +104,56 @@ public sealed class CertificateFolder
         return X509CertificateLoader.LoadCertificate(certificate.RawData);
     }
 
+    /// <summary>Whether <see cref="HostFiles"/> are valid for a volume and for the addresses of the host's slots.
+    /// </summary>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="addresses">The addresses.</param>
+    /// <param name="authority">If given, they must also be from this CA and not expire soon.</param>
+    public bool HasHostFiles(ulong fsid, IEnumerable<IPAddress> addresses, X509Certificate2? authority)
+    {
+        try
+        {
+            using var credentials = HostFiles.Load(fsid)!;
+            using var installed = CertificateFiles.ReadCertificate(AuthorityPath);
+            return addresses.All(address => credentials.FaultOf(credentials.Certificate, address.ToString()) is null)
+                && (authority is null
+                    || (credentials.Warning.Length == 0 && installed.RawData.SequenceEqual(authority.RawData)));
+        }
+        catch (VolumeException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Creates or replaces <see cref="HostFiles"/>. The CA's key is not written.</summary>
+    /// <param name="authority">The CA, with its key.</param>
+    /// <param name="name">The host's name, for people.</param>
+    /// <param name="addresses">The addresses of its slots.</param>
+    /// <param name="now">The time.</param>
+    /// <param name="life">How long the certificate is valid.</param>
+    /// <exception cref="VolumeException">The CA has expired, or the files cannot be written.</exception>
+    public void InstallHostFiles(
+        X509Certificate2 authority,
+        string name,
+        IReadOnlyCollection<IPAddress> addresses,
+        DateTimeOffset now,
+        TimeSpan life)
+    {
+        using var certificate = ClusterCertificates.CreateNode(authority, name, addresses, now, life);
+        Write(HostName, certificate, replaces: true);
+        WriteFile(AuthorityPath, authority.ExportCertificatePem(), replaces: true);
+    }
+
+    /// <summary>The join token, which only the host that created the cluster keeps; otherwise null.</summary>
+    public string? FindToken() => File.Exists(TokenPath) ? File.ReadAllText(TokenPath).Trim() : null;
+
+    /// <summary>Stores the join token.</summary>
+    public void SaveToken(string token)
+    {
+        CreateFolder();
+        WriteFile(TokenPath, token, replaces: true);
+    }
+
     private static string? FaultOfName(string name)
     {
         if (name.Equals(AuthorityName, StringComparison.OrdinalIgnoreCase))
@@ -108,12 +169,15 @@ public sealed class CertificateFolder
             : $"\"{name}\" cannot be the name of a node: it needs 1 to 64 letters and begins with none of '.' and '-'.";
     }
 
+    private void CreateFolder() =>
+        CertificateFiles.RequireTrusted(() => TrustedPaths.CreateDirectoryForCaller(_path, "certificate folder"));
+
     private void Write(string name, X509Certificate2 certificate, bool replaces)
     {
         using var key = certificate.GetECDsaPrivateKey()!;
         try
         {
-            CertificateFiles.RequireTrusted(() => TrustedPaths.CreateDirectoryForCaller(_path, "certificate folder"));
+            CreateFolder();
 
             // The key first: a certificate is never there without it.
             WriteFile(KeyPathOf(name), key.ExportPkcs8PrivateKeyPem(), replaces);

@@ -6,7 +6,6 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Quorum;
@@ -23,7 +22,6 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <summary>More than a volume can have nodes.</summary>
     public const int MostAddresses = 1000;
 
-    private const long CacheBytes = 4L << 20;
     private const string RefuseWord = "refuse";
     private const string AllowWord = "allow";
 
@@ -35,10 +33,7 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <exception cref="VolumeException">The volume cannot be read.</exception>
     public static async ValueTask<LinuxNodes?> ReadAsync(IBlockDevice meta, CancellationToken cancellationToken)
     {
-        using var volume = await OfflineVolume.OpenAsync(meta, data: null, CacheBytes, cancellationToken);
-        using var reader = new VolumeReader(volume);
-        byte[] value = await reader.FindXattrAsync(
-            FormatConstants.RootIno, Encoding.ASCII.GetBytes(XattrName), cancellationToken) ?? [];
+        byte[] value = await RootXattr.ReadAsync(meta, XattrName, cancellationToken) ?? [];
         return TryParse(value, out var nodes) ? nodes : null;
     }
 

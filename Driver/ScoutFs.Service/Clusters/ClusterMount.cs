@@ -35,7 +35,7 @@ internal static class ClusterMount
         var slots = QuorumSlot.Of(super.QuorumConfig);
         int? slot = plan.Options.QuorumSlot ?? SlotOfMachine(slots);
         QuorumSlot? own = slots.Where(configured => configured.Nr == slot).Cast<QuorumSlot?>().FirstOrDefault();
-        var credentials = ReadCredentials(plan.Options, super.Header.Fsid);
+        var credentials = ReadCredentials(plan, super.Header.Fsid);
         var network = new GrpcNodeNetwork(own, super.Header.Fsid, credentials, log) { Fence = fence };
         try
         {
@@ -122,16 +122,10 @@ internal static class ClusterMount
         }
     }
 
-    private static ClusterCredentials? ReadCredentials(NodeOptions options, ulong fsid)
-    {
-        if (options.AuthorityPath is { } authority && options.CertificatePath is { } certificate)
-            return ClusterCredentials.Load(fsid, authority, certificate, options.KeyPath);
-        return (options.AuthorityPath ?? options.CertificatePath ?? options.KeyPath) is null
-            ? null
-            : throw new VolumeException(
-                FsError.Invalid,
-                "A node of several machines needs both, -o cluster_authority=FILE and -o cluster_certificate=FILE.");
-    }
+    private static ClusterCredentials? ReadCredentials(NodePlan plan, ulong fsid) =>
+        new NodeCertificateFiles(plan.Options.AuthorityPath, plan.Options.CertificatePath, plan.Options.KeyPath)
+            .WithDefaults(CertificateFolder.OfVolume(plan.ConfigurationFile, fsid))
+            .Load(fsid);
 
     // Several addresses of one machine are several nodes of a trial, who must say which slot they mean.
     private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots)

@@ -12,11 +12,13 @@ internal static class ClusterStatusText
     /// <param name="node">The node.</param>
     /// <param name="fences">Cuts off others.</param>
     /// <param name="mountPoint">Where the volume is mounted.</param>
-    public static ClusterStatus Of(ClusterNode? node, NodeFences fences, string mountPoint)
+    /// <param name="joining">The node while it joins, when it already votes.</param>
+    public static ClusterStatus Of(
+        ClusterNode? node, NodeFences fences, string mountPoint, ClusterNode? joining = null)
     {
         var status = new ClusterStatus
         {
-            Role = node?.Role?.ToString().ToLowerInvariant() ?? "",
+            Role = (node ?? joining)?.Role?.ToString().ToLowerInvariant() ?? "",
             IsLeading = node?.IsLeading ?? false,
             Term = node?.Term ?? 0,
             LeaderFault = node?.LeaderFault ?? "",

@@ -24,6 +24,8 @@ internal sealed class SupervisedVolumes(
     CancellationToken stop,
     CancellationToken force)
 {
+    private const string Stopping = "The ScoutFs service is stopping. Try again when it has stopped or restarted.";
+
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     private readonly Lock _lock = new();
@@ -59,6 +61,8 @@ internal sealed class SupervisedVolumes(
                 reply = new("The ScoutFs service cannot parse the request. Use the scoutfs program of its version.");
             else if (!isAllowed())
                 reply = new("Only an elevated administrator may mount or unmount through the ScoutFs service.");
+            else if (request.ConfiguredName is { } name)
+                reply = AddOnce(name, request.MountPoint);
             else if (request.Arguments is null)
                 reply = await ReleaseAsync(request.MountPoint);
             else
@@ -87,6 +91,18 @@ internal sealed class SupervisedVolumes(
         }
     }
 
+    private ServiceReply AddOnce(string name, string mountPoint)
+    {
+        lock (_lock)
+        {
+            if (stop.IsCancellationRequested)
+                return new(Stopping);
+            if (Find(mountPoint).Length == 0)
+                Add(name, mountPoint);
+            return new();
+        }
+    }
+
     private async Task<ServiceReply> MountAsync(ServiceRequest request, IReadOnlyList<string> arguments, Task closed)
     {
         // The administrator's confirmation is about today's holders. A later one may be running.
@@ -97,7 +113,7 @@ internal sealed class SupervisedVolumes(
         lock (_lock)
         {
             if (stop.IsCancellationRequested)
-                return new("The ScoutFs service is stopping. Try again when it has stopped or restarted.");
+                return new(Stopping);
             if (Find(request.MountPoint).Length > 0)
             {
                 return new(

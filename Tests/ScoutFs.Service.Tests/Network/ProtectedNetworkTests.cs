@@ -51,6 +51,21 @@ internal sealed class ProtectedNetworkTests
     }
 
     [Test]
+    public async Task Node_DisconnectsBeforeItsFirstCall_IsNotLoggedAsAStranger()
+    {
+        using var authority = new TestAuthority(TestPeer.Fsid);
+        using var slots = new LoopbackSlots(1);
+        await using var leader = await TestPeer.StartAsync(slots.All[0], authority.Admit("leader", slots.All[0]));
+        using var credentials = authority.Admit("slow");
+        using (var client = TlsClient.Connect(slots.All[0], credentials.Certificate))
+            await client.ShakeHandsAsync();
+        using (var client = TlsClient.Connect(slots.All[0], certificate: null))
+            Assert.That(await client.IsRefusedAsync(), Is.True);
+        await leader.UntilLoggedAsync("It shows no certificate");
+        Assert.That(leader.Log.Lines, Has.None.Contains("did not speak"));
+    }
+
+    [Test]
     public async Task Node_WithoutCertificate_IsRefused()
     {
         using var authority = new TestAuthority(TestPeer.Fsid);

@@ -31,8 +31,8 @@ internal sealed class TlsClient : IDisposable
         return new TlsClient(connection, certificate);
     }
 
-    /// <summary>Shakes hands and waits for the first byte, which a node sends only to nodes.</summary>
-    public async Task<bool> IsRefusedAsync()
+    /// <summary>Performs the TLS handshake.</summary>
+    public Task ShakeHandsAsync()
     {
         var options = new SslClientAuthenticationOptions
         {
@@ -43,9 +43,15 @@ internal sealed class TlsClient : IDisposable
                 ? null
                 : SslStreamCertificateContext.Create(_certificate, additionalCertificates: null, offline: true),
         };
+        return _stream.AuthenticateAsClientAsync(options);
+    }
+
+    /// <summary>Shakes hands and waits for the first byte, which a node sends only to nodes.</summary>
+    public async Task<bool> IsRefusedAsync()
+    {
         try
         {
-            await _stream.AuthenticateAsClientAsync(options);
+            await ShakeHandsAsync();
             return await _stream.ReadAsync(new byte[1]) == 0;
         }
         catch (Exception exception) when (exception is IOException or AuthenticationException)

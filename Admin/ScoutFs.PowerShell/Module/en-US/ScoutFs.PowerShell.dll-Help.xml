@@ -2199,6 +2199,186 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Initialize-ScoutFsCluster</command:name>
+      <maml:description>
+        <maml:para>Creates a cluster and makes this host its first node.</maml:para>
+      </maml:description>
+      <command:verb>Initialize</command:verb>
+      <command:noun>ScoutFsCluster</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Creates a cluster and makes this host its first node. It formats the devices, stores the cluster-wide settings on the volume, installs a certificate, writes the configuration and enables the service.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Initialize-ScoutFsCluster</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Node</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Fence</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>AllowSmall</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Force</maml:name>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MountPoint</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>FenceProgram</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Option</maml:name>
+          <command:parameterValue required="true">IDictionary</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoService</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>AllowSmall</maml:name>
+        <maml:description>
+          <maml:para>Allow devices of less than 64 GiB.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>Write this configuration file instead of the host's, and the certificates beside it. The service is not enabled.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Fence</maml:name>
+        <maml:description>
+          <maml:para>How a failed node is fenced: by SCSI reservations, by a program, or by an administrator's confirmation. Without: program if one is given, otherwise confirm.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>FenceProgram</maml:name>
+        <maml:description>
+          <maml:para>Program on this host that fences a failed node, for example by powering it off.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Force</maml:name>
+        <maml:description>
+          <maml:para>Erase what the devices hold, unless it is a volume that is in use or this same cluster.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MountPoint</maml:name>
+        <maml:description>
+          <maml:para>Mount point: a directory, which is created if necessary, or on Windows a free drive.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>Name of the volume in this host's configuration. Without: the last part of the mount point.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NoService</maml:name>
+        <maml:description>
+          <maml:para>Write certificates and configuration, but do not enable or start the service.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Node</maml:name>
+        <maml:description>
+          <maml:para>IPv4 addresses of the new volume's quorum members, this host included. The port is 5000 unless one is given. Without addresses, the volume on the devices is kept.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Option</maml:name>
+        <maml:description>
+          <maml:para>Mount options by name; $true for those without a value. "scoutfsd --help" lists them.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">IDictionary</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Clusters.ClusterMembership</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: On the first host. The result has the Token for Join-ScoutFsCluster</maml:title>
+        <dev:code>Initialize-ScoutFsCluster $meta $data S: -Node 10.0.0.1, 10.0.0.2, 10.0.0.3 -Fence scsi</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Initialize-ScoutFsDataDisk</command:name>
       <maml:description>
         <maml:para>Makes an empty device the data device of a volume without file contents.</maml:para>
@@ -2733,6 +2913,157 @@
       <command:example>
         <maml:title>Example 1: From a copy</maml:title>
         <dev:code>Get-ScoutFsFile S:\film.mov | Invoke-ScoutFsStage -ArchivePath T:\film.copy</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Join-ScoutFsCluster</command:name>
+      <maml:description>
+        <maml:para>Makes this host a node of a cluster.</maml:para>
+      </maml:description>
+      <command:verb>Join</command:verb>
+      <command:noun>ScoutFsCluster</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Makes this host a node of a cluster. It reads the cluster-wide settings from the volume, installs a certificate, writes the configuration and enables the service.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Join-ScoutFsCluster</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Token</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MetaDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>DataDevice</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>MountPoint</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>FenceProgram</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Name</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Option</maml:name>
+          <command:parameterValue required="true">IDictionary</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoService</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>Write this configuration file instead of the host's, and the certificates beside it. The service is not enabled.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>DataDevice</maml:name>
+        <maml:description>
+          <maml:para>Data device of the same volume: a block device or an image file.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>FenceProgram</maml:name>
+        <maml:description>
+          <maml:para>Program on this host that fences a failed node, for example by powering it off.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MetaDevice</maml:name>
+        <maml:description>
+          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="2" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>MountPoint</maml:name>
+        <maml:description>
+          <maml:para>Mount point: a directory, which is created if necessary, or on Windows a free drive.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Name</maml:name>
+        <maml:description>
+          <maml:para>Name of the volume in this host's configuration. Without: the last part of the mount point.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NoService</maml:name>
+        <maml:description>
+          <maml:para>Write certificates and configuration, but do not enable or start the service.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Option</maml:name>
+        <maml:description>
+          <maml:para>Mount options by name; $true for those without a value. "scoutfsd --help" lists them.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">IDictionary</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Token</maml:name>
+        <maml:description>
+          <maml:para>The join token that was printed when the cluster was created.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Clusters.ClusterMembership</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: On each other host</maml:title>
+        <dev:code>Join-ScoutFsCluster $meta $data S: -Token $token</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

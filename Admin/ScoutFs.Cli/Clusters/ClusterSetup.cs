@@ -1,0 +1,321 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cli.Offline;
+using ScoutFs.Cli.Offline.Files;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cli.Clusters;
+
+/// <summary>Creates a cluster, and makes this host one of its nodes.</summary>
+/// <remarks>All checks come before the first change. Each change is skipped if it was made before, so repeating an
+/// interrupted command completes it.</remarks>
+/// <param name="console">Receives warnings.</param>
+/// <param name="host">The host.</param>
+/// <param name="request">What to set up.</param>
+internal sealed class ClusterSetup(CliConsole console, ClusterHost host, ClusterRequest request)
+{
+    private const string ProgramRole = "fence program";
+    private const UnixFileMode ScriptMode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>Creates the cluster and joins it.</summary>
+    /// <param name="format">The new volume; null: the devices have one, which is kept.</param>
+    /// <param name="isForced">The new volume may overwrite what the devices hold.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task<ClusterMembership> InitAsync(
+        FormatRequest? format, bool isForced, CancellationToken cancellationToken)
+    {
+        var found = await FindVolumeAsync(isRequired: format is null, cancellationToken);
+        string? program = request.Find("fence_program");
+        var settings = ClusterSettings.Of([program is null ? "fence=confirm" : "fence=program", .. request.Options]);
+        if (found is { Secret: not null } && host.CertificatesOf(found.Fsid).FindToken() is { } known
+            && (format is null || format.Slots.SequenceEqual(found.Slots)))
+            return await JoinAsync(found, known, cancellationToken) with { Token = known };
+        if (found is not null)
+            await RequireReplaceableAsync(found, format is not null, isForced, cancellationToken);
+
+        var slots = format?.Slots ?? found!.Slots;
+        if (QuorumSlot.FaultOf(slots) is { } fault)
+            throw new VolumeException(FsError.Invalid, fault);
+        if (OwnSlots(slots).Length == 0 && format is not null)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"No --node is an address of this host, which has {string.Join(", ", MachineAddresses.All())}. "
+                + "Correct the addresses, or run the command on one of those hosts.");
+        }
+
+        program ??= DefaultProgram(settings);
+        var planned = await host.PlanAsync(request, settings, program, cancellationToken);
+        RequireProgram(program);
+        await PreflightAsync(settings, slots, isNew: true, cancellationToken);
+        byte[] script = await ReadScriptAsync(program, cancellationToken);
+
+        ulong fsid = format is null
+            ? found!.Fsid
+            : (await MkfsCommand.FormatAsync(
+                console, request.Meta, request.Data, format, createBytes: null, isForced, isQuiet: true,
+                cancellationToken)).Fsid;
+        string token = JoinSecret.CreateToken();
+        var secret = JoinSecret.Create(fsid, console.Time.GetUtcNow(), CertCommands.AuthorityLife) with
+        {
+            FenceProgram = program ?? "",
+            FenceScript = script,
+        };
+        await StoreAsync(fsid, settings, secret, token, cancellationToken);
+        var volume = await ClusterVolume.ReadAsync(request, cancellationToken);
+        return await InstallAsync(planned, volume, secret, cancellationToken) with { Token = token };
+    }
+
+    /// <summary>Joins a cluster.</summary>
+    /// <param name="token">The join token; null: this host has joined before.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task<ClusterMembership> JoinAsync(string? token, CancellationToken cancellationToken) =>
+        await JoinAsync(await ClusterVolume.ReadAsync(request, cancellationToken), token, cancellationToken);
+
+    private static void RequireProgram(string? program)
+    {
+        if (program is null)
+            return;
+        if (!File.Exists(program))
+        {
+            throw new VolumeException(
+                FsError.NotFound,
+                $"The fence program {program} does not exist. Install it, or name another one with --fence-program.");
+        }
+
+        if (!OperatingSystem.IsWindows() && !File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))
+        {
+            throw new VolumeException(
+                FsError.AccessDenied, $"The fence program is not executable. Run: chmod +x {CliTyping.Quote(program)}");
+        }
+
+        TrustedPaths.RequireProgram(program, ProgramRole);
+    }
+
+    private static async Task<byte[]> ReadScriptAsync(string? program, CancellationToken cancellationToken)
+    {
+        if (program is null)
+            return [];
+        byte[] bytes = new byte[JoinSecret.MaxScriptBytes + 1];
+        await using var file = File.OpenRead(program);
+        int count = await file.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
+        return count < bytes.Length && bytes is [(byte)'#', (byte)'!', ..] ? bytes[..count] : [];
+    }
+
+    private async Task<ClusterMembership> JoinAsync(
+        ClusterVolume volume, string? token, CancellationToken cancellationToken)
+    {
+        if (volume.Secret is null)
+        {
+            throw new VolumeException(
+                FsError.NotFound,
+                $"The volume on {request.Meta} has no cluster to join. Run \"scoutfs cluster init\" on one host "
+                + "first; without --node it keeps the volume and its files.");
+        }
+
+        string[] stored = ClusterSettings.Split(volume.Settings.ToString());
+        if (ClusterSettings.Split(ClusterSettings.Of(request.Options).ToString()).Except(stored).FirstOrDefault()
+            is { } differing)
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                $"{differing} applies to the whole cluster, and the volume has \"{volume.Settings}\". Leave it out, or "
+                + $"change the xattr {ClusterSettings.XattrName} of the root directory.");
+        }
+
+        var certificates = host.CertificatesOf(volume.Fsid);
+        token ??= certificates.FindToken();
+        var secret = token is null ? null : JoinSecret.Decrypt(volume.Secret, volume.Fsid, token);
+        if (secret is null && !certificates.HasHostFiles(volume.Fsid, AddressesOf(volume), authority: null))
+        {
+            throw new VolumeException(
+                FsError.AccessDenied,
+                $"This host has no valid certificate for volume {volume.Fsid:x16}. Give the join token that "
+                + "\"scoutfs cluster init\" printed, with --token or --token-file.");
+        }
+
+        // The first host's path means nothing on the other operating system.
+        string? first = Path.IsPathFullyQualified(secret?.FenceProgram ?? "") ? secret!.FenceProgram : null;
+        string? program = request.Find("fence_program");
+        if (DefaultProgram(volume.Settings) is { } usual)
+            program ??= await host.FindFenceProgramAsync(request, cancellationToken) ?? first ?? usual;
+        var planned = await host.PlanAsync(request, volume.Settings, program, cancellationToken);
+        bool copiesScript = program is not null && program == first && !Path.Exists(program)
+            && !secret!.FenceScript.IsEmpty;
+        if (copiesScript)
+            TrustedPaths.RequireExistingPart(program!, ProgramRole);
+        else
+            RequireProgram(program);
+        await PreflightAsync(volume.Settings, volume.Slots, isNew: false, cancellationToken);
+
+        if (copiesScript)
+        {
+            ClusterHost.Replace(program!, ProgramRole, secret!.FenceScript.Span, ScriptMode);
+            console.Note(
+                $"Installed the fence program {program} as it was when the cluster was created. Check that it is "
+                + "still correct, and that this host has the tools and passwords that it uses.");
+        }
+
+        return await InstallAsync(planned, volume, secret, cancellationToken);
+    }
+
+    private async Task<ClusterMembership> InstallAsync(
+        ConfiguredVolume planned, ClusterVolume volume, JoinSecret? secret, CancellationToken cancellationToken)
+    {
+        var certificates = host.CertificatesOf(volume.Fsid);
+        var addresses = AddressesOf(volume);
+        using var authority = secret?.LoadAuthority();
+        if (authority is not null && !certificates.HasHostFiles(volume.Fsid, addresses, authority))
+        {
+            certificates.InstallHostFiles(
+                authority, Environment.MachineName, addresses, console.Time.GetUtcNow(), CertCommands.NodeLife);
+        }
+
+        await host.AddAsync(planned, cancellationToken);
+        var own = OwnSlots(volume.Slots);
+        return new ClusterMembership(
+            planned, volume, certificates.HostFiles.Certificate!, own.Length > 0, volume.CountMissing(own));
+    }
+
+    private async Task<ClusterVolume?> FindVolumeAsync(bool isRequired, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ClusterVolume.ReadAsync(request, cancellationToken);
+        }
+        catch (VolumeException exception) when (isRequired)
+        {
+            throw new VolumeException(
+                exception.Error, $"{exception.Message} To create a volume, name each quorum member with --node.");
+        }
+        catch (VolumeException)
+        {
+            // Formatting refuses devices that hold half a volume, or anything else that it recognises.
+            await RequireUnmountedAsync(cancellationToken);
+            return null;
+        }
+    }
+
+    private async Task RequireReplaceableAsync(
+        ClusterVolume found, bool formats, bool isForced, CancellationToken cancellationToken)
+    {
+        if (formats ? !isForced : found.Secret is not null)
+        {
+            string keep = found.Secret is null
+                ? "Leave out --node to set up a cluster on it and keep its files."
+                : "It has a cluster: add this host with \"scoutfs cluster join\".";
+            throw new VolumeException(
+                FsError.Exists,
+                $"{request.Meta} already holds volume {found.Fsid:x16}. {keep}"
+                + (formats ? " --force erases it and all its files." : ""));
+        }
+
+        // A crashed mount of this host is recovered when the volume is kept.
+        if (formats)
+            await RequireUnmountedAsync(cancellationToken);
+    }
+
+    // Other hosts do not show in this host's exclusive open of the devices.
+    private async Task RequireUnmountedAsync(CancellationToken cancellationToken)
+    {
+        foreach (string path in new[] { request.Meta, request.Data })
+        {
+            await using var device = await CliDevices.OpenForReadingAsync(path, cancellationToken);
+            if (await VolumeClaim.InspectAsync(device, cancellationToken) is { Use.Holders: [var holder, ..] })
+            {
+                throw new VolumeException(
+                    FsError.VolumeInUse,
+                    $"The volume on {path} is in use or was not cleanly unmounted. Held by: {holder}. Unmount it "
+                    + "everywhere. If all its nodes are down, \"scoutfs mkfs --force\" erases it.");
+            }
+        }
+    }
+
+    // The token is saved first: a secret whose token is lost would lock every host out.
+    private Task<bool> StoreAsync(
+        ulong fsid, ClusterSettings settings, JoinSecret secret, string token, CancellationToken cancellationToken) =>
+        VolumeMount.RunAsync(
+            console,
+            new VolumeMountOperands.Values(request.Meta, request.Data, IsTakeOver: false),
+            async mount =>
+            {
+                host.CertificatesOf(fsid).SaveToken(token);
+                (string, byte[])[] xattrs =
+                [
+                    (ClusterSettings.XattrName, Encoding.ASCII.GetBytes(settings.ToString())),
+                    (JoinSecret.XattrName, secret.Encrypt(fsid, token)),
+                ];
+                foreach (var (name, value) in xattrs)
+                {
+                    var error = await mount.Fs.SetXattrAsync(
+                        FormatConstants.RootIno, VolumePlace.Encode(name), value, XattrMode.Any, cancellationToken);
+                    mount.Require(error, $"set {name} of the root directory");
+                }
+
+                return true;
+            },
+            cancellationToken);
+
+    private async Task PreflightAsync(
+        ClusterSettings settings, IReadOnlyList<QuorumSlot> slots, bool isNew, CancellationToken cancellationToken)
+    {
+        var test = new ClusterTest(request.Meta, request.Data, files: null)
+        {
+            Fence = settings.Fence,
+            NewSlots = isNew ? slots : null,
+            OwnSlots = OwnSlots(slots),
+            MountPoint = request.MountPoint,
+        };
+        var findings = (await test.RunAsync(cancellationToken)).ToLookup(static finding => finding.Verdict);
+        if (findings[ClusterVerdict.Fault].Any())
+        {
+            throw new VolumeException(
+                FsError.Invalid,
+                "This host failed the preflight checks, and nothing was changed. "
+                + string.Join(' ', findings[ClusterVerdict.Fault].Select(TextOf)));
+        }
+
+        foreach (var warning in findings[ClusterVerdict.Warning])
+            console.Note($"Preflight: {TextOf(warning)}");
+
+        static string TextOf(ClusterFinding finding) => $"{finding.Check} {finding.Target}: {finding.Text}";
+    }
+
+    private string? DefaultProgram(ClusterSettings settings) =>
+        settings.Fence == "program" ? StateDirectory.FenceProgramBeside(host.ConfigurationFile) : null;
+
+    private IPAddress[] AddressesOf(ClusterVolume volume) =>
+        [.. OwnSlots(volume.Slots).Select(static slot => IPAddress.Parse(slot.AddressText))];
+
+    // A node takes a slot by itself only if exactly one has an address of its host.
+    private QuorumSlot[] OwnSlots(IReadOnlyList<QuorumSlot> slots)
+    {
+        var addresses = MachineAddresses.All();
+        string? wanted = request.Find("quorum_slot_nr");
+        QuorumSlot[] own =
+        [
+            .. slots.Where(slot => addresses.Contains(slot.AddressText) && (wanted is null || wanted == $"{slot.Nr}")),
+        ];
+        if (own.Length == 1 || (own.Length == 0 && wanted is null))
+            return own;
+        throw new VolumeException(
+            FsError.Invalid,
+            wanted is null
+                ? $"This host has the addresses of {own.Length} quorum slots. Choose one with -o quorum_slot_nr=N."
+                : $"quorum_slot_nr={wanted} names no quorum slot with an address of this host. Leave it out.");
+    }
+}

@@ -1,0 +1,25 @@
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Offline;
+
+namespace ScoutFs.Cluster.Quorum;
+
+/// <summary>Reads xattrs of the root directory, where a volume stores what nodes need before they mount.</summary>
+public static class RootXattr
+{
+    private const long CacheBytes = 4L << 20;
+
+    /// <summary>Reads one as last committed, without a lock. Other nodes may have the volume mounted.</summary>
+    /// <returns>Null if it does not exist.</returns>
+    /// <exception cref="VolumeException">The volume cannot be read.</exception>
+    public static async ValueTask<byte[]?> ReadAsync(
+        IBlockDevice meta, string name, CancellationToken cancellationToken)
+    {
+        using var volume = await OfflineVolume.OpenAsync(meta, data: null, CacheBytes, cancellationToken);
+        using var reader = new VolumeReader(volume);
+        return await reader.FindXattrAsync(FormatConstants.RootIno, Encoding.ASCII.GetBytes(name), cancellationToken);
+    }
+}

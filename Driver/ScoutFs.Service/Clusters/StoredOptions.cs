@@ -1,0 +1,60 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Devices;
+using ScoutFs.Volume.Offline;
+
+namespace ScoutFs.Service.Clusters;
+
+/// <summary>Adds the cluster-wide mount options that a volume stores to a node's own, which take precedence.</summary>
+internal static class StoredOptions
+{
+    /// <summary>Reads them before the node opens its devices, because <c>fence</c> decides how it does that.</summary>
+    /// <exception cref="NodeException">They cannot be read, or are invalid.</exception>
+    public static async Task<NodePlan> ApplyAsync(NodePlan plan, CancellationToken cancellationToken)
+    {
+        if (!plan.Options.IsCluster)
+            return plan;
+        var opened = BlockDevices.Open(plan.Meta, DeviceOpenOptions.ForReading);
+        await using var meta = opened.Device ?? throw new NodeException(opened.Message);
+        try
+        {
+            var stored = await ClusterSettings.ReadAsync(meta, cancellationToken);
+            return stored.IsEmpty
+                ? plan
+                : plan with { Options = Merge(stored, plan.OptionLists, plan.ConfigurationFile) };
+        }
+        catch (VolumeException exception)
+        {
+            throw new NodeException(exception.Message);
+        }
+    }
+
+    /// <summary>Combines both sets of options.</summary>
+    /// <param name="stored">The volume's.</param>
+    /// <param name="lists">The node's, valid by themselves.</param>
+    /// <param name="configurationFile">The default fence program is beside it.</param>
+    /// <exception cref="NodeException">A stored value is invalid.</exception>
+    public static NodeOptions Merge(ClusterSettings stored, IReadOnlyList<string> lists, string configurationFile)
+    {
+        var added = stored.Without(ClusterSettings.Split(lists));
+        string program = added.Fence == "program"
+            ? $"fence_program={StateDirectory.FenceProgramBeside(configurationFile)}"
+            : "";
+        try
+        {
+            return NodeOptionTable.Parse(lists.Prepend(program).Prepend(added.ToString()));
+        }
+        catch (NodeException exception)
+        {
+            // Not a usage error, which would stop the service's retries: the fix is not on this host.
+            throw new NodeException(
+                $"The xattr {ClusterSettings.XattrName} of the volume's root directory is invalid: "
+                + $"{exception.Message} Correct it with setfattr on a mounted node, or with \"scoutfs volume "
+                + "setxattr\".");
+        }
+    }
+}

@@ -1,0 +1,197 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Cli;
+using ScoutFs.Cli.Clusters;
+using ScoutFs.Cli.Mounts;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Cluster.Quorum;
+
+namespace ScoutFs.Integration.Tests;
+
+/// <summary><c>cluster init</c> and <c>cluster join</c>, with two hosts that share image files.</summary>
+[Platform("Linux")]
+[SupportedOSPlatform("linux")]
+internal sealed class ClusterSetupTests
+{
+    private const string NoService = "--no-service";
+    private const string Slot0 = "--options=quorum_slot_nr=0";
+    private const string Slot1 = "--options=quorum_slot_nr=1";
+
+    private CliImages _images = null!;
+    private ClusterSetupHost _first = null!;
+    private ClusterSetupHost _second = null!;
+    private string _nodes = "";
+
+    [SetUp]
+    public void Create()
+    {
+        if (FuseSupport.FindFault() is { } fault)
+            Assert.Ignore(fault);
+        _images = CliImages.Empty();
+        _first = new ClusterSetupHost(_images);
+        _second = new ClusterSetupHost(_images);
+        TcpListener[] listeners = [.. Enumerable.Range(0, 3).Select(_ => new TcpListener(IPAddress.Loopback, 0))];
+        Array.ForEach(listeners, static listener => listener.Start());
+        _nodes = "--node=" + string.Join(',', listeners.Select(static listener => listener.LocalEndpoint));
+        Array.ForEach(listeners, static listener => listener.Dispose());
+    }
+
+    [TearDown]
+    public async Task RemoveAsync()
+    {
+        // The last majority unmounts together.
+        await Task.WhenAll(_first.DisposeAsync().AsTask(), _second.DisposeAsync().AsTask());
+        _images.Dispose();
+    }
+
+    [Test]
+    public async Task InitAndJoin_OneCommandPerHost_MountWithTheVolumesSettings()
+    {
+        string fence = Path.Combine(_first.Folder, "fence");
+        await File.WriteAllTextAsync(fence, "#!/bin/sh\nexit 1\n");
+        File.SetUnixFileMode(fence, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        string[] init = [_nodes, "-A", Slot0, "--fence-program", fence, "-o", "fence_timeout_s=7", "--json"];
+        var made = JsonNode.Parse((await _first.InitAsync(init)).Expect(0).Output)!;
+        Assert.That((string?)made["state"], Is.EqualTo("waiting"));
+        string token = (string)made["token"]!;
+        Assert.That(_first.Files, Does.Contain("// A comment.").And.Not.Contain("fence="));
+        string waiting = (await CliRun.RunAsync("status", _first.MountPoint)).Output;
+        Assert.That(waiting, Does.Match("joining as (follower|candidate)").And.Not.Contain(", ,"));
+
+        // Both hosts see the same path, so the second lacks the script only if the first does.
+        File.Delete(fence);
+        var joined = (await _second.JoinAsync("--token", token, Slot1)).Expect(0);
+        Assert.That(joined.Output, Does.Contain($"Mounted at {_second.MountPoint}.").And.Not.Contain(token));
+        Assert.That(await File.ReadAllTextAsync(fence), Is.EqualTo("#!/bin/sh\nexit 1\n"));
+        await File.WriteAllTextAsync(Path.Combine(_second.MountPoint, "file"), "shared");
+
+        string files = _first.Files + _second.Files;
+        var again = JsonNode.Parse((await _first.InitAsync([.. init, "--force"])).Expect(0).Output)!;
+        Assert.That(((string?)again["token"], (string?)again["state"]), Is.EqualTo((token, "mounted")));
+        _ = (await _second.JoinAsync(Slot1)).Expect(0);
+        (await _second.InitAsync([.. init, "--force"])).ExpectFailure(
+            "init failed: Device or resource busy (16)", "is in use");
+        Assert.That(_first.Files + _second.Files, Is.EqualTo(files));
+        Assert.That(await File.ReadAllTextAsync(Path.Combine(_first.MountPoint, "file")), Is.EqualTo("shared"));
+        foreach (var host in new[] { _first, _second })
+        {
+            string status = (await CliRun.RunAsync("status", "--json", host.MountPoint)).Expect(0).Output;
+            Assert.That(status, Does.Contain("\"fence\": \"program\"").And.Contain("\"fence_timeout_s\": \"7\""));
+        }
+    }
+
+    [Test]
+    public async Task Init_InvalidInput_ChangesNothing()
+    {
+        string files = _first.Files;
+        await RefusesAsync("Did you mean noatime?", _nodes, Slot0, "-o", "noatme");
+        await RefusesAsync("does not exist", _nodes, Slot0, "--fence", "program");
+        await RefusesAsync("fence=scsi cannot work", _nodes, Slot0, "--fence", "scsi");
+        await RefusesAsync("Choose one with", _nodes);
+        await RefusesAsync("No --node is an address of this host", "--node", "192.0.2.1");
+        await RefusesAsync("same address and port", "--node", "127.0.0.1,127.0.0.1");
+        await RefusesAsync("not an IPv4 address", "--node", "127.0.0.1:70000");
+        await RefusesAsync("cannot be the name", _nodes, Slot0, "--name", "a/b");
+        await RefusesAsync("cannot be used here", _nodes, Slot0, "-o", "fence=none");
+        _first.Fault = "No systemd.";
+        await RefusesAsync("No systemd. With --no-service", _nodes, Slot0);
+
+        async Task RefusesAsync(string reason, params string[] options)
+        {
+            var run = await _first.InitAsync(["-A", .. options]);
+            Assert.That(run.ExitCode, Is.Not.Zero, reason);
+            Assert.That(run.Error, Does.Contain(reason));
+            Assert.That((await CliImages.HeadAsync(_images.Meta)).Max(), Is.Zero, reason);
+            Assert.That(_first.Files, Is.EqualTo(files), reason);
+            Assert.That(Directory.Exists(_first.MountPoint), Is.False, reason);
+        }
+    }
+
+    [Test]
+    public async Task Init_ExistingVolume_IsKeptAndAdmitsOnlyHostsWithTheToken()
+    {
+        string slot = "0," + _nodes.Split('=', ',')[1].Replace(':', ',');
+        _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", slot, _images.Meta, _images.Data)).Expect(0);
+        _ = (await CliRun.RunAsync("volume", "mkdir", _images.Meta, _images.Data, "/kept")).Expect(0);
+        (await _second.JoinAsync(NoService)).ExpectFailure(
+            "join failed: No such file or directory (2)", "no cluster to join");
+        (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).ExpectFailure(
+            "init failed: File exists (17)", "Leave out --node");
+        var made = JsonNode.Parse((await _first.InitAsync(NoService, "--json")).Expect(0).Output)!;
+        string token = (string)made["token"]!;
+        Assert.That((await CliRun.RunAsync("volume", "ls", _images.Meta, _images.Data)).Output, Does.Contain("kept"));
+
+        string files = _second.Files;
+        const string denied = "join failed: Permission denied (13)";
+        (await _second.JoinAsync(NoService)).ExpectFailure(denied, "Give the join token");
+        (await _second.JoinAsync(NoService, "--token", JoinSecret.CreateToken())).ExpectFailure(denied, "not the join");
+        (await _second.JoinAsync(NoService, "--token", token, "-o", "fence=scsi")).ExpectFailure(
+            "join failed: Invalid argument (22)", "applies to the whole cluster");
+        (await _second.InitAsync(NoService)).ExpectFailure("init failed: File exists (17)", "cluster join");
+        Assert.That(_second.Files, Is.EqualTo(files));
+        (await _first.JoinAsync(NoService, "--name", "other")).ExpectFailure(
+            "join failed: File exists (17)", "already has the volume");
+
+        // Neither the volume nor a host has the CA key in the clear.
+        string tokenFile = Directory.GetFiles(_first.Folder, "join-token", SearchOption.AllDirectories).Single();
+        _ = (await _second.JoinAsync(NoService, "--token-file", tokenFile)).Expect(0);
+        var volume = await ClusterVolume.ReadAsync(
+            new ClusterRequest("", _images.Meta, _images.Data, ""), CancellationToken.None);
+        string key = JoinSecret.Decrypt(volume.Secret, volume.Fsid, token).Key.Split('\n')[2];
+        Assert.That(Encoding.Latin1.GetString(volume.Secret!) + _first.Files + _second.Files, Does.Not.Contain(key));
+        Assert.That(_second.Files, Does.Not.Contain(token));
+        Assert.That(File.GetUnixFileMode(tokenFile), Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
+
+        string[] set = ["volume", "setxattr", _images.Meta, _images.Data, "/", ClusterSettings.XattrName];
+        _ = (await CliRun.RunAsync([.. set, "fence_program=/bin/true"])).Expect(0);
+        var mount = await CliRun.RunAsync("mount", "-o", "cluster", _images.Meta, _images.Data, _first.MountPoint);
+        CliSession.DeleteLog(_first.MountPoint);
+        Assert.That(mount.Expect(1).Error, Does.Contain("can be set there"));
+    }
+
+    [Test]
+    public async Task Mount_WithoutAMajorityOrATerminal_SaysWhatItWaitsFor()
+    {
+        _ = (await _first.InitAsync(_nodes, "-A", Slot0, NoService)).Expect(0);
+        string folder = Directory.GetDirectories(Path.Combine(_first.Folder, "certs")).Single();
+
+        // No cluster_key: the key is beside the certificate.
+        string options = $"cluster,quorum_slot_nr=0,cluster_authority={folder}/authority.crt,"
+            + $"cluster_certificate={folder}/node.crt";
+        _ = (await CliRun.RunAsync("cluster", "test", "-o", options, _images.Meta, _images.Data)).Expect(0);
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await using var error = new WatchedWriter("leader", stop);
+        var console = new CliConsole(Stream.Null, error, false, false, new HurriedTime());
+        _ = await Program.RunAsync(
+            ["mount", "-o", options, _images.Meta, _images.Data, _first.MountPoint], console, stop.Token);
+        CliSession.DeleteLog(_first.MountPoint);
+        Assert.That(error.ToString(), Does.Match("(?m)^Mounting: .*leader"));
+    }
+
+    /// <summary>Cancels a command when it has printed a word.</summary>
+    private sealed class WatchedWriter(string word, CancellationTokenSource stop) : StringWriter
+    {
+        public override void WriteLine(string? value)
+        {
+            base.WriteLine(value);
+            if (value?.Contains(word, StringComparison.Ordinal) == true)
+                stop.Cancel();
+        }
+    }
+
+    /// <summary>Elapsed times look a hundred times as long.</summary>
+    private sealed class HurriedTime : TimeProvider
+    {
+        public override long TimestampFrequency => base.TimestampFrequency / 100;
+    }
+}
