@@ -110,6 +110,16 @@ internal static class Program
           --seeds      what the programs do, and how long faults last
           --dir        where volume and logs lie; default: the temporary directory
 
+        soak upgrade RELEASE [--seeds SEED] [--dir DIR]
+
+          The nodes of "soak live" start with the scoutfsd and scoutfs in the directory RELEASE, and are upgraded one by
+          one under load. In between, the leader moves from each release to the other.
+
+        soak reboot [--dir DIR]
+
+          Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
+          must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
+
         soak faults [H-1 ...]
 
           Plants faults that such systems had in a copy of the sources, builds it, and looks whether the tests find
@@ -131,6 +141,12 @@ internal static class Program
                 return ArchiverSoak.Run(options);
             case ["live", .. var rest] when OperatingSystem.IsLinux() && LiveSoakOptions.Parse(rest) is { } options:
                 return LiveSoak.Run(options);
+            case ["upgrade", var release, .. var rest]
+                when OperatingSystem.IsLinux() && LiveSoakOptions.Parse(rest) is { } options:
+                return LiveSoak.Run(options.ForUpgrade(release));
+            case ["reboot", .. var rest] when OperatingSystem.IsLinux() && rest is [] or ["--dir", _]
+                && LiveSoakOptions.Parse(rest) is { } options:
+                return RebootSoak.Run(options.Directory);
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]

@@ -9,7 +9,7 @@ namespace ScoutFs.Soak.Live;
 
 /// <summary>A node as on a machine of its own: it has an address, a cable and a certificate, and knows nothing of the
 /// others' processes.</summary>
-internal sealed class LiveMachine : IDisposable
+internal sealed class LiveMachine : ILiveHost, IDisposable
 {
     /// <summary>How long its node trusts a silent leader.</summary>
     public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(3);
@@ -33,6 +33,7 @@ internal sealed class LiveMachine : IDisposable
     private readonly SoakVolume _volume;
     private readonly string _place;
     private Process? _node;
+    private string? _ownScoutfs;
     private volatile object? _life;
     private volatile bool _isDisturbed;
 
@@ -87,6 +88,7 @@ internal sealed class LiveMachine : IDisposable
     public void Start(string program)
     {
         End();
+        _ownScoutfs = Path.Combine(Path.GetDirectoryName(program)!, "scoutfs");
         if (IsMounted)
             _ = _inside.Run("umount", "--internal-only", "--lazy", _volume.MountPoint);
         string options = $"cluster,allow_other,keep_awake=0,fence=program,fence_program={_place}/fence,"
@@ -124,8 +126,9 @@ internal sealed class LiveMachine : IDisposable
         _ = Command("umount");
     }
 
-    /// <summary>Runs a command of scoutfs for its mount.</summary>
-    public string Command(params string[] words) => _inside.Run([_scoutfs, .. words, _volume.MountPoint]);
+    /// <summary>Runs a command for its mount, with the scoutfs of its node's release if that is there.</summary>
+    public string Command(params string[] words) =>
+        _inside.Run([File.Exists(_ownScoutfs) ? _ownScoutfs : _scoutfs, .. words, _volume.MountPoint]);
 
     /// <summary>Without its cable it is silent, and nobody is told.</summary>
     public void Plug(bool isIn) => _ = isIn

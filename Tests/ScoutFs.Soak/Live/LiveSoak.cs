@@ -29,12 +29,17 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
 
     /// <summary>Runs it.</summary>
     /// <returns>The exit code.</returns>
-    public static int Run(LiveSoakOptions options)
+    public static int Run(LiveSoakOptions options) =>
+        RunIn(options.Directory, place => new LiveSoak(options, place).Run());
+
+    /// <summary>Runs a test in a new subdirectory, which is kept if the test fails.</summary>
+    /// <returns>The exit code.</returns>
+    public static int RunIn(string directory, Action<string> run)
     {
-        string place = Path.Combine(options.Directory, $"scoutfs-live-{Environment.ProcessId}");
+        string place = Path.Combine(directory, $"scoutfs-live-{Environment.ProcessId}");
         try
         {
-            new LiveSoak(options, place).Run();
+            run(place);
             Directory.Delete(place, recursive: true);
             Console.WriteLine("0 wrong");
             return 0;
@@ -46,7 +51,8 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
         }
     }
 
-    private static void Finish(string what, params Step[] steps)
+    /// <summary>Waits for steps, and throws the first failure.</summary>
+    public static void Finish(string what, params Step[] steps)
     {
         foreach (var step in steps)
         {
@@ -96,6 +102,8 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
 
     private void Run()
     {
+        if (options.Before is { } before && !File.Exists(before))
+            throw new SoakFailure($"{before} does not exist. The earlier release needs its scoutfsd.");
         var volume = new SoakVolume(place);
         volume.Create([.. Enumerable.Range(0, Nodes).Select(slot => $"{slot},{LiveMachine.AddressOf(slot)},5000")]);
         using var @switch = new Namespaces();
@@ -130,16 +138,12 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
         foreach (string name in _machines.Select(static machine => machine.Name).Append(LiveTrees.Folder))
             _ = Directory.CreateDirectory(Path.Combine(_machines[0].Root, name));
         _machines.ForEach(static machine => Probe(machine));
-        Step[] loads = options.HasLoad ? [.. _machines.Select(machine => Load(machine, trees))] : [];
+        Step[] loads = options.HasLoad
+            ? [.. _machines.Select(machine => trees.Load(machine, _prng.Fork(machine.Name), () => _isEnding))]
+            : [];
         var watch = Stopwatch.StartNew();
-        foreach (var machine in options.Before is null ? [] : _machines)
-        {
-            Thread.Sleep(Calm);
-            machine.Unmount();
-            Restart(machine);
-            Report($"{machine.Name} upgraded");
-        }
-
+        if (options.Before is not null)
+            Upgrade(Report);
         for (int turn = 0; turn < options.Faults.Length || watch.Elapsed < options.Limit; turn++)
         {
             Thread.Sleep(Calm);
@@ -159,17 +163,25 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
         }
     }
 
-    private Step Load(LiveMachine machine, LiveTrees trees)
+    // Release mixes must work under a leader of either release, and across each change between them.
+    private void Upgrade(Action<string> report)
     {
-        var prng = _prng.Fork(machine.Name);
-        return new Step(() =>
+        for (int slot = 0; slot < Nodes; slot++)
         {
-            while (!_isEnding)
+            Thread.Sleep(Calm);
+            _machines[slot].Unmount();
+            Restart(_machines[slot]);
+            report($"{_machines[slot].Name} upgraded");
+            int[] leaders = slot == Nodes - 1 ? [] : [slot, Nodes - 1, slot];
+            foreach (int next in leaders.SkipWhile(next => _machines[next].IsLeading))
             {
-                if (!trees.TryStep(machine, prng))
-                    Thread.Sleep(200);
+                Thread.Sleep(Calm);
+                var leader = _machines.Find(static machine => machine.IsLeading)
+                    ?? throw new SoakFailure("No node is the leader.");
+                _ = leader.Command("cluster", "move-leader", "--to", $"{next}");
+                report($"leader moved to {_machines[next].Name}, {(next == slot ? "this" : "the earlier")} release");
             }
-        });
+        }
     }
 
     private string Disturb(LiveFault fault)

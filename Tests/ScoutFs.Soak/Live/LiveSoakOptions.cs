@@ -47,6 +47,11 @@ internal sealed record LiveSoakOptions
     public static LiveSoakOptions? Parse(string[] arguments) =>
         OptionPairs.Parse<LiveSoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
 
+    /// <summary>The same with a rolling upgrade and no faults.</summary>
+    /// <param name="release">The directory with the programs of the earlier release.</param>
+    public LiveSoakOptions ForUpgrade(string release) =>
+        this with { Before = Path.GetFullPath(Path.Combine(release, "scoutfsd")), Faults = [], Limit = TimeSpan.Zero };
+
     private static LiveFault? FaultOf(string name) =>
         Enum.TryParse(name, ignoreCase: true, out LiveFault fault) && Enum.IsDefined(fault) ? fault : null;
 

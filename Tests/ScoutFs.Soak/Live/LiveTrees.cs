@@ -47,9 +47,19 @@ internal sealed class LiveTrees
     /// <summary>Steps that count.</summary>
     public int CountSteps => _countSteps;
 
+    /// <summary>Starts doing steps on a host, whenever it has a mount.</summary>
+    public Step Load(ILiveHost host, Prng prng, Func<bool> isEnding) => new(() =>
+    {
+        while (!isEnding())
+        {
+            if (!TryStep(host, prng))
+                Thread.Sleep(200);
+        }
+    });
+
     /// <summary>Does one step on a machine, if it has a mount.</summary>
     /// <exception cref="SoakFailure">Something is wrong, or failed without a reason.</exception>
-    public bool TryStep(LiveMachine machine, Prng prng)
+    public bool TryStep(ILiveHost machine, Prng prng)
     {
         using var use = machine.Use.EnterScope();
         if (machine.Life is not { } life)
@@ -82,7 +92,7 @@ internal sealed class LiveTrees
     }
 
     /// <summary>Compares everything, while nobody works.</summary>
-    public void CompareAll(LiveMachine machine)
+    public void CompareAll(ILiveHost machine)
     {
         string top = Path.Combine(machine.Root, Folder);
         var known = _trees.Select(tree => tree.Kind is null ? tree.Names[0] : Compare(top, tree));
