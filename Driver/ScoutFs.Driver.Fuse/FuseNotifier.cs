@@ -56,17 +56,33 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
             Length = (long)(range.To - range.From),
         })));
 
-    private unsafe bool Tell<T>(int kind, in T body, int unreadableBytes = 0)
+    /// <summary>Invalidates directory entries. The kernel forgets their inodes at the last close.</summary>
+    /// <remarks>Each notification waits for the directory's inode lock, whose holder may be waiting for a cluster
+    /// lock. No request and no lock handoff may wait for this call.</remarks>
+    /// <param name="entries">Enumerated on another thread, each just before its notification.</param>
+    public Task DropEntriesAsync(IEnumerable<(ulong Directory, byte[] Name)> entries) => _threads.RunAsync(() =>
+    {
+        foreach (var (directory, name) in entries)
+        {
+            var entry = new FuseInvalidateEntry { Parent = directory, NameBytes = (uint)name.Length };
+            _ = Tell(FuseInvalidateEntry.Kind, entry, tail: [.. name, 0]);
+        }
+
+        return true;
+    });
+
+    private unsafe bool Tell<T>(int kind, in T body, int unreadableBytes = 0, ReadOnlySpan<byte> tail = default)
         where T : unmanaged
     {
         if (device is null)
             return true;
         int headerBytes = Unsafe.SizeOf<FuseOutHeader>();
-        int bytes = headerBytes + sizeof(T);
+        int bytes = headerBytes + sizeof(T) + tail.Length;
         byte* message = stackalloc byte[bytes];
         var target = new Span<byte>(message, bytes);
         MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)(bytes + unreadableBytes), Error = kind });
         MemoryMarshal.Write(target[headerBytes..], in body);
+        tail.CopyTo(target[(bytes - tail.Length)..]);
         try
         {
             return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0

@@ -208,6 +208,8 @@ internal sealed partial class FuseOperations
             return;
         }
 
+        if (_names is not null && request.Header.Opcode != FuseOpcode.TmpFile && !IsDots(request.Name.Span))
+            _names.Add(request.Header.Node, request.Name.Span, ino);
         request.EntryNode = ino;
         request.Reply(EntryOf(request, ino, item));
     }

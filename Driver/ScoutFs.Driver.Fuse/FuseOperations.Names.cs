@@ -25,6 +25,8 @@ internal sealed partial class FuseOperations
         var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: true, request.Interrupted);
         if (error == FsError.NotFound && !_fs.IsIsolated)
         {
+            _names?.Remove(directory, name.Span);
+
             // Node 0 lets the kernel remember that there is no such name.
             request.Reply(new FuseEntryOut { EntryValidSec = _entryValidSec });
             return;
@@ -80,6 +82,7 @@ internal sealed partial class FuseOperations
     {
         if (ino != FormatConstants.RootIno)
             _fs.Close(ino, hasNoLinks: false, (int)lookups);
+        _names?.OnForget(ino);
     }
 
     private ValueTask MkNodAsync(FuseRequest request)
@@ -165,22 +168,31 @@ internal sealed partial class FuseOperations
         ReplyEntry(request, error, ino, item);
     }
 
-    private async ValueTask UnlinkAsync(FuseRequest request) => request.Reply(await _fs.UnlinkAsync(
-        request.Header.Node, request.Name, request.Header.Opcode == FuseOpcode.RmDir, request.Interrupted));
+    private async ValueTask UnlinkAsync(FuseRequest request)
+    {
+        var error = await _fs.UnlinkAsync(
+            request.Header.Node, request.Name, request.Header.Opcode == FuseOpcode.RmDir, request.Interrupted);
+        if (error == FsError.None)
+            _names?.Remove(request.Header.Node, request.Name.Span);
+        request.Reply(error);
+    }
 
     private async ValueTask RenameAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseRenameIn>();
         uint flags = request.Header.Opcode == FuseOpcode.Rename2 ? wanted.Flags : 0;
         var (from, to) = (request.Header.Node, wanted.NewDirectory);
-        request.Reply(flags switch
+        var error = flags switch
         {
             0 or RenameNoReplace => await _fs.RenameAsync(
                 from, request.Name, to, request.SecondName, isNoReplace: flags != 0, request.Interrupted),
             RenameExchange => await _fs.ExchangeAsync(
                 from, request.Name, to, request.SecondName, request.Interrupted),
             _ => FsError.Invalid,
-        });
+        };
+        if (error == FsError.None)
+            _names?.Rename(from, request.Name.Span, to, request.SecondName.Span, flags == RenameExchange);
+        request.Reply(error);
     }
 
     private async ValueTask ReadLinkAsync(FuseRequest request)

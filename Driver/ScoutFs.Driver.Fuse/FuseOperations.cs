@@ -32,6 +32,7 @@ internal sealed partial class FuseOperations
     private readonly ParkedWrites _parked;
     private readonly KeptTimes _keptTimes;
     private readonly SharedPages? _pages;
+    private readonly KernelNames? _names;
     private volatile RecallRules _recalls;
     private ulong _attributesValidSec;
     private FuseFlags _flags;
@@ -59,8 +60,9 @@ internal sealed partial class FuseOperations
         _callerFiles = new CallerFiles(device);
         var files = new OwnFiles(fs, options.MountPoint, device);
         _pages = options.IsShared ? new SharedPages(fs, notifier) : null;
+        _names = options.IsShared ? new KernelNames(fs) : null;
         if (_pages is not null)
-            fs.SetCaches(new SharedInodes(fs, notifier, _pages));
+            fs.SetCaches(new SharedInodes(fs, notifier, _pages, _names!));
         _parked = new ParkedWrites(fs, files, _untaken);
         _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
         _keptTimes = new KeptTimes(files);
@@ -234,7 +236,7 @@ internal sealed partial class FuseOperations
     public void OnUndelivered(FuseRequest request)
     {
         if (request.EntryNode != 0)
-            _fs.Close(request.EntryNode, hasNoLinks: false);
+            Close(request.EntryNode, 1);
         if (request.Header.Opcode == FuseOpcode.ReadDirPlus && request.Errno == 0)
             CloseListed(request.RoomFor(request.ReplyBytes).Span[..request.ReplyBytes]);
     }

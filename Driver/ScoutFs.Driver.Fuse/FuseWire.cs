@@ -430,6 +430,17 @@ internal struct FuseInvalidateInode
     public long Length;
 }
 
+/// <summary>Notification that a directory entry is stale; the name and a NUL follow.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal struct FuseInvalidateEntry
+{
+    public const int Kind = 3;
+
+    public ulong Parent;
+    public uint NameBytes;
+    public uint Flags;
+}
+
 /// <summary>Contents for the kernel's cache follow; the file reaches at least to their end.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseStore

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
@@ -18,7 +19,9 @@ namespace ScoutFs.Driver.Fuse;
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Way to the kernel.</param>
 /// <param name="pages">Pages of mapped files.</param>
-internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedPages pages) : IInodeCaches
+/// <param name="names">Directory entries that the kernel has cached.</param>
+internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedPages pages, KernelNames names)
+    : IInodeCaches
 {
     private const int PatienceMs = 1000;
 
@@ -45,6 +48,32 @@ internal sealed class SharedInodes(FileSystem fs, FuseNotifier notifier, SharedP
             ended = Task.WhenAll(workers);
         }
         while (await Task.WhenAny(ended, Task.Delay(PatienceMs)) != ended && Volatile.Read(ref next) < inos.Length - 1);
+    }
+
+    /// <inheritdoc/>
+    public async Task EvictAsync(ulong[] inos, CancellationToken cancellationToken)
+    {
+        // A temporary file may have been linked since, and its entries are valid.
+        var unlinked = new List<ulong>();
+        foreach (ulong ino in Array.FindAll(inos, names.Contains))
+        {
+            var (error, item) = await fs.GetAttributesAsync(ino, cancellationToken);
+            if (error == FsError.None && item.Nlink == 0U)
+                unlinked.Add(ino);
+        }
+
+        if (unlinked.Count > 0)
+            await notifier.DropEntriesAsync(TakeEntries(unlinked)).WaitAsync(cancellationToken);
+    }
+
+    // Lazy: a name that a lookup has meanwhile given to another inode must not be invalidated.
+    private IEnumerable<(ulong Directory, byte[] Name)> TakeEntries(List<ulong> inos)
+    {
+        foreach (ulong ino in inos)
+        {
+            while (names.Take(ino) is { } entry)
+                yield return entry;
+        }
     }
 
     private bool Forget(ulong[] inos, ref int next)

@@ -82,6 +82,10 @@ internal sealed class ChangesElsewhere : IInodeCaches, IAsyncDisposable
     }
 
     /// <inheritdoc/>
+    /// <remarks>Nothing to do: an inode is in use only while Windows has it open.</remarks>
+    public Task EvictAsync(ulong[] inos, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
         await _end.CancelAsync();

@@ -22,6 +22,9 @@ namespace ScoutFs.Cluster.Leader;
 /// </remarks>
 internal sealed class LeaderTransaction
 {
+    // Several times what the commit of the largest operation needs.
+    private const int MinMountListBlocks = 512;
+
     private readonly LeaderCommit _commit;
     private int _usedBefore;
 
@@ -66,7 +69,25 @@ internal sealed class LeaderTransaction
     public bool WillBeMetaLow(in LogTrees log)
     {
         ulong owned = log.IsFinalized ? 0 : log.MetaAvail.FirstNr + log.MetaFreed.TotalNr;
-        return FreeBlocks + owned <= ReservedBlocks + (ulong)_commit.ListBlocks;
+        return FreeBlocks + owned <= ReservedBlocks + (ulong)MountListBlocks;
+    }
+
+    /// <summary>Entries that a mount's list of free blocks is filled up to.</summary>
+    /// <remarks>When metadata is scarce, all mounts together get what one gets otherwise: full lists on idle mounts
+    /// would leave nothing for files. The test counts their lists, so that returning one does not change it.</remarks>
+    public int MountListBlocks
+    {
+        get
+        {
+            int full = _commit.ListBlocks;
+            ulong plenty = (2 * ReservedBlocks) + ((ulong)Clients.Count * (ulong)full);
+            ulong free = FreeBlocks;
+            if (Clients.Count < 2 || free > plenty)
+                return full;
+            foreach (var log in Logs.Values)
+                free += log.MetaAvail.TotalNr + log.MetaFreed.TotalNr;
+            return free > plenty ? full : Math.Max(full / Clients.Count, MinMountListBlocks);
+        }
     }
 
     /// <summary>Large blocks in both trees of free extents, and in the lists that commits empty into them.</summary>
@@ -312,15 +333,20 @@ internal sealed class LeaderTransaction
         return error;
     }
 
-    /// <summary>Moves all extents of a tree to the volume's free data, as far as a budget of blocks goes.</summary>
+    /// <summary>Moves extents of a tree to the volume's free data, as far as a budget of blocks goes.</summary>
+    /// <param name="root">The tree.</param>
+    /// <param name="budgetBlocks">Metadata blocks that may be used for it.</param>
+    /// <param name="keptBlocks">Data blocks that stay in the tree.</param>
     /// <returns>None and what is left of the tree; NoSpace; or a read error.</returns>
-    public async ValueTask<(FsError Error, AllocRoot Left)> GiveDataAsync(AllocRoot root, int budgetBlocks)
+    public async ValueTask<(FsError Error, AllocRoot Left)> GiveDataAsync(
+        AllocRoot root, int budgetBlocks, ulong keptBlocks = 0)
     {
         var error = root.TotalLen == 0 ? FsError.None : await OpenAsync();
         int floor = RemainingBlocks - budgetBlocks;
-        while (error == FsError.None && root.TotalLen != 0 && RemainingBlocks > floor)
+        while (error == FsError.None && root.TotalLen > keptBlocks && RemainingBlocks > floor)
         {
-            (error, root, var taken) = await Extents.TakeAsync(root, ulong.MaxValue, CancellationToken.None);
+            (error, root, var taken) = await Extents.TakeAsync(
+                root, root.TotalLen.Value - keptBlocks, CancellationToken.None);
             if (error == FsError.None && taken.Count == 0)
                 error = FsError.Corrupt;
             if (error == FsError.None)

@@ -23,16 +23,22 @@ internal sealed class LogTreesService
 
     private readonly LeaderCommit _commit;
     private readonly LogMergeStart _mergeStart;
+    private readonly SpaceSharing _sharing;
     private readonly RecoveryTracker _recovery;
     private readonly bool _opensAhead;
 
     /// <summary>Creates the service.</summary>
     public LogTreesService(
-        LeaderCommit commit, LogMergeStart mergeStart, RecoveryTracker recovery, LeaderOptions options)
+        LeaderCommit commit,
+        LogMergeStart mergeStart,
+        SpaceSharing sharing,
+        RecoveryTracker recovery,
+        LeaderOptions options)
     {
         _opensAhead = options.OpensAhead;
         _commit = commit;
         _mergeStart = mergeStart;
+        _sharing = sharing;
         _recovery = recovery;
     }
 
@@ -124,6 +130,8 @@ internal sealed class LogTreesService
         if (error != FsError.None || log.GetTransSeq > log.CommitTransSeq)
             return (error, log);
         error = await _mergeStart.RunAsync(transaction, rid, cancellationToken);
+        if (error == FsError.None)
+            error = await _sharing.CollectAsync(transaction, rid, cancellationToken);
         return error == FsError.None ? await OpenAsync(transaction, rid) : (error, default);
     }
 
@@ -134,7 +142,7 @@ internal sealed class LogTreesService
         _opensAhead && !MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
         && transaction.TryLastLogTrees(rid, out var log) && log.GetTransSeq == log.CommitTransSeq
         && transaction.FreeBlocks > 2 * transaction.ReservedBlocks
-        && !_mergeStart.MayBeDue(transaction, rid);
+        && !_mergeStart.MayBeDue(transaction, rid) && !SpaceSharing.IsDue(transaction, rid);
 
     private async ValueTask<(FsError Error, LogTrees LogTrees)> OpenAsync(LeaderTransaction transaction, ulong rid)
     {
@@ -177,23 +185,39 @@ internal sealed class LogTreesService
     }
 
     // Not done: so little data came within the budget that the mount would take the volume for full.
-    private static async ValueTask<(FsError Error, LogTrees Log, bool IsDone)> RefillAsync(
+    private async ValueTask<(FsError Error, LogTrees Log, bool IsDone)> RefillAsync(
         LeaderTransaction transaction, LogTrees log, DataLimits limits)
     {
-        (var error, log.MetaAvail) = await transaction.FillListAsync(log.MetaAvail, MetaTarget);
+        var error = FsError.None;
+        int listBlocks = transaction.MountListBlocks;
+        if (SpaceSharing.HasSurplusMeta(transaction, log))
+        {
+            error = await transaction.GiveListAsync(log.MetaAvail);
+            log.MetaAvail = default;
+        }
+
+        if (error == FsError.None)
+            (error, log.MetaAvail) = await transaction.FillListAsync(log.MetaAvail, listBlocks);
         log.MetaAvail.Flags = transaction.IsMetaLow ? AllocRoot.FlagLow : 0;
-        bool isDue = log.DataAvail.TotalLen < limits.RefillBelow;
-        if (error == FsError.None && isDue)
+        ulong limit = _sharing.DataLimitOf(transaction, log);
+        bool hasSurplus = log.DataAvail.TotalLen > limit;
+        bool isDue = hasSurplus || log.DataAvail.TotalLen < limits.RefillBelow;
+        if (error == FsError.None && hasSurplus)
+        {
+            (error, log.DataAvail) = await transaction.GiveDataAsync(
+                log.DataAvail, LogTreesRelease.DataBudgetBlocks, keptBlocks: limit);
+        }
+        else if (error == FsError.None && isDue)
         {
             (error, log) = await DataPlacement.FillAsync(
-                transaction, log, limits.Target, LogTreesRelease.DataBudgetBlocks);
+                transaction, log, Math.Min(limits.Target, limit), LogTreesRelease.DataBudgetBlocks);
         }
 
         if (error == FsError.None && (isDue || IsOtherZoneSize(transaction, log)))
             (error, log) = await DataPlacement.NoteZonesAsync(transaction, log);
         bool isLow = log.DataAvail.TotalLen < limits.LowBelow;
         log.DataAvail.Flags = isLow ? AllocRoot.FlagLow : 0;
-        return (error, log, !isLow || transaction.Super.DataAlloc.TotalLen == 0);
+        return (error, log, !isLow || transaction.Super.DataAlloc.TotalLen == 0 || log.DataAvail.TotalLen >= limit);
     }
 
     private static bool IsOtherZoneSize(LeaderTransaction transaction, in LogTrees log) =>

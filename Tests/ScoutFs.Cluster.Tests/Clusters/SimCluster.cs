@@ -31,7 +31,7 @@ internal sealed class SimCluster : IFencing
     private readonly QuorumSlot[] _slots;
     private readonly List<SimMember> _members = [];
 
-    public SimCluster(ulong seed, int slots = 3)
+    public SimCluster(ulong seed, int slots = 3, long metaBlocks = 400_000, long dataBlocks = 3_000_000)
     {
         _prng = new Prng(seed);
         _scheduler = new SimScheduler(_prng.Fork("order"))
@@ -42,9 +42,9 @@ internal sealed class SimCluster : IFencing
         _time = new SimTime(_scheduler);
         var faults = new SimFaults(seed);
         _meta = new SimDisk(
-            "meta", 400_000L * FormatConstants.LargeBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
+            "meta", metaBlocks * FormatConstants.LargeBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
         _data = new SimDisk(
-            "data", 3_000_000L * FormatConstants.SmallBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
+            "data", dataBlocks * FormatConstants.SmallBlockBytes, faults, _scheduler, SimLatency.Usual, seed);
         Network = new SimNetwork(_scheduler, _prng.Fork("network"));
         _slots = [.. Enumerable.Range(0, slots).Select(nr => new QuorumSlot(nr, 0x0a000001 + (uint)nr, 5000))];
     }

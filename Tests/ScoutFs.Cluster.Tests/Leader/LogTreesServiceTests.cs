@@ -34,7 +34,8 @@ internal sealed class LogTreesServiceTests
     [TestCase(200_000UL, 1, 0U)]
     [TestCase(MetaReserve.LeastTotalBlocks, 1, 0U)]
     [TestCase(4000UL, 1, 1U)]
-    [TestCase(200_000UL, 18, 1U)]
+    [TestCase(200_000UL, 18, 0U)]
+    [TestCase(MetaReserve.LeastTotalBlocks, 14, 1U)]
     public async Task MetaAvail_OfASmallVolumeForItsMounts_IsLow(ulong metaBlocks, int mounts, uint flags)
     {
         await using var world = await LeaderWorld.CreateAsync(metaBlocks);
@@ -280,7 +281,8 @@ internal sealed class LogTreesServiceTests
         var scheduler = new SimScheduler(new Prng(seed));
         scheduler.Run(async () =>
         {
-            await using var world = await LeaderWorld.CreateAsync(600_000, seed: seed, scheduler: scheduler);
+            // Data blocks for all four, so that only the merge asks mounts to commit.
+            await using var world = await LeaderWorld.CreateAsync(600_000, 5_000_000, seed, scheduler: scheduler);
             world.Options = world.Options with { LogMergeWait = TimeSpan.FromSeconds(5) };
             await world.RestartAsync();
             var mounts = new List<TestMount>();

@@ -39,6 +39,7 @@ internal sealed class CrossDriveTests
             await CompareWatchersAsync(one, other, folder);
         }
 
+        await DeleteWhileOpenElsewhereAsync(drives[0], drives[1]);
         await LeaveAsync(images, drives);
     }
 
@@ -215,6 +216,29 @@ internal sealed class CrossDriveTests
         Assert.That(one.Read(folder + @"\OTHER"), Is.EqualTo("second"));
         Expect(one.Calls.DeleteFile(folder + @"\other"));
         Assert.That(other.Calls.GetFileAttributesEx(folder + @"\other", out _), Is.EqualTo(FileNotFound));
+    }
+
+    // The file keeps its data and its space until the last handle is closed, and no longer.
+    private static async Task DeleteWhileOpenElsewhereAsync(WindowsDrive holder, WindowsDrive remover)
+    {
+        const string name = @"X:\large";
+        const long sizeBytes = 128 << 20;
+        holder.Write(name, "data");
+        var file = Open(holder, name, Rights.AllRead | Rights.AllWrite);
+        Assert.That(holder.Kernel.SetAllocation(file, sizeBytes).Status, Is.Zero);
+        Expect(remover.Calls.DeleteFile(name));
+        Expect(holder.Calls.ReadFile(file, new byte[4], out int bytes, 0));
+        Assert.That(bytes, Is.EqualTo(4));
+        long before = FreeBytes();
+        Expect(holder.Calls.CloseHandle(file));
+        for (long start = Environment.TickCount64; FreeBytes() < before + (sizeBytes / 2); await Task.Delay(20))
+            Assert.That(Environment.TickCount64 - start, Is.LessThan(Patience.TotalMilliseconds));
+
+        long FreeBytes()
+        {
+            Expect(remover.Calls.GetDiskFreeSpaceEx(out _, out long freeBytes));
+            return freeBytes;
+        }
     }
 
     // Where a path of directories leads is remembered.

@@ -51,11 +51,12 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Free and total counts.</summary>
+    /// <summary>Free and total counts: of the last commit, plus this mount's data blocks and inodes since.
+    /// </summary>
     public ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(CancellationToken cancellationToken)
     {
         _mount.Counters.Add(Counter.Statfs);
-        return _mount.Leader.StatFsAsync(cancellationToken);
+        return _mount.Transaction.StatFsAsync(cancellationToken);
     }
 
     /// <summary>Room for files.</summary>

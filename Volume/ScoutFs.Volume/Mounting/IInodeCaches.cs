@@ -1,3 +1,4 @@
+using System.Threading;
 using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Mounting;
@@ -16,4 +17,11 @@ public interface IInodeCaches
     /// throws nothing.</remarks>
     /// <param name="inos">Those in use, and the root where the lock covers it; ascending.</param>
     Task ForgetAsync(ulong[] inos);
+
+    /// <summary>Ends the uses of unlinked inodes that are only cached, so that they can be deleted.</summary>
+    /// <remarks>Called without the gate and without cluster locks, one call at a time; it may wait for requests.
+    /// </remarks>
+    /// <param name="inos">Inodes in use that have, or recently had, no links; ascending.</param>
+    /// <param name="cancellationToken">Cancelled at unmount.</param>
+    Task EvictAsync(ulong[] inos, CancellationToken cancellationToken);
 }

@@ -2,8 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
@@ -23,7 +21,7 @@ namespace ScoutFs.Volume.Mounting;
 /// <para>Whoever finds no space waits here for what is being deleted: removing a file has told its caller that the
 /// space is free.</para>
 /// </remarks>
-public sealed class InodeDeletion : ISpaceReturns
+public sealed class InodeDeletion
 {
     // One waits for a lock, the leader or a commit while another works. A further one begins only when there is enough
     // for it: numbers that wait for the same worker share a lock and a question.
@@ -32,6 +30,9 @@ public sealed class InodeDeletion : ISpaceReturns
 
     // Then others get the group's lock.
     private const int MaxPerLock = 64;
+
+    // 64 MiB.
+    private const long PromptCommitBlocks = 16384;
 
     // So long a worker lets numbers gather, unless somebody waits for it.
     private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(50);
@@ -68,7 +69,7 @@ public sealed class InodeDeletion : ISpaceReturns
         lock (_mount.Gate)
         {
             // Who ends the last use starts it again.
-            if (_mount.OpenInodes.PutOff(ino))
+            if (_mount.Orphans.PostponeIfInUse(ino))
                 return;
 
             // Who finds it set must not clear it (engine §14 no. 37).
@@ -101,8 +102,8 @@ public sealed class InodeDeletion : ISpaceReturns
         }
     }
 
-    /// <inheritdoc/>
-    long ISpaceReturns.Count => Interlocked.Read(ref _countBatches);
+    /// <summary>Batches that have ended so far.</summary>
+    internal long CountBatches => Interlocked.Read(ref _countBatches);
 
     /// <summary>Waits for what was started.</summary>
     /// <returns>None or Isolated.</returns>
@@ -136,8 +137,9 @@ public sealed class InodeDeletion : ISpaceReturns
         }
     }
 
-    /// <inheritdoc/>
-    async ValueTask<bool> ISpaceReturns.WaitAsync(long count, CancellationToken cancellationToken)
+    /// <summary>Waits until <see cref="CountBatches"/> differs from a count.</summary>
+    /// <returns>False if nothing is being deleted, or if the wait was cancelled.</returns>
+    internal async ValueTask<bool> WaitForBatchAsync(long count, CancellationToken cancellationToken)
     {
         Task ended;
         lock (_mount.Gate)
@@ -189,58 +191,32 @@ public sealed class InodeDeletion : ISpaceReturns
         _ = await DrainAsync();
     }
 
-    /// <summary>Deletes every inode that a merged orphan item names and that is in use nowhere.</summary>
-    public async ValueTask ScanOrphansAsync(BlockCache cache, CancellationToken cancellationToken)
+    /// <summary>Lists the inodes that no other mount uses at present.</summary>
+    /// <remarks>Takes no lock: an inode in use elsewhere must not make every mount request its lock at each poll. So
+    /// the result only tells which deletions are worth starting.</remarks>
+    /// <param name="inos">Inode numbers, ascending.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    internal async ValueTask<(FsError Error, List<ulong> Unused)> ListUnusedElsewhereAsync(
+        List<ulong> inos, CancellationToken cancellationToken)
     {
-        var counters = _mount.Counters;
-        counters.Add(Counter.OrphanScan);
-        ulong from = 0;
-        while (!cancellationToken.IsCancellationRequested)
-        {
-            var batch = new List<ulong>();
-            bool isRead = await ReadOrphansAsync(cache, from, batch, cancellationToken);
-            counters.Add(Counter.OrphanScanItem, batch.Count);
-            if (!isRead || (batch.Count == 0 && from == 0))
-                counters.Add(isRead ? Counter.OrphanScanEmpty : Counter.OrphanScanError);
-            if (!isRead || batch.Count == 0)
-                return;
-            from = batch[^1] + 1;
-            if (!await RemoveOpenAsync(batch, cancellationToken))
-            {
-                counters.Add(Counter.OrphanScanError);
-                return;
-            }
-
-            counters.Add(Counter.OrphanScanAttempts, batch.Count);
-            batch.ForEach(Start);
-            if (await DrainAsync().AsTask().OrCancelledAsync(cancellationToken) != FsError.None || from == 0)
-                return;
-        }
-    }
-
-    // Without any lock: what is in use elsewhere must not make every mount ask for its lock at each scan (engine §6.8).
-    private async ValueTask<bool> RemoveOpenAsync(List<ulong> inos, CancellationToken cancellationToken)
-    {
+        var unused = new List<ulong>();
         ulong group = ulong.MaxValue;
         WireOpenInoMap map = default;
-        for (int i = inos.Count - 1; i >= 0; i--)
+        foreach (ulong ino in inos)
         {
-            if (inos[i] / FormatConstants.LockGroupSize != group)
+            if (ino / FormatConstants.LockGroupSize != group)
             {
-                group = inos[i] / FormatConstants.LockGroupSize;
+                group = ino / FormatConstants.LockGroupSize;
                 (var error, map) = await _leader.OpenInoMapAsync(group, cancellationToken);
                 if (error != FsError.None)
-                    return false;
+                    return (error, unused);
             }
 
-            bool isOpenHere = _mount.OpenInodes.PutOff(inos[i]);
-            if (!isOpenHere && !IsSet(map.Bits, inos[i]))
-                continue;
-            _mount.Counters.Add(isOpenHere ? Counter.OrphanScanCached : Counter.OrphanScanOmapSet);
-            inos.RemoveAt(i);
+            if (!IsSet(map.Bits, ino))
+                unused.Add(ino);
         }
 
-        return true;
+        return (FsError.None, unused);
     }
 
     private async Task RunWorkerAsync()
@@ -267,6 +243,7 @@ public sealed class InodeDeletion : ISpaceReturns
         {
             await DeleteBatchAsync(group, batch, CancellationToken.None);
             EndBatch();
+            CommitIfMuchWasFreed();
             await GatherAsync();
         }
     }
@@ -352,6 +329,8 @@ public sealed class InodeDeletion : ISpaceReturns
                 if (error == FsError.None && !_isAbandoned && !IsSet(map.Bits, ino))
                     _ = await DeleteStepsAsync(ino, clusterLock!, cancellationToken);
                 Forget(ino);
+                if (error == FsError.None && IsSet(map.Bits, ino))
+                    await DeferAsync(ino, clusterLock!, cancellationToken);
             }
         }
         finally
@@ -361,12 +340,30 @@ public sealed class InodeDeletion : ISpaceReturns
         }
     }
 
+    // A temporary file that was linked, or an orphan item that was out of date, must not be polled forever.
+    private async ValueTask DeferAsync(ulong ino, ClusterLock group, CancellationToken cancellationToken)
+    {
+        var (error, inode) = await _mount.Runner.RunAsync(new GetInodeOperation(ino), cancellationToken, group);
+        if (error == FsError.None && inode.Item.Nlink == 0U)
+            _mount.Deferred.Add(ino);
+    }
+
+    // Other nodes can use freed blocks only after the commit, which is otherwise seconds away.
+    private void CommitIfMuchWasFreed()
+    {
+        bool isDue;
+        lock (_mount.Gate)
+            isDue = _running.Count == 0 && _mount.Transaction.FreedDataBlocks >= PromptCommitBlocks;
+        if (isDue && _mount.FileSystem.Shares is not null)
+            _mount.OnSyncLogTrees();
+    }
+
     // In one step, or the last use could end between and find the deletion still under way.
     private bool PutOff(ulong ino)
     {
         lock (_mount.Gate)
         {
-            bool isOpen = _mount.OpenInodes.PutOff(ino);
+            bool isOpen = _mount.Orphans.PostponeIfInUse(ino);
             if (isOpen)
                 _ = _running.Remove(ino);
             return isOpen;
@@ -405,28 +402,6 @@ public sealed class InodeDeletion : ISpaceReturns
             return error;
         (error, _) = await runner.RunAsync(new DeleteInodeOperation(ino), cancellationToken, group);
         return error;
-    }
-
-    // Of fs_root alone: cheap, and what is not merged yet is found later (engine §6.8).
-    private async ValueTask<bool> ReadOrphansAsync(
-        BlockCache cache, ulong from, List<ulong> batch, CancellationToken cancellationToken)
-    {
-        var (error, roots) = await _leader.GetRootsAsync(cancellationToken);
-        if (error != FsError.None)
-            return false;
-        using var cursor = new BtreeCursor(cache);
-        cursor.SetRoot(roots.FsRoot);
-        var status = await cursor.SeekAsync(Keys.Orphan(from), cancellationToken);
-        while (status == BtreeStatus.Found && batch.Count < 64)
-        {
-            var key = cursor.Key;
-            if (key.Zone != KeyZone.Orphan)
-                return true;
-            batch.Add(key.Second);
-            status = await cursor.MoveNextAsync(cancellationToken);
-        }
-
-        return status != BtreeStatus.Corrupt;
     }
 
     private static bool IsSet(in InoBitmap bits, ulong ino)

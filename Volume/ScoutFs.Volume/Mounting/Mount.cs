@@ -105,7 +105,9 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         FileNumbers = new InodeNumbers(_gate, parts.Leader, options.InoAllocPerLock);
         OpenInodes = new OpenInodes(_gate);
         Deletion = new InodeDeletion(this, parts.Leader);
-        Runner.Returns = Deletion;
+        Deferred = new DeferredDeletions(this);
+        Orphans = new OrphanScanner(this);
+        Runner.Returns = new SpaceReturns(this);
         FileSystem = new FileSystem(this, parts.DataDevice, parts.Time) { Shares = parts.Shares };
     }
 
@@ -181,6 +183,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Runs operations.</summary>
     internal OperationRunner Runner { get; }
 
+    /// <summary>Deletions that wait for other mounts.</summary>
+    internal DeferredDeletions Deferred { get; }
+
+    /// <summary>Finds inodes that other mounts, or earlier ones, have unlinked.</summary>
+    internal OrphanScanner Orphans { get; }
+
     /// <summary>The data side.</summary>
     internal DataPort Data { get; }
 
@@ -224,6 +232,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             return rootError == FsError.NotFound ? FsError.Corrupt : rootError;
         AddLoop(_ => CommitLoopAsync());
         AddLoop(_ => OrphanLoopAsync());
+        AddLoop(Orphans.WatchAsync);
+        AddLoop(Deferred.RunAsync);
         var work = new LeaderWork(
             _parts.MetaDevice, _cache, _parts.Leader, _parts.Time, _parts.Prng.Fork("work"),
             () => Transaction.IsMetaLow, () => _options.SrchCompactDelay);
@@ -263,7 +273,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     public void OnSyncLogTrees() => _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
 
     /// <summary>Which inodes of a group are in use here.</summary>
-    public void ReadOpenInodes(ulong group, Span<byte> bits) => OpenInodes.Read(group, bits);
+    public void ReadOpenInodes(ulong group, Span<byte> bits)
+    {
+        OpenInodes.Read(group, bits);
+        if (bits.ContainsAnyExcept((byte)0))
+            Orphans.Watch(group);
+    }
 
     /// <summary>Ends background work and commits; the caller then sends the farewell (engine §11.5).</summary>
     /// <returns>None, or Isolated when the last changes could not be committed.</returns>
@@ -490,7 +505,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             double factor = 0.8 + (prng.NextInt32(401) / 1000.0);
             if (!await DelayAsync(_options.OrphanScanDelay * factor))
                 return;
-            await Deletion.ScanOrphansAsync(_cache, _stop.Token);
+            await Orphans.ScanAsync(_stop.Token);
         }
     }
 

@@ -18,7 +18,7 @@ public sealed class DataSpace : IOperationNeed
     public const ulong PieceBlocks = 32768;
 
     /// <summary>More than one operation takes at a time; with less in memory another piece is fetched.</summary>
-    internal const ulong EnoughBlocks = 1024;
+    public const ulong EnoughBlocks = 1024;
 
     private readonly Transaction _transaction;
     private readonly Counters _counters;
@@ -40,6 +40,9 @@ public sealed class DataSpace : IOperationNeed
     /// <summary>Free blocks in memory.</summary>
     public ulong FreeBlocks { get; private set; }
 
+    /// <summary>Blocks that files have taken since the last durable commit.</summary>
+    internal long AllocatedBlocks { get; set; }
+
     /// <summary>Takes blocks; fewer than wanted may come. Only with the transaction held.</summary>
     /// <param name="want">Blocks of 4 KiB, at least 1.</param>
     /// <param name="extent">What was taken.</param>
@@ -56,6 +59,7 @@ public sealed class DataSpace : IOperationNeed
         ulong count = Math.Min(want, last.Count);
         extent = last with { Count = count };
         FreeBlocks -= count;
+        AllocatedBlocks += (long)count;
         if (count == last.Count)
             _free.RemoveAt(_free.Count - 1);
         else
@@ -67,6 +71,7 @@ public sealed class DataSpace : IOperationNeed
     public void GiveBack(in FreeExtent extent)
     {
         FreeBlocks += extent.Count;
+        AllocatedBlocks -= (long)extent.Count;
         if (_free.Count > 0 && extent.End == _free[^1].Start)
             _free[^1] = new FreeExtent(extent.Start, extent.Count + _free[^1].Count);
         else

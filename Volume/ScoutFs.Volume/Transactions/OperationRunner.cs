@@ -79,8 +79,7 @@ public sealed class OperationRunner
     /// <summary>Blocks of 4 KiB that the data device has; the volume may grow that far while it is mounted.</summary>
     public ulong DataBlocks { get; set; } = ulong.MaxValue;
 
-    /// <summary>Deletions under way, which operations wait for when there is no space; null: there never are any.
-    /// </summary>
+    /// <summary>What operations wait for when there is no space; null: nothing.</summary>
     public ISpaceReturns? Returns { get; set; }
 
     /// <summary>Quota rules of the volume; null where none are enforced.</summary>

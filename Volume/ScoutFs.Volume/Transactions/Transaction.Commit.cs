@@ -235,6 +235,8 @@ public sealed partial class Transaction
                 return FsError.Isolated;
             if (error == FsError.None)
             {
+                OnSendingCommit();
+
                 // What keeps contents from their device says more than a leader who could not commit without them.
                 error = await _leader.CommitLogTreesAsync(_log, CancellationToken.None);
                 if (error != FsError.Isolated)
@@ -253,6 +255,7 @@ public sealed partial class Transaction
             _items.CommitDone();
             _srchEntries.Clear();
             _freedData.Clear();
+            ResetUncommitted();
             _writer.MoveTo(_cache);
             CommitStamp++;
             _counters.AddGated(Counter.TransCommitWritten);

@@ -221,10 +221,15 @@ public sealed partial class Transaction : IDisposable
 
         // Files that are deleted together mostly lie together, and each extent costs the commit a change of two trees.
         _freedData.Add(extent);
+        _freedDataBlocks += (long)extent.Count;
     }
 
     /// <summary>Counts a created or deleted inode.</summary>
-    public void AddInodes(long delta) => _log.InodeCountDelta = _log.InodeCountDelta.Value + delta;
+    public void AddInodes(long delta)
+    {
+        _log.InodeCountDelta = _log.InodeCountDelta.Value + delta;
+        _addedInodes += delta;
+    }
 
     /// <summary>Cuts the mount off: every operation and commit ends with Isolated. With or without the gate.</summary>
     public void Isolate(string reason)
@@ -329,6 +334,7 @@ public sealed partial class Transaction : IDisposable
             _logBlocks = int.MaxValue;
         if (_log.Nr != 0UL && _log.Nr != log.Nr)
             OnLogFinalized?.Invoke();
+        CountRefill(log);
         _log = log;
         TransSeq = log.GetTransSeq;
         _allocator = null;
