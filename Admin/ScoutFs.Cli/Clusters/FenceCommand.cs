@@ -24,6 +24,11 @@ internal static class FenceCommand
             Description = "IDs of mounts whose hosts are certainly off or have rebooted, as \"status\" shows them.",
             Arity = ArgumentArity.ZeroOrMore,
         };
+        mount.Validators.Add(static result =>
+        {
+            if (result.Tokens.Any(static token => token.Value.Length == 0))
+                result.AddError(CliArguments.EmptyMessage("MOUNT"));
+        });
         var command = new CliCommand(
             "fence", "Shows mounts that other nodes wait for, and confirms that one can never write again.")
         {

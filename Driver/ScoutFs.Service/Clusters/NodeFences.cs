@@ -342,7 +342,7 @@ internal sealed class NodeFences : IFencing, IAsyncDisposable
         return !isSelf || _time.GetElapsedTime(work.KillAnnouncedAt.Value) >= LogFlushTime;
     }
 
-    // Whoever switches machines off must not be sent after this one, nor after one that is up again or still booting.
+    // An agent that powers hosts off must spare this host, and those that have rebooted or are still booting.
     private bool MayTry(Work work)
     {
         ulong rid = work.Wait.Request.Rid;

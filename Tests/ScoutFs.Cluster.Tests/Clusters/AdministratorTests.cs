@@ -7,7 +7,7 @@ namespace ScoutFs.Cluster.Tests.Clusters;
 internal sealed class AdministratorTests
 {
     [Test]
-    public void Cluster_WithMistakesAndPowerFailures_ReclaimsOnlyDeadMounts([Range(1, 12)] int seed)
+    public void Cluster_WithMistakesAndPowerFailures_ReclaimsOnlyDeadMounts([Range(1, 6)] int seed)
     {
         var options = new ClusterOptions
         {

@@ -172,6 +172,24 @@ internal sealed class ClusterRestartTests
         Assert.That((isTakenOver, fences.IsDead(linux)), Is.EqualTo((!isAlive, !isAlive)));
     }
 
+    [Test]
+    public async Task TakeOver_StandaloneNodeSendsHeartbeats_IsRefused()
+    {
+        await FormatAsync(2);
+        var options = new LocalNodeOptions { Slot = 1 };
+        await using var standalone =
+            (await LocalNode.StartAsync(_meta, _data, options, TimeProvider.System, new Prng(3), None)).Node!;
+        await using var network = new GrpcNodeNetwork(_slots[0], _fsid, null, _log);
+        await network.ListenAsync(None);
+        using var datagrams = new VoterDatagrams(_log);
+        datagrams.Send(_slots[0], new QuorumMessage(QuorumMessageKind.Heartbeat, 1, standalone.Term), _fsid);
+        await UntilAsync(() => network.HasOverheard(_slots[1]));
+        await using var fences = CreateFences();
+        var refusal = await Assert.ThrowsAsync<NodeException>(
+            () => TakeOver.ConfirmHoldersAsync(_meta, network, fences, new HastyTime(), _log, None));
+        Assert.That(refusal!.Message, Does.Contain("is alive and sending heartbeats"));
+    }
+
     private static async Task UntilAsync(Func<bool> condition)
     {
         using var limit = new CancellationTokenSource(Limit);
