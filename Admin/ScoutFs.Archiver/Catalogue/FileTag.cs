@@ -19,6 +19,10 @@ internal sealed record FileTag
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
+    /// <summary>The file's data_seq when the copy was current; 0: unknown.</summary>
+    [JsonPropertyName("data_seq")]
+    public ulong DataSeq { get; init; }
+
     /// <summary>Digest of what the catalogue has of the file.</summary>
     [JsonPropertyName("record")]
     public string Record { get; init; } = "";

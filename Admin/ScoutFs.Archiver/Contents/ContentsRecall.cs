@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
@@ -42,7 +43,7 @@ internal sealed class ContentsRecall
                 if (await _volume.DescribeAsync([ino], cancellationToken)
                     is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
                     return recalled;
-                if (found.Released is not { } copy)
+                if (OfflineCopy.Of(found) is not { } copy)
                     return null;
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
                 if (missing.Count == 0)

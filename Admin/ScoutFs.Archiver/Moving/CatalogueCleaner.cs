@@ -151,7 +151,8 @@ internal sealed class CatalogueCleaner
             if (await _volume.FindInodeAsync(ino, cancellationToken) is not { OfflineBlocks: > 0 } inode)
                 return false;
             var released = await _volume.FindReleasedAsync(ino, inode.DataVersion, cancellationToken);
-            return released?.Key == copy.Key;
+            var tag = await _volume.FindTagAsync(ino, cancellationToken);
+            return released?.Key == copy.Key || tag?.Copy?.Key == copy.Key;
         }
 
         // The volume is asked once more before anything is believed to be gone.

@@ -156,9 +156,10 @@ internal sealed class ChangeArchiver
     }
 
     // The copy that offline blocks are in is noted for each version, and more to be trusted than a tag.
-    private static FileTag? TagOf(InodeDescription found) => found is { Inode.OfflineBlocks: > 0, Released: not null }
-        ? (found.Tag ?? new FileTag()) with { Copy = found.Released }
-        : found.Tag;
+    private static FileTag? TagOf(InodeDescription found) =>
+        found.Inode.OfflineBlocks > 0 && OfflineCopy.Of(found) is { } copy
+            ? (found.Tag ?? new FileTag()) with { Copy = copy }
+            : found.Tag;
 
     private async Task<FilePlan> PlanAsync(
         InodeState inode, FileTag? tag, IReadOnlyList<LinkRecord> links, CancellationToken cancellationToken)
@@ -283,8 +284,13 @@ internal sealed class ChangeArchiver
         var plan = await PlanAsync(inode, old, file.Links, cancellationToken);
         if (plan.Step == FileStep.RecallAndCopy)
         {
-            _ = await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken);
-
+            if (await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken) is null)
+            {
+                throw new VolumeCallException(
+                    VolumeFault.Refused,
+                    $"It was released by hand at data_version {inode.DataVersion}, which this archive does not have. "
+                    + "Bring its data back with \"scoutfs stage\".");
+            }
 
             // Newer contents have a place of their own among the changes.
             if (await _volume.FindInodeAsync(ino, cancellationToken) is not { } whole
@@ -332,7 +338,7 @@ internal sealed class ChangeArchiver
             return (record, null);
         bool isSame = copy is not null && old?.Copy?.Key == copy.Key;
         long used = isSame ? old!.Used : Math.Min(inode.Mtime.Seconds, record.Time);
-        var tag = new FileTag { Copy = copy, Record = digest, Used = used };
+        var tag = new FileTag { Copy = copy, DataSeq = inode.DataSeq, Record = digest, Used = used };
 
         // What takes no space is not looked for when space is needed.
         string? indexed = inode.OnlineBlocks > 0 ? ReleaseIndex.AttributeOf(tag) : null;

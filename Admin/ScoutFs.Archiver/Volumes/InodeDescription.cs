@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.Volumes;
 /// <param name="Links">Its names.</param>
 /// <param name="Xattrs">Extended attributes but for those of the archiver.</param>
 /// <param name="Tag">What the archiver has noted at it.</param>
-/// <param name="Released">The copy that its offline blocks are in; null: in none of ours.</param>
+/// <param name="Released">The copy that the archiver last released it to, which may be outdated; null: none.</param>
 /// <param name="IsIndexed">It is in the release index, or the volume has none.</param>
 internal sealed record InodeDescription(
     InodeState Inode,

@@ -31,6 +31,9 @@ internal sealed record InodeState
     /// <summary>Its place among all changes.</summary>
     public ulong MetaSeq { get; init; }
 
+    /// <summary>Transaction that last wrote or truncated it.</summary>
+    public ulong DataSeq { get; init; }
+
     /// <summary>Version of its contents.</summary>
     public ulong DataVersion { get; init; }
 

@@ -456,6 +456,7 @@ internal sealed class MountedVolume : IArchiveVolume
         Gid = file.Gid,
         Size = (ulong)file.Size,
         MetaSeq = file.MetaSeq,
+        DataSeq = file.DataSeq,
         DataVersion = file.Version.DataVersion,
         OnlineBlocks = (ulong)(file.OnlineBytes / BlockBytes),
         OfflineBlocks = (ulong)(file.OfflineBytes / BlockBytes),

@@ -64,8 +64,23 @@ internal sealed class SimulatedVolume : IArchiveVolume
             {
                 Contents = contents,
                 Version = ++_version,
+                DataSeq = _seq,
                 Offline = [],
                 Mtime = mtime,
+            });
+        }
+    }
+
+    /// <summary>Frees all blocks as "scoutfs release" does, which leaves no note.</summary>
+    public void ReleaseByHand(ulong ino)
+    {
+        lock (_latch)
+        {
+            var inode = _inodes[ino];
+            _inodes[ino] = Touch(inode with
+            {
+                Offline = [.. Enumerable.Range(0, inode.CountBlocks)],
+                Contents = new byte[inode.Contents.Length],
             });
         }
     }
@@ -516,6 +531,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
         public ulong Version { get; init; }
 
+        public ulong DataSeq { get; init; }
+
         public long Mtime { get; init; }
 
         public uint Mode { get; init; } = 0x81a4;
@@ -540,6 +557,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
             Mode = Mode,
             Size = (ulong)Contents.Length,
             MetaSeq = Seq,
+            DataSeq = DataSeq,
             DataVersion = Version,
             OnlineBlocks = (ulong)(CountBlocks - Offline.Count),
             OfflineBlocks = (ulong)Offline.Count,

@@ -1,0 +1,52 @@
+using System.Linq;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Moving;
+
+/// <summary>A file that was released by hand comes back with its current data, or not at all.</summary>
+internal sealed class ManualReleaseTests
+{
+    [Test]
+    public async Task Recall_OfAnArchivedVersion_ReturnsItAndKeepsItsCopy([Values] bool wasReleased)
+    {
+        var archive = await MakeRewrittenAsync(wasReleased, [4, 5, 6]);
+        await archive.ArchiveAsync();
+        var before = archive.Store.Objects.ToDictionary();
+        archive.Volume.ReleaseByHand(10);
+        await archive.ArchiveAsync();
+        _ = await archive.RecallAsync(10);
+        await archive.ArchiveAsync();
+        Assert.That(archive.Volume.Read(10), Is.EqualTo(new byte[] { 4, 5, 6 }));
+        foreach (var (key, bytes) in before)
+            Assert.That(archive.Store.Objects[key], Is.SameAs(bytes), key);
+    }
+
+    [Test]
+    public async Task Recall_OfAVersionWithoutCopy_ReturnsNoOldData(
+        [Values] bool wasReleased, [Values(2, 3, 4, 9000)] int length)
+    {
+        var archive = await MakeRewrittenAsync(wasReleased, [.. Enumerable.Repeat((byte)7, length)]);
+        archive.Volume.ReleaseByHand(10);
+        Assert.That(await archive.RecallAsync(10), Is.Null);
+        await archive.ArchiveAsync();
+        Assert.That(archive.Volume.Read(10), Is.Null);
+        Assert.That(archive.Said, Has.Some.Contain("released by hand"));
+    }
+
+    private static async Task<SimulatedArchive> MakeRewrittenAsync(bool wasReleased, byte[] contents)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        if (wasReleased)
+        {
+            Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+            _ = await archive.RecallAsync(10);
+        }
+
+        archive.Volume.Write(10, "file", contents);
+        return archive;
+    }
+}
