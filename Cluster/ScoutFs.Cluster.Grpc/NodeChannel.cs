@@ -45,6 +45,9 @@ internal sealed class NodeChannel : IDisposable
                 ConnectCallback = (_, cancellationToken) => ConnectAsync(socketPath, cancellationToken),
             },
             DisposeHttpClient = true,
+
+            // The description of a file, with all its extended attributes, is one message.
+            MaxReceiveMessageSize = 64 << 20,
         });
         Calls = WithHeader(WithHeader(_channel.CreateCallInvoker(), FsidHeader, fsid), RidHeader, rid);
     }

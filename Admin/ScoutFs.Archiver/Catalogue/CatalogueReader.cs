@@ -18,9 +18,15 @@ internal static class CatalogueReader
     /// <summary>All records of parts, by inode number and seq, each once.</summary>
     /// <remarks>Of two states of an inode in one transaction the later comes last, as it holds.</remarks>
     /// <exception cref="StoreException">A part is damaged or gone.</exception>
+    public static IAsyncEnumerable<InodeRecord> ReadAsync(
+        IObjectStore store, IReadOnlyList<string> segments, CancellationToken cancellationToken) =>
+        ReadAsync(store, segments, skip: null, cancellationToken);
+
+    /// <summary>The same; damage is reported to <paramref name="skip"/>, if given, and the rest is read.</summary>
     public static async IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
+        Action<string>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var open = new List<IAsyncEnumerator<InodeRecord>>();
@@ -29,7 +35,8 @@ internal static class CatalogueReader
         {
             foreach (string segment in segments)
             {
-                open.Add(ReadOneAsync(store, segment, cancellationToken).GetAsyncEnumerator(cancellationToken));
+                open.Add(
+                    ReadOneAsync(store, segment, skip, cancellationToken).GetAsyncEnumerator(cancellationToken));
                 await AdvanceAsync(open[^1]);
             }
 
@@ -59,10 +66,11 @@ internal static class CatalogueReader
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
+        Action<string>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var ofOne = new List<InodeRecord>();
-        await foreach (var record in ReadAsync(store, segments, cancellationToken))
+        await foreach (var record in ReadAsync(store, segments, skip, cancellationToken))
         {
             if (ofOne.Count > 0 && ofOne[0].Ino != record.Ino)
             {
@@ -91,19 +99,33 @@ internal static class CatalogueReader
         (record.Ino, record.Seq, record.Time, record.Copy?.Version ?? 0);
 
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
-        IObjectStore store, string segment, [EnumeratorCancellation] CancellationToken cancellationToken)
+        IObjectStore store,
+        string segment,
+        Action<string>? skip,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Side by side they are read for long, and a service would close connections in which nothing moves.
         await using var part = await FetchAsync(store, segment, cancellationToken);
         using var lines = new StreamReader(new GZipStream(part, CompressionMode.Decompress), Encoding.UTF8);
-        while (true)
+        for (long number = 1; ; number++)
         {
             InodeRecord record;
             try
             {
                 if (await lines.ReadLineAsync(cancellationToken) is not { } line)
                     yield break;
-                record = JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord)!;
+                record = JsonSerializer.Deserialize(line, CatalogueJson.Default.InodeRecord)
+                    ?? throw new JsonException("The line is not a record.");
+            }
+            catch (JsonException exception) when (skip is not null)
+            {
+                skip($"Line {number} of {segment} in {store.Name} is damaged and skipped: {exception.Message}");
+                continue;
+            }
+            catch (InvalidDataException exception) when (skip is not null)
+            {
+                skip($"{segment} in {store.Name} is damaged and skipped from line {number} on: {exception.Message}");
+                yield break;
             }
             catch (Exception exception) when (exception is JsonException or InvalidDataException or IOException)
             {
@@ -120,12 +142,17 @@ internal static class CatalogueReader
     private static async Task<Stream> FetchAsync(
         IObjectStore store, string segment, CancellationToken cancellationToken)
     {
-        var file = new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), new FileStreamOptions
+        var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
             Access = FileAccess.ReadWrite,
             Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
-        });
+        };
+
+        // It has the names and attributes of all users' files.
+        if (!OperatingSystem.IsWindows())
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var file = new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);
         try
         {
             await using var stream = await store.OpenAsync(segment, 0, null, cancellationToken);

@@ -22,8 +22,10 @@ internal sealed record CopyRecord
     public required ulong Size { get; init; }
 
     /// <summary>Length of the object.</summary>
+    /// <remarks>0 for a file that is all hole. Always written, since older programs require it; they omit it.</remarks>
     [JsonPropertyName("bytes")]
-    public required ulong Bytes { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public ulong Bytes { get; init; }
 
     /// <summary>SHA-256 of the object, hexadecimal: what sha256sum prints.</summary>
     [JsonPropertyName("sha256")]

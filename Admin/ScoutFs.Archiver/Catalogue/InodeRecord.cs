@@ -14,7 +14,8 @@ internal sealed record InodeRecord
 
     /// <summary>Its meta_seq when it was read.</summary>
     [JsonPropertyName("seq")]
-    public required ulong Seq { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    public ulong Seq { get; init; }
 
     /// <summary>When it was read, in seconds since 1970, by the mover's clock.</summary>
     [JsonPropertyName("time")]

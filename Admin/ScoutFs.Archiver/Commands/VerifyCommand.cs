@@ -5,7 +5,9 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -42,7 +44,8 @@ internal static class VerifyCommand
             CultureInfo.InvariantCulture, $"{count} copies compared ({ByteText.Of(bytes)}), {faults} wrong");
         await ProgressLine.RunAsync(Describe, async say =>
         {
-            await foreach (var records in CatalogueReader.ReadInodesAsync(session.Store, parts, cancellationToken))
+            await foreach (var records in CatalogueReader.ReadInodesAsync(
+                session.Store, parts, Report, cancellationToken))
             {
                 if (records[^1].Copy is not { } copy)
                     continue;
@@ -51,10 +54,14 @@ internal static class VerifyCommand
                     : await contents.FindFaultAsync(copy, cancellationToken);
                 count++;
                 bytes += (long)copy.Bytes;
-                if (fault is null)
-                    continue;
+                if (fault is not null)
+                    Report($"{await session.Volume.NameAsync(records[^1].Ino, cancellationToken)}: {fault}");
+            }
+
+            void Report(string sentence)
+            {
                 faults++;
-                say($"Inode {records[^1].Ino}: {fault}");
+                say(NameText.Readable(sentence));
             }
         });
         Console.WriteLine(Describe());

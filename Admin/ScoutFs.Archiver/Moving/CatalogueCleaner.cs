@@ -87,7 +87,8 @@ internal sealed class CatalogueCleaner
         var writer = isDry ? null : new CatalogueWriter(_store, whole, 0);
         try
         {
-            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, cancellationToken))
+            // No record is skipped: the part that has it is deleted afterwards.
+            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, null, cancellationToken))
             {
                 result.CountInodes++;
                 progress?.Invoke(result.CountInodes);

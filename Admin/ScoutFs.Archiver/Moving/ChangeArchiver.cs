@@ -107,7 +107,7 @@ internal sealed class ChangeArchiver
     public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
         if (!shares.Contains(WorkShares.ShareOf(InodeState.RootIno))
-            || await _volume.DescribeAsync([InodeState.RootIno], cancellationToken) is not [var root])
+            || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);
         string digest = DigestOf(fsid, record);
@@ -128,11 +128,11 @@ internal sealed class ChangeArchiver
         if (failed.Count == 0)
             return;
         var now = new List<ChangedInode>();
-        foreach (var file in await _volume.DescribeAsync([.. failed], cancellationToken))
+        foreach (ulong ino in failed)
         {
             // Later changes come by themselves.
-            if (file.Inode.MetaSeq <= committedSeq)
-                now.Add(new ChangedInode(file.Inode.MetaSeq, file.Inode.Ino));
+            if (await FindSeqAsync(ino) is { } seq && seq <= committedSeq)
+                now.Add(new ChangedInode(seq, ino));
         }
 
         var still = new ChangePositions();
@@ -142,6 +142,18 @@ internal sealed class ChangeArchiver
 
         // Their tags are durable with this position, which is no further than the others.
         positions.Finish(0, [], durableAt);
+
+        async Task<ulong?> FindSeqAsync(ulong ino)
+        {
+            try
+            {
+                return (await _volume.FindInodeAsync(ino, cancellationToken))?.MetaSeq;
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            {
+                return positions.ListFailed()[ino];
+            }
+        }
     }
 
     /// <summary>What would be done with an inode.</summary>
@@ -192,7 +204,7 @@ internal sealed class ChangeArchiver
         var seqs = new Dictionary<ulong, ulong>(batch.Count);
         foreach (var change in batch)
             seqs[change.Ino] = change.Seq;
-        var files = await _volume.DescribeAsync(seqs.Keys, cancellation);
+        var files = await _volume.DescribeEachAsync(seqs.Keys, FailAsync, cancellation);
 
         // A later change has a place of its own. Two records of one seq could not be told apart.
         var unchanged = files.Where(file => file.Inode.MetaSeq <= seqs[file.Inode.Ino]);
@@ -217,7 +229,7 @@ internal sealed class ChangeArchiver
             catch (Exception exception) when (exception is DamagedCopyException
                 or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsMissing: true })
             {
-                Fail(file.Inode.Ino, exception);
+                await FailAsync(file.Inode.Ino, exception);
             }
         });
         await AddDirectoriesAsync(records, cancellation);
@@ -230,7 +242,7 @@ internal sealed class ChangeArchiver
             if (exception.Fault == VolumeFault.Lost)
                 throw exception;
             if (exception.Fault == VolumeFault.Refused)
-                Fail(ino, exception);
+                await FailAsync(ino, exception);
         }
 
         // Its seq is that of the transaction which is open after all tags were written.
@@ -238,12 +250,20 @@ internal sealed class ChangeArchiver
         return last?.MetaSeq ?? (await _volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
 
         // One file does not keep the others waiting.
-        void Fail(ulong ino, Exception exception)
+        async Task FailAsync(ulong ino, Exception exception)
         {
             positions.Fail(ino, seqs[ino]);
-            _report.Say($"Inode {ino}: {exception.Message} It is tried again later.");
+            await ReportAsync(ino, exception, cancellation);
         }
     }
+
+    private async Task ReportAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
+        _report.Say($"{await _volume.NameAsync(ino, cancellationToken)}: {exception.Message} It is tried again later.");
+
+    private Task<IReadOnlyList<InodeDescription>> DescribeDirectoriesAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) =>
+        _volume.DescribeEachAsync(
+            inos, (ino, exception) => ReportAsync(ino, exception, cancellationToken), cancellationToken);
 
     private async Task RecordAsync(ulong fsid, List<InodeRecord> records, CancellationToken cancellationToken)
     {
@@ -266,7 +286,7 @@ internal sealed class ChangeArchiver
         var links = records.SelectMany(record => record.Links);
         while (links.Select(link => link.Directory).Where(_directories.Add).ToList() is { Count: > 0 } above)
         {
-            var found = await _volume.DescribeAsync(above, cancellationToken);
+            var found = await DescribeDirectoriesAsync(above, cancellationToken);
             foreach (var directory in found)
                 records.Add(await DescribeAsync(directory, null, cancellationToken));
             links = found.SelectMany(directory => directory.Links);

@@ -156,7 +156,7 @@ internal sealed class SpaceReleaser
     private async Task<(int Count, ulong Blocks)> ReleaseAsync(
         IReadOnlyCollection<IndexedFile> files, CancellationToken cancellationToken)
     {
-        var found = (await _volume.DescribeAsync([.. files.Select(file => file.Ino)], cancellationToken))
+        var found = (await _volume.DescribeEachAsync([.. files.Select(file => file.Ino)], SayAsync, cancellationToken))
             .ToDictionary(file => file.Inode.Ino);
         var releases = new Dictionary<ulong, FileRelease>();
         foreach (var file in files)
@@ -174,7 +174,7 @@ internal sealed class SpaceReleaser
 
             // One file does not keep the others from being released.
             if (exception.Fault == VolumeFault.Refused)
-                _report.Say($"Inode {ino} cannot be released: {exception.Message}");
+                await SayAsync(ino, exception);
         }
 
         ulong blocks = 0;
@@ -185,6 +185,9 @@ internal sealed class SpaceReleaser
         }
 
         return (releases.Count, blocks);
+
+        async Task SayAsync(ulong ino, Exception exception) =>
+            _report.Say($"{await _volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
     }
 
     private async Task<FileRelease?> PlanAsync(

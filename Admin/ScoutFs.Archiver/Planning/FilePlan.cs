@@ -61,8 +61,9 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         if (inode.Size < settings.MinSize)
             return string.Create(
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");
-        var since = DateTimeOffset.FromUnixTimeSeconds(tag.Used);
-        return since + settings.MinAge > now
+
+        // In seconds: users can set times that DateTimeOffset cannot hold.
+        return tag.Used > (now - settings.MinAge).ToUnixTimeSeconds()
             ? string.Create(
                 CultureInfo.InvariantCulture,
                 $"It was changed or recalled less than {settings.MinAge.TotalHours:0} hours ago (release.minAgeHours).")

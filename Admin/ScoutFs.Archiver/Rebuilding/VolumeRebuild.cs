@@ -64,7 +64,8 @@ internal sealed class VolumeRebuild
     public async Task RunAsync(ulong fsid, long time, int countParallel, CancellationToken cancellationToken)
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
-        await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, cancellationToken))
+        var damage = new HashSet<string>(StringComparer.Ordinal);
+        await foreach (var records in ReadAsync())
         {
             if (InodeHistory.At(records, time) is not { } record)
                 continue;
@@ -75,7 +76,7 @@ internal sealed class VolumeRebuild
 
         if (_names.AnyContested)
         {
-            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, cancellationToken))
+            await foreach (var records in ReadAsync())
             {
                 if (InodeHistory.At(records, time) is { } record)
                     _names.Claim(record);
@@ -90,7 +91,7 @@ internal sealed class VolumeRebuild
             CancellationToken = cancellationToken,
         };
         await Parallel.ForEachAsync(
-            CatalogueReader.ReadInodesAsync(_store, parts, cancellationToken), options, async (records, cancellation) =>
+            ReadAsync(), options, async (records, cancellation) =>
             {
                 // A file without names was open when it was deleted.
                 if (InodeHistory.At(records, time) is { Links.Count: > 0 } record && !IsDirectory(record))
@@ -100,6 +101,18 @@ internal sealed class VolumeRebuild
         {
             cancellationToken.ThrowIfCancellationRequested();
             await DescribeDirectoryAsync(directory, cancellationToken);
+        }
+
+        IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
+            CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
+
+        // The catalogue is read several times.
+        void Skip(string sentence)
+        {
+            if (!damage.Add(sentence))
+                return;
+            Result.Fail();
+            _say(sentence);
         }
     }
 

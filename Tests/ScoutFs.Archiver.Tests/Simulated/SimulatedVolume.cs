@@ -48,6 +48,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Programs that wait, given out by <see cref="WatchWaitingAsync"/>.</summary>
     public List<WaitingProgram> Waiting { get; } = [];
 
+    /// <summary>An inode that fails every <see cref="DescribeAsync"/> that includes it.</summary>
+    public ulong Oversized { get; set; }
+
     public List<ulong> FailedWaits { get; } = [];
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
@@ -278,6 +281,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
+        if (inos.Contains(Oversized))
+            throw new VolumeCallException(VolumeFault.Refused, "The message is too large.");
         var found = new List<InodeDescription>();
         foreach (ulong ino in inos)
         {

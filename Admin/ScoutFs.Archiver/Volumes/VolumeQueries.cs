@@ -1,0 +1,59 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Archiver.Volumes;
+
+/// <summary>Queries of a volume that one unreadable inode does not fail.</summary>
+internal static class VolumeQueries
+{
+    /// <summary>Describes inodes. Those that the volume refuses to describe go to <paramref name="fail"/>.</summary>
+    public static async Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
+        this IArchiveVolume volume,
+        IReadOnlyCollection<ulong> inos,
+        Func<ulong, Exception, Task> fail,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await volume.DescribeAsync(inos, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+        {
+            // The failure of a batch does not say which inode caused it.
+        }
+
+        var found = new List<InodeDescription>(inos.Count);
+        foreach (ulong ino in inos)
+        {
+            try
+            {
+                found.AddRange(await volume.DescribeAsync([ino], cancellationToken));
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            {
+                await fail(ino, exception);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>An inode for a message: its number, and a path if it has one.</summary>
+    public static async Task<string> NameAsync(
+        this IArchiveVolume volume, ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await volume.ListPathsAsync(ino, cancellationToken) is [var path, ..])
+                return $"Inode {ino} ({path})";
+        }
+        catch (VolumeCallException)
+        {
+            // The number is enough to report the original failure.
+        }
+
+        return $"Inode {ino}";
+    }
+}

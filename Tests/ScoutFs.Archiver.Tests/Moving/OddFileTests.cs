@@ -1,0 +1,76 @@
+using System.Collections.Generic;
+using System.IO;
+using System.IO.Compression;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Moving;
+
+/// <summary>One odd file or record never harms another.</summary>
+internal sealed class OddFileTests
+{
+    [Test]
+    public async Task Record_OfAHoleWithoutItsLength_IsReadAndWrittenWithIt()
+    {
+        using var store = await MakeCatalogueAsync(
+            """{"ino":2,"seq":1,"time":1,"copy":{"key":"k","version":1,"size":9,"sha256":"","mapped":true}}""");
+        var record = await CatalogueReader.ReadAsync(store, ["part"], CancellationToken.None).SingleAsync();
+        byte[] written = new FileTag { Copy = record.Copy }.ToBytes();
+        Assert.That(Encoding.UTF8.GetString(written), Does.Contain("\"bytes\":0"));
+    }
+
+    [Test]
+    public async Task Record_ThatIsDamaged_CostsOnlyItself([Values("{\"ino\":", "null", "{}")] string line)
+    {
+        using var store = await MakeCatalogueAsync(
+            """{"ino":2,"seq":1,"time":1}""", line, """{"ino":4,"seq":1,"time":1}""");
+        var said = new List<string>();
+        var records = await CatalogueReader.ReadAsync(store, ["part"], said.Add, CancellationToken.None).ToListAsync();
+        Assert.That(records.Select(record => record.Ino), Is.EqualTo([2UL, 4UL]));
+        Assert.That(said.Single(), Does.StartWith("Line 2 of part"));
+        _ = await Assert.ThrowsAsync<StoreException>(
+            async () => await CatalogueReader.ReadAsync(store, ["part"], CancellationToken.None).ToListAsync());
+    }
+
+    [Test]
+    public async Task File_ThatCannotBeDescribed_IsNamedWhileOthersGoOn([Values] bool isArchived)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "odd", [1]);
+        archive.Volume.Write(11, "other", [2]);
+        if (isArchived)
+            await archive.ArchiveAsync();
+        archive.Volume.Oversized = 10;
+        await archive.ArchiveAsync();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        Assert.That(archive.Said, Has.Some.Contain("Inode 10 (odd)"));
+        Assert.That(archive.Positions.ListFailed().Keys, Is.EqualTo([10UL]));
+    }
+
+    [Test]
+    public async Task File_FromBeforeTheYearOne_IsReleased()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "old", [1], mtime: -70_000_000_000);
+        await archive.ArchiveAsync();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    private static async Task<SimulatedStore> MakeCatalogueAsync(params string[] lines)
+    {
+        using var bytes = new MemoryStream();
+        await using (var gzip = new GZipStream(bytes, CompressionLevel.Fastest, leaveOpen: true))
+            await gzip.WriteAsync(Encoding.UTF8.GetBytes(string.Join('\n', lines)));
+        var store = new SimulatedStore();
+        await using var writer = store.Create("part", 0);
+        await writer.WriteAsync(bytes.ToArray(), CancellationToken.None);
+        await writer.CompleteAsync(CancellationToken.None);
+        return store;
+    }
+}
