@@ -97,12 +97,12 @@ internal sealed class ContentsArchive
     {
         try
         {
+            // Piece by piece, as a recall does: that checks the checksums of the map, too.
+            var pieces = await ReadMapAsync(copy, cancellationToken);
             await using var stream = await _store.OpenAsync(copy.Key, 0, null, cancellationToken);
-            string found = Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, cancellationToken));
-            if (found != copy.Sha256)
-                return $"{copy.Key} in {_store.Name} has other contents than were copied.";
-            _ = await ReadMapAsync(copy, cancellationToken);
-            return null;
+            return await IsIntactAsync(stream, copy, pieces, cancellationToken)
+                ? null
+                : $"{copy.Key} in {_store.Name} has other contents than were copied.";
         }
         catch (DamagedCopyException exception)
         {
@@ -121,7 +121,7 @@ internal sealed class ContentsArchive
     /// <summary>Returns when all copies that were made before are there after a loss of power, too.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => _store.FlushAsync(cancellationToken);
 
-    /// <summary>Whether a copy is there in its length: cheap, and done before each release.</summary>
+    /// <summary>Whether a copy is there in its length: cheap, but no proof.</summary>
     public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
         && (!copy.IsMapped || await _store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
@@ -184,6 +184,32 @@ internal sealed class ContentsArchive
     }
 
     private static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    private static async Task<bool> IsIntactAsync(
+        Stream stream, CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, CancellationToken cancellationToken)
+    {
+        using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(copy.Bytes, 1, ContentsPiece.MaxBytes));
+        try
+        {
+            foreach (var piece in pieces)
+            {
+                var bytes = buffer.AsMemory(0, (int)Math.Min(piece.Length, (ulong)buffer.Length));
+                int count = await stream.ReadAtLeastAsync(
+                    bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
+                if (count < bytes.Length || (copy.IsMapped && HashOf(bytes.Span) != piece.Sha256))
+                    return false;
+                whole.AppendData(bytes.Span);
+            }
+
+            return await stream.ReadAsync(buffer.AsMemory(0, 1), cancellationToken) == 0
+                && Convert.ToHexStringLower(whole.GetHashAndReset()) == copy.Sha256;
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
 
     // Parts that have contents, cut at multiples of the greatest piece.
     private async Task<IReadOnlyList<FileExtent>> PlanAsync(InodeState inode, CancellationToken cancellationToken)

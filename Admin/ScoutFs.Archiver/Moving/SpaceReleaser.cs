@@ -13,7 +13,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Moving;
 
 /// <summary>Frees space of files that have a copy, when the volume is filling up. One caller.</summary>
-/// <remarks>A file is released when its copy is in the store, in its length, at that moment, and is of the contents
+/// <remarks>A file is released when its copy has just been read with the right checksum, and is of the contents
 /// that the file has: the release names their data_version, so that a change of the last instant refuses it.</remarks>
 internal sealed class SpaceReleaser
 {
@@ -206,9 +206,9 @@ internal sealed class SpaceReleaser
 
             if (FilePlan.WhyNotRelease(inode, tag, _settings, _time.GetUtcNow()) is not null)
                 return null;
-            if (await _contents.IsThereAsync(tag!.Copy!, cancellationToken))
+            if (await _contents.FindFaultAsync(tag!.Copy!, cancellationToken) is not { } fault)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute);
-            await CopyAgainAsync(inode, tag, attribute, cancellationToken);
+            await CopyAgainAsync(inode, tag, attribute, fault, cancellationToken);
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
@@ -223,9 +223,9 @@ internal sealed class SpaceReleaser
     }
 
     private async Task CopyAgainAsync(
-        InodeState inode, FileTag tag, string attribute, CancellationToken cancellationToken)
+        InodeState inode, FileTag tag, string attribute, string fault, CancellationToken cancellationToken)
     {
-        string lost = $"The archive has lost {tag.Copy!.Key}, the copy of inode {inode.Ino}.";
+        string lost = $"{await _volume.NameAsync(inode.Ino, cancellationToken)} has no good copy: {fault}";
         if (inode.OfflineBlocks > 0)
         {
             _report.Say($"{lost} Parts of the file were there alone. What is on the volume stays there.");

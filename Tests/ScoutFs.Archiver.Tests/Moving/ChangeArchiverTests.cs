@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
@@ -142,6 +143,23 @@ internal sealed class ChangeArchiverTests
         Assert.That(archive.Said, Has.Some.Contain(key));
         Assert.That(archive.Store.Objects, Does.ContainKey(key), "It was copied again");
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Release_WithADamagedCopyOrMap_CopiesAgainFirst([Values] bool isMap)
+    {
+        var archive = new SimulatedArchive();
+        byte[] contents = Bytes(5, isMap ? ContentsPiece.MaxBytes + 1 : 100);
+        archive.Volume.Write(10, "file", contents);
+        await archive.ArchiveAsync();
+
+        // The last digit of a checksum in the map, or a byte of the data.
+        archive.Store.Objects[KeysOfContents(archive)[^1]][^2] ^= 1;
+        Assert.That(await archive.ReleaseAsync(), Is.Zero);
+        Assert.That(archive.Said, Has.Some.Contain("Inode 10 (file) has no good copy"));
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        _ = await archive.RecallAsync(10);
+        Assert.That(archive.Volume.Read(10).AsSpan().SequenceEqual(contents));
     }
 
     [Test]
