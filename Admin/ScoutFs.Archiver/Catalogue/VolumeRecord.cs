@@ -54,7 +54,7 @@ internal sealed record VolumeRecord
     public static async Task AddHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
     {
-        await using (var writer = store.Create($"{ArchiveKeys.Heirs(fsid)}{heir:x16}", 0))
+        await using (var writer = store.Create(KeyOfHeir(fsid, heir), 0))
         {
             await writer.WriteAsync("Its files are in copies of this volume.\n"u8.ToArray(), cancellationToken);
             await writer.CompleteAsync(cancellationToken);
@@ -62,6 +62,11 @@ internal sealed record VolumeRecord
 
         await store.FlushAsync(cancellationToken);
     }
+
+    /// <summary>Whether a certain volume was rebuilt from the copies of another one.</summary>
+    public static async Task<bool> IsHeirAsync(
+        IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken) =>
+        await store.FindLengthAsync(KeyOfHeir(fsid, heir), cancellationToken) is not null;
 
     /// <summary>Whether another volume was rebuilt from the copies of this one.</summary>
     public static async Task<bool> HasHeirsAsync(
@@ -79,4 +84,6 @@ internal sealed record VolumeRecord
         await writer.WriteAsync(bytes, cancellationToken);
         await writer.CompleteAsync(cancellationToken);
     }
+
+    private static string KeyOfHeir(ulong fsid, ulong heir) => $"{ArchiveKeys.Heirs(fsid)}{heir:x16}";
 }

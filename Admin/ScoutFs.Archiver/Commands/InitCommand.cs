@@ -78,7 +78,10 @@ internal static class InitCommand
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
-            using var opened = ArchiverConfiguration.Read(file).Store.Open();
+            var settings = ArchiverConfiguration.Read(file);
+            if (settings.Store.Bucket is null)
+                await PlaceChecks.RequireOffVolumeAsync(settings.Store.Directory, settings.Volume, cancellationToken);
+            using var opened = settings.Store.Open();
             (opened as DirectoryStore)?.Protect();
             bool isBegun = await StoreMark.MakeAsync(opened, cancellationToken);
             string what = isBegun ? "Began an archive in" : "There is an archive in";

@@ -55,6 +55,8 @@ internal static class RebuildCommand
         ulong number = await session.FindNumberAsync(cancellationToken);
         var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
         ulong fsid = Choose(volumes, number, lost);
+        await PlaceChecks.RequireRebuildTargetAsync(
+            session.Volume.MountPoint, session.Store, fsid, number, cancellationToken);
         await VolumeRecord.AddHeirAsync(session.Store, fsid, number, cancellationToken);
         VolumeRebuild? rebuild = null;
         await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async say =>

@@ -1,0 +1,54 @@
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Client;
+using ScoutFs.Service;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary>Refuses places for an archive or a rebuild that would cost data.</summary>
+internal static class PlaceChecks
+{
+    /// <summary>Refuses a store directory on the archived volume, through any of its mounts.</summary>
+    public static async Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken)
+    {
+        string relative = Path.GetRelativePath(volume, store);
+        bool isBelow = !Path.IsPathRooted(relative) && relative.Split(Path.DirectorySeparatorChar)[0] != "..";
+        if (isBelow || (await FindFsidAsync(store, cancellationToken) is { } fsid
+            && fsid == await FindFsidAsync(volume, cancellationToken)))
+        {
+            throw new NodeException(
+                $"The archive {store} is on the volume {volume}, and would be lost with it. Choose a directory on "
+                + "another disk, outside the volume.",
+                ExitCodes.Usage);
+        }
+    }
+
+    /// <summary>Refuses a volume that has files, unless an earlier rebuild from the same volume made them.</summary>
+    public static async Task RequireRebuildTargetAsync(
+        string mountPoint, IObjectStore store, ulong lost, ulong target, CancellationToken cancellationToken)
+    {
+        if (Directory.EnumerateFileSystemEntries(mountPoint).Any()
+            && !await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken))
+        {
+            throw new NodeException(
+                $"The volume at {mountPoint} is not empty. Nothing was changed. Rebuild into a new volume.");
+        }
+    }
+
+    private static async Task<ulong?> FindFsidAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var volume = await ScoutFsVolume.OpenAsync(path, cancellationToken);
+            return volume.Fsid;
+        }
+        catch (ScoutFsException exception) when (exception.Error == ScoutFsError.NotMounted)
+        {
+            return null;
+        }
+    }
+}
