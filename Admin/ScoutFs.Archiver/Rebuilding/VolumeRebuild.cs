@@ -183,6 +183,8 @@ internal sealed class VolumeRebuild
             var tag = await _volume.FindTagAsync(ino, cancellationToken);
             if (tag is not null && tag.Copy?.Key == record.Copy?.Key)
             {
+                if (record.IsRetained && await _volume.FindInodeAsync(ino, cancellationToken) is { IsRetained: false })
+                    await _volume.RetainAsync(ino, cancellationToken);
                 Result.Find();
                 return;
             }
@@ -212,6 +214,12 @@ internal sealed class VolumeRebuild
             _nodes.Link(directory, name, otherDirectory, otherName);
         }
 
+        // A new owner takes capabilities of a program away.
+        _nodes.Own(directory, name, record);
+        await SetXattrsAsync(ino, record, cancellationToken);
+        _nodes.Describe(directory, name, record);
+
+        // The tag marks the file as done, so only retention comes after it.
         if (isFile)
         {
             var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds };
@@ -220,10 +228,6 @@ internal sealed class VolumeRebuild
                 throw fault;
         }
 
-        // A new owner takes capabilities of a program away.
-        _nodes.Own(directory, name, record);
-        await SetXattrsAsync(ino, record, cancellationToken);
-        _nodes.Describe(directory, name, record);
         if (record.IsRetained)
             await _volume.RetainAsync(ino, cancellationToken);
         Result.Make(record.Copy?.Size ?? 0);
