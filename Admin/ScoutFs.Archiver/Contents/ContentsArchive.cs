@@ -121,6 +121,10 @@ internal sealed class ContentsArchive
     /// <summary>Returns when all copies that were made before are there after a loss of power, too.</summary>
     public Task FlushAsync(CancellationToken cancellationToken) => _store.FlushAsync(cancellationToken);
 
+    /// <summary>Fails while the store is unavailable: its responses then say nothing about copies.</summary>
+    public Task RequireStoreAsync(CancellationToken cancellationToken) =>
+        _store.RequireAvailableAsync(cancellationToken);
+
     /// <summary>Whether a copy is there in its length: cheap, but no proof.</summary>
     public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes

@@ -36,6 +36,7 @@ internal sealed class ContentsRecall
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
         ulong recalled = 0;
+        bool wasDamaged = false;
         for (int tries = 1; ; tries++)
         {
             try
@@ -50,6 +51,14 @@ internal sealed class ContentsRecall
                     return recalled;
                 recalled += await StageAsync(inode, copy, missing, cancellationToken);
                 return recalled;
+            }
+            catch (DamagedCopyException)
+            {
+                // A gateway's web page has the wrong checksum, too. Only a second read of a working store is proof.
+                await _archive.RequireStoreAsync(cancellationToken);
+                if (wasDamaged)
+                    throw;
+                wasDamaged = true;
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
             {

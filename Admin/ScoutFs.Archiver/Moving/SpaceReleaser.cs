@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
@@ -213,6 +214,11 @@ internal sealed class SpaceReleaser
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
+            return null;
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            _report.Say($"Inode {file.Ino} is not released: {exception.Message}");
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)

@@ -153,6 +153,9 @@ internal sealed class DirectoryStore : IObjectStore
     }
 
     /// <inheritdoc/>
+    public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.Run(RequireMark, cancellationToken);
+
+    /// <inheritdoc/>
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.Run(
         () =>
         {

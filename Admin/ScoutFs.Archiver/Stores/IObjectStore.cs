@@ -35,6 +35,9 @@ internal interface IObjectStore : IDisposable
     /// <summary>Deletes an object, if there is one.</summary>
     Task DeleteAsync(string key, CancellationToken cancellationToken);
 
+    /// <summary>Fails unless it is the archive that answers, and not a gateway or an empty mount point.</summary>
+    Task RequireAvailableAsync(CancellationToken cancellationToken);
+
     /// <summary>Removes what is left of objects that were begun before a time and never completed.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);
 

@@ -1,15 +1,18 @@
 using System;
 using System.Collections.Generic;
+using System.Diagnostics.CodeAnalysis;
 using System.IO;
 using System.Linq;
 using System.Net;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
+using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Stores;
 
@@ -23,8 +26,15 @@ internal sealed class S3Store : IObjectStore
     // S3 allows 10,000; some room for files that grow while they are read.
     private const int MostParts = 9000;
 
+    // Each includes the retries of the SDK.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
+
     private readonly AmazonS3Client _client;
     private readonly S3Place _place;
+
+    // The archive's mark was found here. Without it from then on, no object counts as missing.
+    private volatile bool _isArchive;
 
     /// <summary>Connects with the first call.</summary>
     public S3Store(S3Place place, AWSCredentials credentials)
@@ -60,6 +70,9 @@ internal sealed class S3Store : IObjectStore
     /// <inheritdoc/>
     public string Name => $"s3://{_place.Bucket}/{_place.Prefix}";
 
+    /// <summary>How long a download may be silent before the rest is requested again.</summary>
+    public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(20);
+
     /// <inheritdoc/>
     public IObjectWriter Create(string key, long expectedBytes)
     {
@@ -69,33 +82,51 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken) =>
-        CallAsync<Stream>("read", key, async () =>
+    public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
+    {
+        if (length == 0)
+            return Stream.Null;
+        var range = offset > 0 || length is not null
+            ? new ByteRange(offset, length is { } limit ? offset + limit - 1 : long.MaxValue)
+            : null;
+        var first = await GetAsync(key, range, null, cancellationToken);
+        if (key == StoreMark.Key)
+            _isArchive = true;
+        return new ResumingStream(first.ResponseStream, ResumeAsync, $"{key} in {Name}", StallTimeout);
+
+        async Task<Stream> ResumeAsync(long done, CancellationToken cancellation)
         {
-            if (length == 0)
-                return Stream.Null;
-            var request = new GetObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
-            if (offset > 0 || length is not null)
-                request.ByteRange = new ByteRange(offset, length is { } limit ? offset + limit - 1 : long.MaxValue);
-            return (await _client.GetObjectAsync(request, cancellationToken)).ResponseStream;
-        });
+            long last = first.ContentLength > 0 ? offset + first.ContentLength - 1 : range?.End ?? long.MaxValue;
+            return (await GetAsync(key, new ByteRange(offset + done, last), first.ETag, cancellation)).ResponseStream;
+        }
+    }
 
     /// <inheritdoc/>
-    public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken) =>
-        CallAsync<long?>("find", key, async () =>
+    public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
+    {
+        var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
+        try
         {
-            try
-            {
-                var answer = await _client.GetObjectMetadataAsync(
-                    new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key },
-                    cancellationToken);
-                return answer.ContentLength;
-            }
-            catch (AmazonS3Exception exception) when (IsMissing(exception))
-            {
-                return null;
-            }
-        });
+            var answer = await CallAsync(
+                "find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken);
+            return answer.ContentLength;
+        }
+        catch (StoreException exception)
+            when (exception.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound })
+        {
+            // A response to HEAD has no error code, so a gateway's 404 looks the same. One to GET has.
+        }
+
+        try
+        {
+            using var answer = await GetAsync(key, null, null, cancellationToken);
+            return answer.ContentLength;
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            return null;
+        }
+    }
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredObject> ListAsync(
@@ -105,7 +136,11 @@ internal sealed class S3Store : IObjectStore
         do
         {
             var answer = await CallAsync(
-                "list", folder, () => _client.ListObjectsV2Async(request, cancellationToken));
+                "list", folder, end => _client.ListObjectsV2Async(request, end), cancellationToken);
+
+            // The SDK takes any well-formed web page for an empty list.
+            if (answer.IsTruncated is null && answer.S3Objects is null or [])
+                await RequireAvailableAsync(cancellationToken);
             foreach (var found in answer.S3Objects ?? [])
                 yield return new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0);
             request.ContinuationToken = answer.NextContinuationToken;
@@ -114,31 +149,83 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
-    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
-        CallAsync("delete", key, () => _client.DeleteObjectAsync(
-            new DeleteObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key }, cancellationToken));
+    public Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        var request = new DeleteObjectRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
+        return CallAsync("delete", key, end => _client.DeleteObjectAsync(request, end), cancellationToken);
+    }
 
     /// <inheritdoc/>
     public Task FlushAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
+    public async Task RequireAvailableAsync(CancellationToken cancellationToken)
+    {
+        if (!_isArchive)
+            return;
+        try
+        {
+            _ = await StoreMark.ReadAsync(this, cancellationToken);
+        }
+        catch (StoreException exception)
+        {
+            throw new StoreException($"The archive {Name} is unavailable: {exception.Message}", inner: exception);
+        }
+    }
+
+    /// <inheritdoc/>
     public async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken)
     {
         var request = new ListMultipartUploadsRequest { BucketName = _place.Bucket, Prefix = _place.Prefix };
-        var answer = await CallAsync(
-            "list", "unfinished uploads", () => _client.ListMultipartUploadsAsync(request, cancellationToken));
-        foreach (var upload in answer.MultipartUploads ?? [])
+        while (true)
         {
-            var begun = upload.Initiated ?? await FindFirstPartAsync(upload, cancellationToken);
-            if (begun?.ToUniversalTime() < before)
-                _ = await AbortAsync(upload.Key, upload.UploadId, cancellationToken);
+            var answer = await CallAsync(
+                "list", "uploads", end => _client.ListMultipartUploadsAsync(request, end), cancellationToken);
+            foreach (var upload in (answer.MultipartUploads ?? []).Where(IsOwn))
+            {
+                var begun = upload.Initiated ?? await FindFirstPartAsync(upload, cancellationToken);
+                if (begun?.ToUniversalTime() < before)
+                    _ = await AbortAsync(upload.Key, upload.UploadId, cancellationToken);
+            }
+
+            var next = (answer.NextKeyMarker, answer.NextUploadIdMarker);
+            if (answer.IsTruncated != true || next == (request.KeyMarker, request.UploadIdMarker))
+                return;
+            (request.KeyMarker, request.UploadIdMarker) = next;
         }
+
+        // Other programs may share the bucket. Only contents and the catalogue are large enough for parts.
+        bool IsOwn(MultipartUpload upload) => upload.Key.StartsWith(_place.Prefix, StringComparison.Ordinal)
+            && ArchiveKeys.FsidOf(upload.Key[_place.Prefix.Length..]) is not null;
     }
 
     /// <inheritdoc/>
     public void Dispose() => _client.Dispose();
 
-    private static bool IsMissing(AmazonS3Exception exception) => exception.StatusCode == HttpStatusCode.NotFound;
+    private async Task<GetObjectResponse> GetAsync(
+        string key, ByteRange? range, string? etag, CancellationToken cancellationToken)
+    {
+        var request = new GetObjectRequest
+        {
+            BucketName = _place.Bucket,
+            Key = _place.Prefix + key,
+            ByteRange = range,
+            EtagToMatch = etag,
+        };
+        try
+        {
+            var answer = await CallAsync("read", key, end => _client.GetObjectAsync(request, end), cancellationToken);
+            if (range is not { Start: > 0 } || answer.HttpStatusCode == HttpStatusCode.PartialContent)
+                return answer;
+            answer.Dispose();
+            throw new StoreException($"Cannot read {key} in {Name}: the response is not the requested range.");
+        }
+        catch (StoreException exception) when (exception.IsMissing && key != StoreMark.Key)
+        {
+            await RequireAvailableAsync(cancellationToken);
+            throw;
+        }
+    }
 
     // Some services do not say when an object was begun.
     private async Task<DateTime?> FindFirstPartAsync(MultipartUpload upload, CancellationToken cancellationToken)
@@ -150,21 +237,46 @@ internal sealed class S3Store : IObjectStore
             UploadId = upload.UploadId,
         };
         var answer = await CallAsync(
-            "list parts of", upload.Key, () => _client.ListPartsAsync(request, cancellationToken));
+            "list parts of", upload.Key, end => _client.ListPartsAsync(request, end), cancellationToken);
         return (answer.Parts ?? []).Select(part => part.LastModified).Min();
     }
 
     private Task<AbortMultipartUploadResponse> AbortAsync(
-        string key, string uploadId, CancellationToken cancellationToken) =>
-        CallAsync("drop parts of", key, () => _client.AbortMultipartUploadAsync(
-            new AbortMultipartUploadRequest { BucketName = _place.Bucket, Key = key, UploadId = uploadId },
-            cancellationToken));
-
-    private async Task<T> CallAsync<T>(string action, string key, Func<Task<T>> call)
+        string key, string uploadId, CancellationToken cancellationToken)
     {
+        var request = new AbortMultipartUploadRequest { BucketName = _place.Bucket, Key = key, UploadId = uploadId };
+        return CallAsync(
+            "drop parts of", key, end => _client.AbortMultipartUploadAsync(request, end), cancellationToken);
+    }
+
+    // S3 acknowledges an upload without a body. A gateway's page with status 200 has stored nothing.
+    private async Task<T> UploadAsync<T>(
+        string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+        where T : AmazonWebServiceResponse
+    {
+        var answer = await CallAsync("write", key, call, UploadTimeout, cancellationToken);
+        return answer.ContentLength <= 0
+            ? answer
+            : throw new StoreException($"Cannot write {key} in {Name}: the response is not from an S3 service.");
+    }
+
+    private Task<T> CallAsync<T>(
+        string action, string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken) =>
+        CallAsync(action, key, call, RequestTimeout, cancellationToken);
+
+    private async Task<T> CallAsync<T>(
+        string action,
+        string key,
+        Func<CancellationToken, Task<T>> call,
+        TimeSpan timeout,
+        CancellationToken cancellationToken)
+    {
+        // The SDK's own timeout ends with the headers, and it reads some bodies without the token.
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        end.CancelAfter(timeout);
         try
         {
-            return await call();
+            return await call(end.Token).WaitAsync(end.Token);
         }
         catch (AmazonS3Exception exception)
         {
@@ -173,17 +285,24 @@ internal sealed class S3Store : IObjectStore
                 "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
                 "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "it does not accept the keys",
                 "AccessDenied" => "these keys may not do that",
+                "InvalidObjectState" => "it is in a cold storage class; restore it with the tools of the service",
                 _ => exception.Message,
             };
-            throw new StoreException($"Cannot {action} {key} in {Name}: {reason}.", IsMissing(exception), exception);
+            string code = exception.ErrorCode ?? exception.StatusCode.ToString();
+            throw new StoreException(
+                $"Cannot {action} {key} in {Name}: {reason} ({code}).", code == "NoSuchKey", exception)
+            {
+                IsCold = code == "InvalidObjectState",
+            };
         }
-        catch (Exception exception) when (exception is AmazonClientException or IOException
-            or System.Net.Http.HttpRequestException or TimeoutException)
+        catch (Exception exception) when (exception is not OutOfMemoryException)
         {
+            // The SDK passes on whatever its parsers throw at a response that is not from S3.
+            cancellationToken.ThrowIfCancellationRequested();
             string place = _place.Endpoint?.ToString() ?? $"Amazon S3 in {_place.Region}";
             throw new StoreException(
                 $"Cannot {action} {key} in {Name}: {place} does not answer as it should: "
-                + exception.GetBaseException().Message,
+                + (end.IsCancellationRequested ? "The request timed out." : exception.GetBaseException().Message),
                 inner: exception);
         }
     }
@@ -224,29 +343,34 @@ internal sealed class S3Store : IObjectStore
             if (_uploadId is null)
             {
                 _part.Position = 0;
-                _ = await _store.CallAsync("write", _key, () => _store._client.PutObjectAsync(
-                    new PutObjectRequest
-                    {
-                        BucketName = bucket,
-                        Key = key,
-                        InputStream = _part,
-                        AutoCloseStream = false,
-                        ContentType = "application/octet-stream",
-                    },
-                    cancellationToken));
+                var whole = new PutObjectRequest
+                {
+                    BucketName = bucket,
+                    Key = key,
+                    InputStream = _part,
+                    AutoCloseStream = false,
+                    ContentType = "application/octet-stream",
+                    MD5Digest = DigestOfPart(),
+                    UseChunkEncoding = false,
+                };
+                _ = await _store.UploadAsync(_key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
                 return;
             }
 
             await SendPartAsync(cancellationToken);
-            _ = await _store.CallAsync("complete", _key, () => _store._client.CompleteMultipartUploadAsync(
-                new CompleteMultipartUploadRequest
-                {
-                    BucketName = bucket,
-                    Key = key,
-                    UploadId = _uploadId,
-                    PartETags = _sent,
-                },
-                cancellationToken));
+            var request = new CompleteMultipartUploadRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                UploadId = _uploadId,
+                PartETags = _sent,
+            };
+            _ = await _store.CallAsync(
+                "complete",
+                _key,
+                end => _store._client.CompleteMultipartUploadAsync(request, end),
+                UploadTimeout,
+                cancellationToken);
             _uploadId = null;
         }
 
@@ -270,23 +394,35 @@ internal sealed class S3Store : IObjectStore
         {
             string bucket = _store._place.Bucket;
             string key = _store._place.Prefix + _key;
-            _uploadId ??= (await _store.CallAsync("begin", _key, () => _store._client.InitiateMultipartUploadAsync(
-                new InitiateMultipartUploadRequest { BucketName = bucket, Key = key }, cancellationToken))).UploadId;
+            if (_uploadId is null)
+            {
+                var begin = new InitiateMultipartUploadRequest { BucketName = bucket, Key = key };
+                var begun = await _store.CallAsync(
+                    "begin", _key, end => _store._client.InitiateMultipartUploadAsync(begin, end), cancellationToken);
+                _uploadId = begun.UploadId;
+            }
+
             _part.Position = 0;
             int number = _sent.Count + 1;
-            var answer = await _store.CallAsync("write", _key, () => _store._client.UploadPartAsync(
-                new UploadPartRequest
-                {
-                    BucketName = bucket,
-                    Key = key,
-                    UploadId = _uploadId,
-                    PartNumber = number,
-                    PartSize = _part.Length,
-                    InputStream = _part,
-                },
-                cancellationToken));
+            var request = new UploadPartRequest
+            {
+                BucketName = bucket,
+                Key = key,
+                UploadId = _uploadId,
+                PartNumber = number,
+                PartSize = _part.Length,
+                InputStream = _part,
+                MD5Digest = DigestOfPart(),
+                UseChunkEncoding = false,
+            };
+            var answer = await _store.UploadAsync(
+                _key, end => _store._client.UploadPartAsync(request, end), cancellationToken);
             _sent.Add(new PartETag(number, answer.ETag));
             _part.SetLength(0);
         }
+
+        [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
+        private string DigestOfPart() =>
+            Convert.ToBase64String(MD5.HashData(_part.GetBuffer().AsSpan(0, (int)_part.Length)));
     }
 }

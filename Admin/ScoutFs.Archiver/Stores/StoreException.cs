@@ -14,4 +14,7 @@ internal sealed class StoreException : Exception
 
     /// <summary>The object does not exist.</summary>
     public bool IsMissing { get; }
+
+    /// <summary>The object is in a storage class that cannot be read without a restore.</summary>
+    public bool IsCold { get; init; }
 }

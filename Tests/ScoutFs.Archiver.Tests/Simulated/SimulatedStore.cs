@@ -72,6 +72,8 @@ internal sealed class SimulatedStore : IObjectStore
         return Task.CompletedTask;
     }
 
+    public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task FlushAsync(CancellationToken cancellationToken)

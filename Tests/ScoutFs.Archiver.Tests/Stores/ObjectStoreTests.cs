@@ -76,12 +76,12 @@ internal sealed class ObjectStoreTests(string kind)
     public async Task Rest_OfAnInterruptedObject_IsDropped()
     {
         // Never disposed, as when the program dies.
-        var writer = _store.Create("folder/key", S3Store.LeastPartBytes + 10);
+        var writer = _store.Create("volumes/abc/key", S3Store.LeastPartBytes + 10);
         await writer.WriteAsync(Bytes(S3Store.LeastPartBytes + 10), CancellationToken.None);
-        await WriteAsync("folder/other", [1]);
+        await WriteAsync("volumes/abc/other", [1]);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddDays(-1), CancellationToken.None);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);
-        Assert.That(await ListAsync("folder/"), Is.EqualTo(["folder/other"]));
+        Assert.That(await ListAsync("volumes/abc/"), Is.EqualTo(["volumes/abc/other"]));
         if (kind == "directory")
             Assert.That(Directory.GetFiles(_directory, "*", SearchOption.AllDirectories), Has.Length.EqualTo(1));
         else

@@ -1,0 +1,109 @@
+using System;
+using System.IO;
+using System.Net.Http;
+using System.Threading;
+using System.Threading.Tasks;
+using Amazon.Runtime;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>A download that requests the rest again when its response stalls or is cut. One caller.</summary>
+/// <remarks>Failures are <see cref="StoreException"/>: they say nothing about the object.</remarks>
+internal sealed class ResumingStream : Stream
+{
+    private const int MaxTries = 3;
+
+    private readonly Func<long, CancellationToken, Task<Stream>> _resume;
+    private readonly string _name;
+    private readonly TimeSpan _stallTimeout;
+    private Stream _inner;
+    private long _done;
+
+    /// <summary>Takes over the body of a response.</summary>
+    /// <param name="first">The body.</param>
+    /// <param name="resume">Requests what follows a number of bytes.</param>
+    /// <param name="name">The object, for messages.</param>
+    /// <param name="stallTimeout">How long one read may wait.</param>
+    public ResumingStream(
+        Stream first, Func<long, CancellationToken, Task<Stream>> resume, string name, TimeSpan stallTimeout) =>
+        (_inner, _resume, _name, _stallTimeout) = (first, resume, name, stallTimeout);
+
+    /// <inheritdoc/>
+    public override bool CanRead => true;
+
+    /// <inheritdoc/>
+    public override bool CanSeek => false;
+
+    /// <inheritdoc/>
+    public override bool CanWrite => false;
+
+    /// <inheritdoc/>
+    public override long Length => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override long Position
+    {
+        get => throw new NotSupportedException();
+        set => throw new NotSupportedException();
+    }
+
+    /// <inheritdoc/>
+    public override async ValueTask<int> ReadAsync(
+        Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        for (int tries = 1; ; tries++)
+        {
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            end.CancelAfter(_stallTimeout);
+            try
+            {
+                int count = await _inner.ReadAsync(buffer, end.Token);
+                _done += count;
+                return count;
+            }
+            catch (Exception exception) when (exception is IOException or HttpRequestException
+                or OperationCanceledException or AmazonClientException)
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                if (tries == MaxTries || exception is AmazonClientException)
+                {
+                    string reason = end.IsCancellationRequested ? "The response has stalled." : exception.Message;
+                    throw new StoreException($"Cannot read {_name}: {reason}", inner: exception);
+                }
+            }
+
+            await _inner.DisposeAsync();
+            _inner = await _resume(_done, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    /// <inheritdoc/>
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override void Flush()
+    {
+        // Nothing is written.
+    }
+
+    /// <inheritdoc/>
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing)
+            _inner.Dispose();
+        base.Dispose(disposing);
+    }
+}

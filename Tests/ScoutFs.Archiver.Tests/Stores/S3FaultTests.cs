@@ -1,0 +1,96 @@
+using System;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Stores;
+
+/// <summary>Faults of S3 services and their gateways are never taken for facts about the archive.</summary>
+internal sealed class S3FaultTests
+{
+    private static readonly TimeSpan Patient = TimeSpan.FromMinutes(1);
+
+    [Test]
+    public async Task Download_ThatStallsOrIsCut_IsResumed([Values] bool isStalling)
+    {
+        using var server = new ScriptedS3 { IsStalling = isStalling };
+        server.Respond = request => request.Contains("bytes=3-5", StringComparison.Ordinal)
+            ? ScriptedS3.Response(206, "def")
+            : ScriptedS3.Response(200, "abc", length: 6);
+        using var store = server.OpenStore(isStalling ? TimeSpan.FromMilliseconds(300) : Patient);
+        using var reader = new StreamReader(await store.OpenAsync("key", 0, null, CancellationToken.None));
+        Assert.That(await reader.ReadToEndAsync().WaitAsync(Patient), Is.EqualTo("abcdef"));
+    }
+
+    [TestCase(404, "404 page not found")]
+    [TestCase(404, "<Error><Code>NoSuchBucket</Code></Error>")]
+    [TestCase(404, "<Error><Code>NoSuchKey</Code></Error>")]
+    [TestCase(200, "<html><body>Back soon</body></html>")]
+    [TestCase(200, "<html><body>Back soon<br></body></html>")]
+    public async Task Store_ThatAnswersEverythingAlike_IsUnavailable(int status, string body)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        _ = await archive.ReleaseAsync();
+        using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, """{"format":1,"id":"a"}""") };
+        using var store = server.OpenStore(Patient);
+        _ = await StoreMark.ReadAsync(store, CancellationToken.None);
+        server.Respond = _ => ScriptedS3.Response(status, body);
+
+        var recall = new ContentsRecall(archive.Volume, new ContentsArchive(archive.Volume, store, readsBack: true));
+        var failure = await Assert.ThrowsAsync<StoreException>(
+            () => recall.RecallAsync(10, 0, 3, CancellationToken.None));
+        Assert.That(failure.IsMissing, Is.False, "Readers wait");
+        _ = await Assert.ThrowsAsync<StoreException>(
+            async () => await store.ListAsync("volumes/", CancellationToken.None).ToListAsync());
+        _ = await Assert.ThrowsAsync<StoreException>(() => WriteAsync(store));
+        if (status == 404)
+            _ = await Assert.ThrowsAsync<StoreException>(() => store.FindLengthAsync("key", CancellationToken.None));
+    }
+
+    [Test]
+    public async Task Upload_Always_HasContentMd5AndNoSignedChunks()
+    {
+        using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, "") };
+        using var store = server.OpenStore(Patient);
+        await WriteAsync(store);
+        Assert.That(
+            server.Requests.Single(),
+            Does.Contain("Content-MD5: kAFQmDzST7DWlj99KOF/cg==").And.Not.Contain("STREAMING"));
+    }
+
+    [Test]
+    public async Task Cleaning_OfUnfinishedUploads_ReadsAllPagesAndDropsOnlyItsOwn()
+    {
+        using var server = new ScriptedS3();
+        server.Respond = request => request.StartsWith("DELETE", StringComparison.Ordinal)
+            ? ScriptedS3.Response(204, "")
+            : request.Contains("key-marker=other", StringComparison.Ordinal)
+                ? Page("volumes/abc/contents/0/a.1", "")
+                : Page("other", "<IsTruncated>true</IsTruncated><NextKeyMarker>other</NextKeyMarker>");
+        using var store = server.OpenStore(Patient);
+        await store.DropUnfinishedAsync(DateTime.MaxValue, CancellationToken.None);
+        Assert.That(
+            server.Requests.Single(request => request.StartsWith("DELETE", StringComparison.Ordinal)),
+            Does.Contain("/volumes/abc/"));
+
+        static string Page(string key, string more) => ScriptedS3.Response(
+            200,
+            $"<ListMultipartUploadsResult>{more}<Upload><Key>{key}</Key><UploadId>1</UploadId>"
+            + "<Initiated>2020-01-01T00:00:00.000Z</Initiated></Upload></ListMultipartUploadsResult>");
+    }
+
+    private static async Task WriteAsync(S3Store store)
+    {
+        await using var writer = store.Create("key", 3);
+        await writer.WriteAsync("abc"u8.ToArray(), CancellationToken.None);
+        await writer.CompleteAsync(CancellationToken.None);
+    }
+}
