@@ -97,6 +97,19 @@ internal sealed class ArchiveTests
     }
 
     [Test]
+    public void Release_OfAPipedFile_ActsOnItsInodeAndNotOnItsPath()
+    {
+        string path = Write("saved", 10);
+        _shell.Set("path", path);
+        _ = _shell.Run("$file = Get-ScoutFsFile $path");
+        File.Move(path, path + ".old");
+        _ = Write("saved", 10);
+        _ = _shell.Run("$file | Invoke-ScoutFsRelease -Confirm:$false");
+        Assert.That(_shell.Run("(Get-ScoutFsFile $path).OfflineBytes").Single().BaseObject, Is.Zero);
+        Assert.That(_shell.Run("(Get-ScoutFsFile ($path + '.old')).OfflineBytes").Single().BaseObject, Is.Not.Zero);
+    }
+
+    [Test]
     public void GetInode_AfterAPlace_HasWhatIsNew()
     {
         Sync(Write("old", 10));

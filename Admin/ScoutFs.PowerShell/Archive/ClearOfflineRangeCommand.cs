@@ -10,7 +10,7 @@ namespace ScoutFs.PowerShell.Archive;
 [SameAs("punch-offline")]
 [Example(@"Get-ScoutFsFile S:\film.mov | Clear-ScoutFsOfflineRange -Offset 4096 -Length 8192 -WhatIf",
     "What would read as zeros")]
-public sealed class ClearOfflineRangeCommand : FileCmdlet
+public sealed class ClearOfflineRangeCommand : FileVersionCmdlet
 {
     /// <summary>Version.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =

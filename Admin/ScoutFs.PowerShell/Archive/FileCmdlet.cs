@@ -48,6 +48,10 @@ public abstract class FileCmdlet : ScoutFsCmdlet
     /// <summary>Does the work for one file.</summary>
     protected abstract void Run(FileTarget file);
 
+    /// <summary>The file that an element of <see cref="LiteralPath"/> stands for.</summary>
+    protected virtual FileTarget TargetOf(string literalPath) =>
+        new(GetUnresolvedProviderPathFromPSPath(literalPath), null, 0);
+
     /// <inheritdoc/>
     protected sealed override void Run()
     {
@@ -58,7 +62,7 @@ public abstract class FileCmdlet : ScoutFsCmdlet
                 break;
             case ByLiteralPath:
                 foreach (string path in LiteralPath)
-                    Visit(new FileTarget(GetUnresolvedProviderPathFromPSPath(path), null, 0));
+                    Visit(TargetOf(path));
                 break;
             default:
                 foreach (string path in Path)

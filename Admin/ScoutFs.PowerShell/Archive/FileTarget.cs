@@ -15,6 +15,9 @@ public sealed class FileTarget(string? fullName, string? volume, ulong ino)
     /// <summary>Its inode number, when it is named by that.</summary>
     public ulong Ino { get; } = ino;
 
+    /// <summary>The path that messages show for a file that is named by number.</summary>
+    internal string? Label { get; set; }
+
     /// <inheritdoc/>
-    public override string ToString() => FullName ?? $"inode {Ino}";
+    public override string ToString() => FullName ?? Label ?? $"inode {Ino}";
 }

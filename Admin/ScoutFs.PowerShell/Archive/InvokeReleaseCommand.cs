@@ -15,7 +15,7 @@ namespace ScoutFs.PowerShell.Archive;
     @"$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; "
     + "$file | Invoke-ScoutFsRelease",
     "Note the version before copying: if the file changes meanwhile, it is another one, and nothing is freed")]
-public sealed class InvokeReleaseCommand : FileCmdlet
+public sealed class InvokeReleaseCommand : FileVersionCmdlet
 {
     private const int BlockBytes = 4096;
 

@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Archive;
 [SameAs("stage")]
 [System.ComponentModel.Description("What was brought before it is interrupted stays.")]
 [Example(@"Get-ScoutFsFile S:\film.mov | Invoke-ScoutFsStage -ArchivePath T:\film.copy", "From a copy")]
-public sealed class InvokeStageCommand : FileCmdlet
+public sealed class InvokeStageCommand : FileVersionCmdlet
 {
     /// <summary>The copy.</summary>
     [Parameter(Mandatory = true, HelpMessage = "File that has the contents.")]
