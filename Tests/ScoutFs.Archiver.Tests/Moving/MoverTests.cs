@@ -175,7 +175,8 @@ internal sealed class MoverTests
     private static async Task<List<InodeRecord>> ReadAsync(SimulatedArchive archive, ulong number)
     {
         var parts = await CatalogueReader.ListAsync(archive.Store, number, None);
-        return await CatalogueReader.ReadInodesAsync(archive.Store, parts, None).Select(all => all[^1]).ToListAsync();
+        var inodes = CatalogueReader.ReadInodesAsync(archive.Store, parts, skip: null, None);
+        return await inodes.Select(all => all[^1]).ToListAsync();
     }
 
     // Names and contents of the files that a rebuilt volume would have.
