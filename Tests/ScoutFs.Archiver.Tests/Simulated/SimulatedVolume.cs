@@ -49,7 +49,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public List<WaitingProgram> Waiting { get; } = [];
 
     /// <summary>An inode that fails every <see cref="DescribeAsync"/> that includes it.</summary>
-    public ulong Oversized { get; set; }
+    public ulong? Oversized { get; set; }
 
     public List<ulong> FailedWaits { get; } = [];
 
@@ -281,7 +281,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
-        if (inos.Contains(Oversized))
+        if (inos.Any(ino => ino == Oversized))
             throw new VolumeCallException(VolumeFault.Refused, "The message is too large.");
         var found = new List<InodeDescription>();
         foreach (ulong ino in inos)
