@@ -39,6 +39,9 @@ public sealed class FileState
     /// <summary>When contents last changed.</summary>
     public required FileTime ModifyTime { get; init; }
 
+    /// <summary>Its atime; null when the node is too old to report it.</summary>
+    public FileTime? AccessTime { get; init; }
+
     /// <summary>When anything last changed.</summary>
     public required FileTime ChangeTime { get; init; }
 

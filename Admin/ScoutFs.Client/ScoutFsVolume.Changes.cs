@@ -45,4 +45,25 @@ public sealed partial class ScoutFsVolume
                 new ChangeCursor(Fsid, kind, piece.Next.Seq, piece.Next.Ino)),
             cancellationToken);
     }
+
+    /// <summary>Changes of any kind that are not durable yet. A file that is written continuously is always among them,
+    /// and never in the feed.</summary>
+    /// <remarks>A call may miss some. In a cluster the other nodes commit first, so do not call it often.</remarks>
+    /// <param name="committedSeq">A recent <see cref="VolumeState.CommittedSeq"/>; later changes are listed.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    public IAsyncEnumerable<IReadOnlyList<FileChange>> ListUncommittedChangesAsync(
+        ulong committedSeq, CancellationToken cancellationToken = default)
+    {
+        var request = new WalkRequest
+        {
+            Index = InodeIndex.MetaSeq,
+            First = new InodePlace { Seq = committedSeq + 1 },
+            IsUncommitted = true,
+        };
+        return ListAsync(
+            _node.Archive.WalkInodesAsync(request, cancellationToken), ToChanges, cancellationToken);
+
+        static IReadOnlyList<FileChange> ToChanges(InodesPiece piece) =>
+            [.. piece.Inodes.Select(static inode => new FileChange(inode.Ino, inode.Seq))];
+    }
 }

@@ -19,15 +19,21 @@ public sealed partial class ScoutFsVolume
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; null: to the end of the file.</param>
     /// <returns>A stream to read once, from its beginning; the caller's to dispose.</returns>
-    public Stream OpenContents(FileVersion version, long offset = 0, long? length = null)
+    public Stream OpenContents(FileVersion version, long offset = 0, long? length = null) =>
+        OpenStream(new ReadRequest { Ino = version.Ino, DataVersion = version.DataVersion }, offset, length);
+
+    /// <summary>Reads a file while it is being written. As with read(2), the data may be a mix of several versions:
+    /// never release a file because of such a copy.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="length">Bytes; null: to the end.</param>
+    public Stream OpenChangingContents(ulong ino, long offset = 0, long? length = null) =>
+        OpenStream(new ReadRequest { Ino = ino, IsAnyVersion = true }, offset, length);
+
+    private Stream OpenStream(ReadRequest request, long offset, long? length)
     {
-        var request = new ReadRequest
-        {
-            Ino = version.Ino,
-            DataVersion = version.DataVersion,
-            Offset = Unsigned(offset, nameof(offset)),
-            Length = Unsigned(length ?? 0, nameof(length)),
-        };
+        request.Offset = Unsigned(offset, nameof(offset));
+        request.Length = Unsigned(length ?? 0, nameof(length));
         return length == 0
             ? Stream.Null
             : new ContentsStream(token => ListAsync(

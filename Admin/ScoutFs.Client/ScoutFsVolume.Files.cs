@@ -109,6 +109,7 @@ public sealed partial class ScoutFsVolume
         MetaSeq = file.MetaSeq,
         DataSeq = file.DataSeq,
         ModifyTime = ToFileTime(file.Mtime),
+        AccessTime = file.Atime is null ? null : ToFileTime(file.Atime),
         ChangeTime = ToFileTime(file.Ctime),
         CreationTime = ToFileTime(file.Crtime),
         Uid = file.Uid,

@@ -98,7 +98,8 @@ internal sealed partial class ArchiveService
     {
         ArchiveFailure.Require(error);
         RequireContents(item);
-        ArchiveFailure.Require(item.DataVersion == request.DataVersion ? FsError.None : FsError.Stale);
+        bool isWanted = request.IsAnyVersion || item.DataVersion == request.DataVersion;
+        ArchiveFailure.Require(isWanted ? FsError.None : FsError.Stale);
         return item.Size;
     }
 

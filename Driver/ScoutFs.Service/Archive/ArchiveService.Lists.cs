@@ -122,6 +122,20 @@ internal sealed partial class ArchiveService
         {
             var entries = new List<IndexedInode>();
             var at = new IndexedInode(request.First?.Seq ?? 0, request.First?.Ino ?? 0);
+            while (request.IsUncommitted)
+            {
+                ArchiveFailure.Require(
+                    await volume.Fs.WalkUncommittedInodesAsync(index, at, entries, PieceEntries, volume.Cancelled));
+                if (entries.Count == 0)
+                    return;
+                at = After(entries[^1]);
+                var open = new InodesPiece { Next = ToPlace(at) };
+                open.Inodes.AddRange(entries.Select(ToPlace));
+                await responseStream.WriteAsync(open, volume.Cancelled);
+                if (entries.Count < PieceEntries)
+                    return;
+            }
+
             while (true)
             {
                 var (error, committed) = await volume.Fs.GetCommittedSeqAsync(volume.Cancelled);

@@ -304,6 +304,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         Ctime = ToTime(item.Ctime),
         Crtime = ToTime(item.Crtime),
         Mtime = ToTime(item.Mtime),
+        Atime = ToTime(item.Atime),
         IsRetained = (item.Flags & InodeItem.FlagRetention) != 0,
         ProjectId = item.Proj,
         Uid = item.Uid,

@@ -61,6 +61,32 @@ public sealed partial class FileSystem
         return entries.Count > 0 ? FsError.None : error;
     }
 
+    /// <summary>Lists inodes whose last change may not be committed yet. A file that is written continuously is always
+    /// among them, so <see cref="WalkInodesAsync"/> never lists it.</summary>
+    /// <remarks>The listing ends with the lock that covers <paramref name="first"/>. Other nodes commit their changes
+    /// under that lock first.</remarks>
+    /// <param name="index">The order.</param>
+    /// <param name="first">First place, inclusive; usually the one after the committed seq.</param>
+    /// <param name="entries">Receives inodes, in order; emptied first.</param>
+    /// <param name="limit">Entries at most.</param>
+    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <returns>None; Invalid for an unknown index; Corrupt, Io.</returns>
+    public async ValueTask<FsError> WalkUncommittedInodesAsync(
+        InodeIndex index,
+        IndexedInode first,
+        List<IndexedInode> entries,
+        int limit,
+        CancellationToken cancellationToken)
+    {
+        entries.Clear();
+        if (index is not (InodeIndex.MetaSeq or InodeIndex.DataSeq))
+            return FsError.Invalid;
+        var last = KeyOf(index, new IndexedInode(ulong.MaxValue, ulong.MaxValue));
+        var (error, _) = await _runner.RunAsync(
+            new WalkIndexOperation(KeyOf(index, first), last, entries, limit), cancellationToken);
+        return error;
+    }
+
     /// <summary>Lists the entries that name an inode (archive §9.12).</summary>
     /// <param name="ino">Inode number; one that does not exist has no entries.</param>
     /// <param name="directory">Directory of the place to start from, inclusive.</param>
