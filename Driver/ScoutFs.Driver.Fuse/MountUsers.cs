@@ -38,7 +38,7 @@ internal sealed class MountUsers
 
     private static string Join(IEnumerable<string> users)
     {
-        string[] first = [.. users.Take(MaxNamed + 1)];
+        string[] first = [.. users.Take(MaxNamed + 1).Select(NameText.Escape)];
         return first.Length > MaxNamed
             ? string.Join(", ", first[..MaxNamed]) + " and others"
             : string.Join(", ", first);

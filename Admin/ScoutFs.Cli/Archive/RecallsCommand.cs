@@ -181,7 +181,7 @@ internal static class RecallsCommand
         if (waits.Count == 0)
             console.Print("Nobody waits for the archive.");
         foreach (var wait in waits.OrderBy(static wait => wait.SinceMs))
-            console.Print(LineOf(wait, paths[wait.Ino], console.Time.GetUtcNow()));
+            console.Print(NameText.Escape(LineOf(wait, paths[wait.Ino], console.Time.GetUtcNow())));
         return 0;
     }
 

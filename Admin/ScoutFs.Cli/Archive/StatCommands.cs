@@ -126,7 +126,7 @@ internal static class StatCommands
                 try
                 {
                     ulong bytes = await CountOfflineAsync(folder, name, () => ArchiveCommand.CallAsync(
-                        $"failed to open '{Path.Combine(path, shown)}'",
+                        $"failed to open '{NameText.Escape(Path.Combine(path, shown))}'",
                         () => directory.GetStateOfAsync(shown, cancellationToken)));
                     if (bytes > 0)
                         PrintOfflineFile(print, shown, bytes);
@@ -170,7 +170,7 @@ internal static class StatCommands
     }
 
     private static void PrintOfflineFile(ArchiveOutput print, string name, ulong bytes) => print.PrintEntry(
-        () => string.Create(CultureInfo.InvariantCulture, $"{"offline",-17} {bytes} {name}"),
+        () => string.Create(CultureInfo.InvariantCulture, $"{"offline",-17} {bytes} {NameText.Escape(name)}"),
         json =>
         {
             json.Member("offline_file", name);

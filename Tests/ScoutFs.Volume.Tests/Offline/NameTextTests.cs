@@ -44,6 +44,10 @@ public sealed class NameTextTests
         NameText.TryEncode(new string([.. units.Select(unit => (char)unit)]), out _), Is.False);
 
     [Test]
+    public void Escape_ControlCharactersAndOtherBytes_BecomeNumbers() => Assert.That(
+        NameText.Escape("é\u001b[2J\n" + NameText.Decode([0xe9])), Is.EqualTo("é\\x1b[2J\\x0a\\xe9"));
+
+    [Test]
     public void Readable_NamesInASentence_ShowOnlyOtherBytesAsNumbers()
     {
         string name = NameText.Decode([0xf0, 0x9f, 0x98, 0x80, (byte)'r', 0xe9]);

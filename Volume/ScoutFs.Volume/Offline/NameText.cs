@@ -107,6 +107,10 @@ static class NameText
         return readable.ToString();
     }
 
+    /// <summary>Text with names in it as one line, escaped as by <see cref="Printable"/>.</summary>
+    public static string Escape(string text) =>
+        Printable(TryEncode(text, out byte[] bytes) ? bytes : Encoding.UTF8.GetBytes(text));
+
     /// <summary>Bytes for people: UTF-8 as it is, control characters and other bytes as <c>\xNN</c>.</summary>
     public static string Printable(ReadOnlySpan<byte> name)
     {
