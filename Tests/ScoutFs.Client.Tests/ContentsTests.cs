@@ -53,6 +53,26 @@ internal sealed class ContentsTests
     }
 
     [Test]
+    public async Task File_ThatIsWrittenContinuously_IsListedAndRead(CancellationToken cancellationToken)
+    {
+        using var volume = await MountedVolume.OpenAsync();
+        byte[] contents = RandomBytes(100_000);
+        var (path, ino) = await MountedVolume.MakeFileAsync(volume, "busy", contents);
+        File.SetLastAccessTimeUtc(path, DateTime.UnixEpoch.AddSeconds(77));
+        Assert.That((await volume.GetFileAsync(ino, cancellationToken)).AccessTime, Is.EqualTo(new FileTime(77, 0)));
+        ulong committed = (await volume.GetStateAsync(cancellationToken)).CommittedSeq;
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
+        await RandomAccess.WriteAsync(file, new byte[] { 1 }, contents.Length, cancellationToken);
+        var changes = await Calls.ToListAsync(volume.ListUncommittedChangesAsync(committed, cancellationToken));
+        Assert.That(changes.SelectMany(some => some).Select(change => change.Ino), Has.Member(ino));
+
+        using var copy = new MemoryStream();
+        await using (var source = volume.OpenChangingContents(ino, 0, contents.Length))
+            await source.CopyToAsync(copy, cancellationToken);
+        Assert.That(copy.ToArray(), Is.EqualTo(contents));
+    }
+
+    [Test]
     public async Task AnyCall_WithTheVersionOfOlderContents_DoesNothing(CancellationToken cancellationToken)
     {
         using var volume = await MountedVolume.OpenAsync();
