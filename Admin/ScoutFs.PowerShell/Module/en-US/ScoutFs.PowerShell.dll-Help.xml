@@ -139,6 +139,10 @@
           <maml:name>Length</maml:name>
           <command:parameterValue required="true">UInt64</command:parameterValue>
         </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+          <maml:name>InputObject</maml:name>
+          <command:parameterValue required="true">ArchiveFile</command:parameterValue>
+        </command:parameter>
         <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -225,6 +229,13 @@
           <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+        <maml:name>InputObject</maml:name>
+        <maml:description>
+          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">ArchiveFile</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Length</maml:name>
@@ -2612,6 +2623,10 @@
           <maml:name>Length</maml:name>
           <command:parameterValue required="true">UInt64</command:parameterValue>
         </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+          <maml:name>InputObject</maml:name>
+          <command:parameterValue required="true">ArchiveFile</command:parameterValue>
+        </command:parameter>
         <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
           <command:parameterValue required="true">String[]</command:parameterValue>
@@ -2699,6 +2714,13 @@
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+        <maml:name>InputObject</maml:name>
+        <maml:description>
+          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">ArchiveFile</command:parameterValue>
+      </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Length</maml:name>
         <maml:description>
@@ -2778,6 +2800,10 @@
         <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
           <maml:name>Offset</maml:name>
           <command:parameterValue required="true">UInt64</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+          <maml:name>InputObject</maml:name>
+          <command:parameterValue required="true">ArchiveFile</command:parameterValue>
         </command:parameter>
         <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
           <maml:name>LiteralPath</maml:name>
@@ -2872,6 +2898,13 @@
           <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
+        <maml:name>InputObject</maml:name>
+        <maml:description>
+          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">ArchiveFile</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
