@@ -29,6 +29,9 @@ internal sealed class RebootSoak(string place)
     /// <returns>The exit code.</returns>
     public static int Run(string directory) => LiveSoak.RunIn(directory, static place => new RebootSoak(place).Run());
 
+    private static bool Reports(ManualHost host, string member) =>
+        host.Type("scoutfs status --json").Contains(member, StringComparison.Ordinal);
+
     private void Run()
     {
         var volume = new SoakVolume(place);
@@ -71,8 +74,7 @@ internal sealed class RebootSoak(string place)
         }
 
         WaitForMounts();
-        if (_hosts.Find(static host => !host.Type("scoutfs status --json")
-            .Contains("\"fence\": \"program\"", StringComparison.Ordinal)) is { } other)
+        if (_hosts.Find(static host => !Reports(host, "\"fence\": \"program\"")) is { } other)
             throw new SoakFailure($"{other.Name} does not use the volume's fence method.");
     }
 
@@ -83,14 +85,17 @@ internal sealed class RebootSoak(string place)
         _ = _hosts[0].Type($"sync {_manual.Operands[2]}");
         _loads = [.. _hosts.Select(host => trees.Load(host, new Prng(1).Fork(host.Name), () => _isEnding))];
         WaitFor("the load has run", () => trees.CountSteps >= StepsPerPhase);
+        var leader = _hosts.Find(static host => Reports(host, "\"is_leading\": true"))
+            ?? throw new SoakFailure("No host is the leader.");
         _hosts.ForEach(static host => host.PowerOff());
         _hosts.ForEach(static host => host.WaitUntilOff());
 
-        // The last host boots only when the others have a leader, which could fence it.
-        _hosts[..^1].ForEach(static host => host.Boot());
-        WaitFor("a leader is elected without the last host", () => _hosts[..^1].Exists(HasElected));
+        // A new leader fences its predecessor first of all, so that host boots late.
+        var others = _hosts.FindAll(host => host != leader);
+        others.ForEach(static host => host.Boot());
+        WaitFor("a leader is elected without the former one", () => others.Exists(HasElected));
         Thread.Sleep(TimeSpan.FromSeconds(2));
-        _hosts[^1].Boot();
+        leader.Boot();
         WaitForMounts();
 
         int before = trees.CountSteps;
