@@ -51,6 +51,7 @@ internal sealed class ClusterSpaceTests
             {
                 await SleepAsync(cluster, 30);
                 Ok((await holder.Node.Fs.GetAttributesAsync(ino, None)).Error);
+                Assert.That(await SearchAsync(holder, "scoutfs.srch.x"), Is.EqualTo(new[] { ino }));
                 holder.Node.Fs.Close(ino, hasNoLinks: false);
             }
 
@@ -60,6 +61,7 @@ internal sealed class ClusterSpaceTests
             var totals = new List<XattrTotal>();
             Ok(await nodes[1].Node.Fs.ListTotalsAsync(default, totals, 10, None));
             Assert.That(totals, Is.Empty);
+            Assert.That(await SearchAsync(nodes[2], "scoutfs.srch.x"), Is.Empty);
         });
 
     [Test]
@@ -125,6 +127,29 @@ internal sealed class ClusterSpaceTests
             ulong free = (await SpaceAsync(nodes[0])).FreeBlocks;
             ulong[] got = await Task.WhenAll(nodes.Select((node, i) => FillAsync(node, $"f{i}")).ToArray());
             Assert.That(got[0] + got[1] + got[2], Is.EqualTo(free));
+        },
+        (ulong)seed);
+
+    // The check after the unmount finds any block that has two owners or none.
+    [Test]
+    public void Data_MovingWhileANodeDies_IsNeitherLostNorDuplicated(
+        [Range(1, 4)] int seed, [Values] bool isLeaderKilled) => Run(
+        async (cluster, nodes) =>
+        {
+            var victim = nodes.First(node => node.Node.IsLeading == isLeaderKilled);
+            var writer = nodes.First(node => node != victim && !node.Node.IsLeading);
+            ulong free = (await SpaceAsync(writer)).FreeBlocks;
+            ulong ino = await writer.CreateAsync("f");
+            var filling = FillAsync(writer, ino);
+            var transaction = victim.Node.Mount.Transaction;
+            ulong lastCommit = transaction.CommitStamp + (ulong)seed;
+            while (!filling.IsCompleted && transaction.CommitStamp < lastCommit)
+                await Task.Delay(TimeSpan.FromMilliseconds(seed), cluster.Time);
+            Assert.That(filling.IsCompleted, Is.False, "the node dies between two moves");
+            victim.Kill();
+            ulong blocks = await filling;
+            await SleepAsync(cluster, 60);
+            Assert.That(blocks + await FillAsync(writer, "rest"), Is.EqualTo(free));
         },
         (ulong)seed);
 
@@ -286,6 +311,13 @@ internal sealed class ClusterSpaceTests
         var (error, space) = await node.Node.Fs.GetSpaceAsync(None);
         Ok(error);
         return (space.FreeDataBlocks, space.Inodes);
+    }
+
+    private static async Task<List<ulong>> SearchAsync(SimMember node, string xattr)
+    {
+        var inos = new List<ulong>();
+        Ok((await node.Node.Fs.SearchXattrsAsync(Name(xattr), 0, ulong.MaxValue, inos, 10, None)).Error);
+        return inos;
     }
 
     private static Task SleepAsync(SimCluster cluster, int seconds) =>
