@@ -17,7 +17,6 @@ namespace ScoutFs.Driver.Fuse;
 /// <param name="device">Device number of the mount, "0:57".</param>
 internal sealed class CallerFiles(string device)
 {
-    private const int PathOnly = 0x200000;
     private const int AccessMode = 3;
     private const int WriteOnly = 1;
 
@@ -163,7 +162,7 @@ internal sealed class CallerFiles(string device)
 
     private static OpenUses UsesOf(int flags)
     {
-        if ((flags & PathOnly) != 0)
+        if ((flags & FuseNative.PathOnly) != 0)
             return OpenUses.None;
         int mode = flags & AccessMode;
         var uses = mode == WriteOnly ? OpenUses.None : OpenUses.Read;

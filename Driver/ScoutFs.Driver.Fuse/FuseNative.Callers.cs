@@ -1,3 +1,4 @@
+using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -12,6 +13,13 @@ internal static unsafe partial class FuseNative
 
     [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
     public static partial nint Write(SafeFileHandle handle, byte* buffer, nint bytes);
+
+    /// <summary>Reads the start of a file; returns the number of bytes, or a negative number.</summary>
+    public static int ReadStart(SafeFileHandle handle, Span<byte> target)
+    {
+        fixed (byte* start = target)
+            return (int)ReadAt(handle, start, target.Length, 0);
+    }
 
     /// <summary>Copies memory of another process, all of it or not.</summary>
     /// <param name="process">Id of the process or one of its threads.</param>
@@ -43,6 +51,9 @@ internal static unsafe partial class FuseNative
         return isFound;
     }
 
+    [LibraryImport("libc", EntryPoint = "pread")]
+    private static partial nint ReadAt(SafeFileHandle handle, byte* buffer, nint bytes, long offset);
+
     [LibraryImport("libc", EntryPoint = "process_vm_readv", SetLastError = true)]
     private static partial nint ReadProcess(
         int process, IoVector* local, nuint localCount, IoVector* remote, nuint remoteCount, nuint flags);
@@ -59,6 +70,9 @@ internal static unsafe partial class FuseNative
     {
         [FieldOffset(32)]
         public ulong Ino;
+
+        [FieldOffset(40)]
+        public ulong Size;
 
         [FieldOffset(136)]
         public uint DeviceMajor;

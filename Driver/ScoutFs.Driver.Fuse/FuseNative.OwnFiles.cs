@@ -12,6 +12,9 @@ namespace ScoutFs.Driver.Fuse;
 /// <content>Calls on files of our own mount; all of them may wait for requests to it.</content>
 internal static unsafe partial class FuseNative
 {
+    /// <summary>O_PATH: the filesystem gets no OPEN request, and closing writes nothing back.</summary>
+    public const int PathOnly = 0x200000;
+
     // Processors differ about which is which.
     public static readonly int OpenDirectory = IsArm ? 0x4000 : 0x10000;
     public static readonly int Direct = IsArm ? 0x10000 : 0x4000;
@@ -43,6 +46,9 @@ internal static unsafe partial class FuseNative
 
     [LibraryImport("libc", EntryPoint = "openat", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int OpenIn(int directory, string path, int flags);
+
+    [LibraryImport("libc", EntryPoint = "openat")]
+    public static partial int OpenIn(int directory, byte* path, int flags);
 
     /// <summary>Gives the calling thread a table of open files of its own, with nothing but the standard
     /// ones.</summary>
@@ -116,6 +122,19 @@ internal static unsafe partial class FuseNative
         var status = default(ExtendedStatus);
         return GetStatus(handle, "", DontSync | EmptyPath, WantsIno, &status) == 0
             && (status.DeviceMajor, status.DeviceMinor) == device;
+    }
+
+    /// <summary>Returns the size that the kernel has cached for an open file, or null.</summary>
+    /// <param name="handle">The file.</param>
+    /// <param name="refreshes">Makes the kernel request the attributes first. It may discard the reply.</param>
+    public static ulong? GetCachedSize(int handle, bool refreshes)
+    {
+        const int forceSync = 0x2000;
+        const uint wantsSize = 1 << 9;
+        var status = default(ExtendedStatus);
+        if (refreshes && GetStatus(handle, "", forceSync | EmptyPath, wantsSize, &status) != 0)
+            return null;
+        return GetStatus(handle, "", DontSync | EmptyPath, wantsSize, &status) == 0 ? status.Size : null;
     }
 
     /// <summary>Whether programs have changed something in a mapped file that was not written out yet; where the kernel

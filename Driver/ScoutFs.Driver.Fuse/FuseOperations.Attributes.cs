@@ -17,10 +17,23 @@ internal sealed partial class FuseOperations
 
     private async ValueTask GetAttrAsync(FuseRequest request)
     {
+        // lseek(SEEK_END), the one call that names a handle here, uses the cached size even if the kernel discards this
+        // reply because an invalidation crossed it.
+        const uint hasHandle = 1;
+        ulong ino = request.Header.Node;
+        if ((request.Arguments<uint>() & hasHandle) != 0 && _pages?.Files.FindOpen(ino) is not null)
+            await CorrectSizeAsync(_pages, ino, request.Interrupted);
         var (error, item) = await GetAttributesAsync(request);
         if (error == FsError.None)
             item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         ReplyAttributes(request, error, item);
+    }
+
+    private static async ValueTask CorrectSizeAsync(SharedPages pages, ulong ino, CancellationToken interrupted)
+    {
+        await pages.SettleSizeAsync(ino, interrupted);
+        if (pages.Sizes.IsUnverified(ino) && !interrupted.IsCancellationRequested)
+            await pages.CorrectSizeAsync(ino, isLocked: true);
     }
 
     // For st_blocks only: du must show the space that fallocate(2) holds past EOF.
@@ -149,10 +162,16 @@ internal sealed partial class FuseOperations
     // file will have.
     private static bool ClearsSetId(FuseSetAttrValid valid) => valid == 0 || (valid & FuseSetAttrValid.KillSetId) != 0;
 
-    private ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
-        ulong ino, ulong size, CancellationToken interrupted) => _parked.Has(ino)
-        ? _parked.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
-        : _fs.TruncateAsync(ino, size, interrupted);
+    private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
+        ulong ino, ulong size, CancellationToken interrupted)
+    {
+        var (error, item) = _parked.Has(ino)
+            ? await _parked.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
+            : await _fs.TruncateAsync(ino, size, interrupted);
+        if (_notices is not null && error == FsError.None)
+            await _notices.OnTruncatedAsync(ino, size);
+        return (error, item);
+    }
 
     // Whoever changes a file's contents or owner takes its capabilities away, as the kernel leaves it to filesystems
     // that handle set-id bits.

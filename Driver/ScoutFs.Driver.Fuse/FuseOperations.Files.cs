@@ -118,12 +118,9 @@ internal sealed partial class FuseOperations
         // Of files that it keeps nothing of, the kernel leaves their capabilities to us as well.
         var (_, item) = clearsSetId || _options.IsShared ? await _fs.GetAttributesAsync(ino, default) : default;
         long startedMs = Environment.TickCount64;
-
-        // The kernel does not know where the file ends now.
-        bool isAppend = _options.IsShared && (wanted.FileFlags & FuseReadIn.Append) != 0;
-        var writing = _pages is null
-            ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend, clearsSetId, request.Interrupted)
-            : _pages.WriteAsync(ino, wanted.Offset, bytes, isAppend, clearsSetId, request.Interrupted);
+        var writing = _writes is null
+            ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted)
+            : _writes.WriteAsync(request, item.Size);
 
         // Direct writes are in nobody's cache.
         bool isDirect = IsDirect(wanted.FileFlags);
@@ -215,6 +212,8 @@ internal sealed partial class FuseOperations
             ZeroRange => await ClearAsync(request, wanted, keepsBlocks: true),
             _ => FsError.Unsupported,
         });
+        if (_notices is not null && request.Errno == 0 && !keepsSize)
+            await _notices.OnExtendedAsync(request.Header.Node, wanted.Offset + wanted.Length);
     }
 
     // What others have changed through mappings goes first, as with any write.

@@ -114,21 +114,82 @@ internal sealed partial class FuseOperations
         }
 
         uint mode = (wanted.Mode & FileMode.PermissionMask) | FileMode.Regular;
-        await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
-        if (request.Errno == 0)
+        do
+        {
+            ulong countGrants = _notices is null ? 0 : _fs.CountGrants;
+            await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
+            if (request.Errno != 0)
+                continue;
+            _pages?.Files.Open(request.EntryNode, AccessOf(request)).IsLinkable = isUnnamed;
+            _notices?.OnCreated(request.EntryNode, countGrants);
             AddOpenOut(request);
+        }
+        while (_pages is not null && request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
+            && !await TryOpenExistingAsync(request, _pages));
+    }
 
-        // Another node was faster. Whoever opens a file does not mind: the kernel looks the name up again.
-        else if (_options.IsShared && request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0)
-            request.Reply(FsError.Stale);
+    // Another node created the name after the kernel's lookup. After ESTALE the kernel would retry only once, and could
+    // lose the race again. Returns false if the name has been removed again.
+    private async ValueTask<bool> TryOpenExistingAsync(FuseRequest request, SharedPages pages)
+    {
+        var (error, ino, item, _) =
+            await _fs.FindNameAsync(request.Header.Node, request.Name, isOpening: true, request.Interrupted);
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return error != FsError.NotFound;
+        }
+
+        bool truncates = (request.Arguments<FuseCreateIn>().Flags & FuseCreateIn.Truncate) != 0;
+        if (!await IsPlainOpenAsync(request, ino, item, truncates))
+            error = FsError.Stale;
+        else if (truncates)
+            (error, item) = await TruncateAsync(ino, 0, request.Interrupted);
+        if (error == FsError.None && truncates)
+            error = await RemoveCapabilityAsync(ino, item);
+        if (error == FsError.None)
+            error = await pages.OpenAsync(ino, AccessOf(request), request.Interrupted);
+
+        // The kernel takes the size from this reply even if an invalidation crosses it.
+        pages.Sizes.Doubt(ino);
+        ReplyEntry(request, error, ino, item);
+        if (error == FsError.None)
+            AddOpenOut(request);
+        else
+            _fs.Close(ino, hasNoLinks: false);
+        return true;
+    }
+
+    // The kernel neither checks nor truncates a file that it believes it has created. It gets ESTALE, and so decides
+    // itself, where there is more to do than that: other file types, denied access, set-ID bits, protected_regular.
+    private async ValueTask<bool> IsPlainOpenAsync(FuseRequest request, ulong ino, InodeItem item, bool truncates)
+    {
+        const uint read = 4;
+        const uint write = 2;
+        const uint sticky = 0x200;
+        if (!InodeAccess.IsRegular(item) || (truncates && InodeAccess.WithoutSetId(item.Mode) != item.Mode))
+            return false;
+        var (error, directory) = await _fs.GetAttributesAsync(request.Header.Node, request.Interrupted);
+        bool isForeign = item.Uid != request.Header.Uid && item.Uid.Value != directory.Uid.Value;
+        if (error != FsError.None || (isForeign && (directory.Mode & sticky) != 0))
+            return false;
+        byte[] acl = [];
+        if (_options.HasAcl && item.NextXattrId != 0UL)
+            (error, acl) = await _fs.GetXattrAsync(ino, PosixAcl.AccessName.ToArray(), request.Interrupted);
+        uint access = (request.Arguments<FuseCreateIn>().Flags & FuseCreateIn.AccessMode) switch
+        {
+            0 when !truncates => read,
+            FuseCreateIn.WriteOnly => write,
+            _ => read | write,
+        };
+        return error is FsError.None or FsError.NoXattr && CallerRights.Of(request.Header).May(item, acl, access);
     }
 
     private void AddOpenOut(FuseRequest request)
     {
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
-        var opened = _pages is null ? default : SharedFile(IsWriter(request));
-        _ = _pages?.Files.Open(request.EntryNode, opened.Handle == WriterHandle);
+        var opened = _pages is null ? default : SharedFile(AccessOf(request));
         System.Runtime.InteropServices.MemoryMarshal.Write(request.RoomFor(bytes).Span[entryBytes..bytes], opened);
         request.ReplyRoom(bytes);
     }
@@ -151,16 +212,18 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Arguments<ulong>();
 
-        // The kernel lets only unnamed files get a first name.
+        // The kernel lets only unnamed files get a first name, but it does not know what other nodes have removed.
+        var file = _pages?.Files.FindOpen(ino);
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
         if (error == FsError.None)
         {
-            (error, item) = await _fs.LinkAsync(
-                ino, request.Header.Node, request.Name, isUnnamed: item.Nlink == 0U, request.Interrupted);
+            bool isUnnamed = item.Nlink == 0U && (_pages is null || file is { IsLinkable: true });
+            (error, item) = await _fs.LinkAsync(ino, request.Header.Node, request.Name, isUnnamed, request.Interrupted);
         }
 
         if (error == FsError.None)
         {
+            file?.IsLinkable = false;
             _fs.Open(ino);
             item = await WithPreallocationAsync(ino, item, request.Interrupted);
         }
@@ -193,6 +256,19 @@ internal sealed partial class FuseOperations
         if (error == FsError.None)
             _names?.Rename(from, request.Name.Span, to, request.SecondName.Span, flags == RenameExchange);
         request.Reply(error);
+        if (_notices is null || error != FsError.None)
+            return;
+        await ReportMoveAsync(_notices, to, request.SecondName);
+        if (flags == RenameExchange)
+            await ReportMoveAsync(_notices, from, request.Name);
+    }
+
+    // The kernel resolves ".." and getcwd(3) from its dentries alone.
+    private async ValueTask ReportMoveAsync(KernelNotices notices, ulong directory, ReadOnlyMemory<byte> name)
+    {
+        var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: false, default);
+        if (error == FsError.None && InodeAccess.IsDirectory(item))
+            await notices.OnMovedAsync(ino);
     }
 
     private async ValueTask ReadLinkAsync(FuseRequest request)

@@ -21,9 +21,6 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 internal sealed partial class FuseOperations
 {
-    // What the kernel tells when it closes a file of a shared volume whose pages could be changed.
-    private const ulong WriterHandle = 1;
-
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
     private readonly bool _syncsNames;
@@ -33,6 +30,8 @@ internal sealed partial class FuseOperations
     private readonly KeptTimes _keptTimes;
     private readonly SharedPages? _pages;
     private readonly KernelNames? _names;
+    private readonly KernelNotices? _notices;
+    private readonly SharedWrites? _writes;
     private volatile RecallRules _recalls;
     private ulong _attributesValidSec;
     private FuseFlags _flags;
@@ -59,10 +58,16 @@ internal sealed partial class FuseOperations
         _attributesValidSec = _entryValidSec;
         _callerFiles = new CallerFiles(device);
         var files = new OwnFiles(fs, options.MountPoint, device);
-        _pages = options.IsShared ? new SharedPages(fs, notifier) : null;
+        _pages = options.IsShared ? new SharedPages(fs, notifier, files) : null;
         _names = options.IsShared ? new KernelNames(fs) : null;
         if (_pages is not null)
+        {
             fs.SetCaches(new SharedInodes(fs, notifier, _pages, _names!));
+            _notices = new KernelNotices(fs, _pages, files);
+            _writes = new SharedWrites(fs, _pages, _notices);
+            fs.Notices?.SetRecipient(_notices.ReceiveAsync);
+        }
+
         _parked = new ParkedWrites(fs, files, _untaken);
         _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
         _keptTimes = new KeptTimes(files);
@@ -213,7 +218,7 @@ internal sealed partial class FuseOperations
                 Open(request, FuseFlags.NoOpenDirSupport);
                 return default;
             case FuseOpcode.Release:
-                _pages?.Files.Close(request.Header.Node, request.Arguments<ulong>() == WriterHandle);
+                _pages?.Files.Close(request.Header.Node, request.Arguments<SharedAccess>());
                 request.Reply(FsError.None);
                 return default;
             case FuseOpcode.ReleaseDir or FuseOpcode.Destroy:
@@ -324,22 +329,27 @@ internal sealed partial class FuseOperations
 
     private async ValueTask OpenSharedAsync(FuseRequest request, SharedPages pages)
     {
-        bool isWriter = IsWriter(request);
-        var error = await pages.OpenAsync(request.Header.Node, isWriter, request.Interrupted);
+        var access = AccessOf(request);
+        var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);
         if (error == FsError.None)
-            request.Reply(SharedFile(isWriter));
+            request.Reply(SharedFile(access));
         else
             request.Reply(error);
     }
 
     // Only what is open for both (O_RDWR) can be mapped for changing. Arguments of all that opens begin with the flags.
-    private bool IsWriter(FuseRequest request) => _options.HasSharedMappings
-        && (request.Arguments<uint>() & 3) == FuseNative.ReadWrite && !_caches.IsOwn(request.Header.Pid);
+    private SharedAccess AccessOf(FuseRequest request) => (request.Arguments<uint>() & FuseCreateIn.AccessMode) switch
+    {
+        _ when _caches.IsOwn(request.Header.Pid) => SharedAccess.None,
+        FuseCreateIn.WriteOnly => SharedAccess.None,
+        FuseNative.ReadWrite when _options.HasSharedMappings => SharedAccess.Reads | SharedAccess.ChangesPages,
+        _ => SharedAccess.Reads,
+    };
 
     // The kernel must not drop pages by itself: it would wait for those that wait for the archive, and keep whoever
     // brings them from opening the file.
-    private static FuseOpenOut SharedFile(bool isWriter) =>
-        new() { Handle = isWriter ? WriterHandle : 0, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
+    private static FuseOpenOut SharedFile(SharedAccess access) =>
+        new() { Handle = (ulong)access, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
 
     private void OnInterrupt(FuseRequest request)
     {

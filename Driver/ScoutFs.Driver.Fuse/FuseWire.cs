@@ -202,6 +202,15 @@ internal struct FuseCreateIn
     /// <summary>O_EXCL.</summary>
     public const uint Exclusive = 0x80;
 
+    /// <summary>O_TRUNC.</summary>
+    public const uint Truncate = 0x200;
+
+    /// <summary>O_ACCMODE.</summary>
+    public const uint AccessMode = 3;
+
+    /// <summary>O_WRONLY.</summary>
+    public const uint WriteOnly = 1;
+
     public uint Flags;
     public uint Mode;
     public uint Umask;

@@ -19,6 +19,8 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 internal sealed class OwnFiles
 {
+    private const int MaxPathBytes = 4000;
+
     private readonly FileSystem _fs;
     private readonly string _mountPoint;
     private readonly (uint Major, uint Minor) _device;
@@ -66,6 +68,24 @@ internal sealed class OwnFiles
         if (isUsed)
             _mayOpenByNumber = false;
         return isUsed;
+    }
+
+    /// <summary>Returns the size that the kernel has cached for a file; null if the file cannot be opened.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="refreshes">Makes the kernel request the attributes first.</param>
+    public async Task<ulong?> GetCachedSizeAsync(ulong ino, bool refreshes)
+    {
+        ulong? size = null;
+        _ = await UseAsync(ino, handle => size = FuseNative.GetCachedSize(handle, refreshes), FuseNative.PathOnly);
+        return size;
+    }
+
+    /// <summary>Looks up the current path of a directory, which makes the kernel move its dentry there.</summary>
+    /// <returns>False if the lookup failed and should be retried.</returns>
+    public async Task<bool> LookUpAsync(ulong ino)
+    {
+        var (error, _, path) = await _fs.FindPathAsync(ino, 0, 0, MaxPathBytes, CancellationToken.None);
+        return _device == default || error != FsError.None || await RunAsync(() => LookUp([.. path, 0]));
     }
 
     /// <summary>Waits until nobody writes to a file, and has a step run then; in a use of the file.</summary>
@@ -174,6 +194,20 @@ internal sealed class OwnFiles
         return mount < 0 || FuseNative.Close(mount) == 0;
     }
 
+    // Through a clone of the mount where possible, so that umount(2) does not find it busy.
+    private unsafe bool LookUp(byte[] path)
+    {
+        int mount = FuseNative.OpenMount(_mountPoint);
+        int root = mount < 0 ? OpenRoot() : CheckRoot(mount);
+        if (root < 0)
+            return true;
+        int handle;
+        fixed (byte* name = path)
+            handle = FuseNative.OpenIn(root, name, FuseNative.PathOnly | FuseNative.CloseOnExec);
+        _ = FuseNative.Close(root);
+        return handle >= 0 && FuseNative.Close(handle) == 0;
+    }
+
     private void WriteOut(int handle)
     {
         if (FuseNative.HasChanges(handle))
@@ -235,8 +269,7 @@ internal sealed class OwnFiles
     // Only root may open by number. Files without a name stay closed then.
     private async ValueTask<byte[]> FindPathAsync(ulong ino)
     {
-        const int maxPathBytes = 4000;
-        var (error, _, path) = await _fs.FindPathAsync(ino, 0, 0, maxPathBytes, CancellationToken.None);
+        var (error, _, path) = await _fs.FindPathAsync(ino, 0, 0, MaxPathBytes, CancellationToken.None);
         return error == FsError.None ? [.. Encoding.UTF8.GetBytes(_mountPoint + "/"), .. path, 0] : [0];
     }
 }

@@ -23,6 +23,7 @@ internal sealed class PagedFile(ulong ino)
     private int _countAsked;
 
     private volatile LockMode _lent;
+    private SplitAppend? _append;
 
     /// <summary>Inode number.</summary>
     public ulong Ino { get; } = ino;
@@ -38,6 +39,22 @@ internal sealed class PagedFile(ulong ino)
 
     /// <summary>Those of them by which pages can be changed; likewise.</summary>
     public int CountWriters { get; set; }
+
+    /// <summary>Those of them that are open for reading; likewise.</summary>
+    public int CountReaders { get; set; }
+
+    /// <summary>The append whose next request is expected, or null; accessed with Interlocked.</summary>
+    public ref SplitAppend? Append => ref _append;
+
+    /// <summary>End of the last write that was at EOF and may be continued; accessed under the kernel's inode lock.
+    /// </summary>
+    public ulong? LastEnd { get; set; }
+
+    /// <summary>It was created by O_TMPFILE and has had no name yet.</summary>
+    public bool IsLinkable { get; set; }
+
+    /// <summary>Tick count at which the kernel was told to drop all pages; 0 once it has.</summary>
+    public long DropStartedMs { get; set; }
 
     /// <summary>Least mode under which the kernel has got pages since it gave all back; Null: it has got none.
     /// </summary>

@@ -18,15 +18,16 @@ internal sealed class PagedFiles(FileSystem fs)
 
     /// <summary>A file is being opened.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isWriter">Pages can be changed through it.</param>
-    public PagedFile Open(ulong ino, bool isWriter)
+    /// <param name="access">What it is opened for.</param>
+    public PagedFile Open(ulong ino, SharedAccess access)
     {
         lock (_files)
         {
             if (!_files.TryGetValue(ino, out var file))
                 _files.Add(ino, file = new PagedFile(ino));
             file.CountOpens++;
-            file.CountWriters += isWriter ? 1 : 0;
+            file.CountWriters += (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
+            file.CountReaders += (access & SharedAccess.Reads) != 0 ? 1 : 0;
             if (_files.Count >= _limit)
                 Prune();
             return file;
@@ -34,12 +35,13 @@ internal sealed class PagedFiles(FileSystem fs)
     }
 
     /// <summary>A file was closed, and its mappings have been written out; parameters as when it was opened.</summary>
-    public void Close(ulong ino, bool isWriter)
+    public void Close(ulong ino, SharedAccess access)
     {
         lock (_files)
         {
             var file = _files[ino];
-            file.CountWriters -= isWriter ? 1 : 0;
+            file.CountWriters -= (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
+            file.CountReaders -= (access & SharedAccess.Reads) != 0 ? 1 : 0;
             if (--file.CountOpens == 0 && !file.HasPages)
                 _ = _files.Remove(ino);
         }

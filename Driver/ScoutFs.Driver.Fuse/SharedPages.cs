@@ -16,7 +16,8 @@ namespace ScoutFs.Driver.Fuse;
 /// <remarks>Any thread.</remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="notifier">Way to the kernel.</param>
-internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockBorrower
+/// <param name="files">Opens files of this mount.</param>
+internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier, OwnFiles files) : ILockBorrower
 {
     private const int LookMs = 1;
 
@@ -28,22 +29,22 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
     public PagedFiles Files { get; } = new(fs);
 
     /// <summary>What the kernel knows of the sizes of files.</summary>
-    public KernelSizes Sizes { get; } = new(fs, notifier);
+    public KernelSizes Sizes { get; } = new(fs, notifier, files);
 
     /// <summary>A file is being opened: its mappings may be used from the answer on.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isWriter">Pages can be changed through it, of which nobody would tell us.</param>
+    /// <param name="access">What it is opened for.</param>
     /// <param name="interrupted">Ends a wait.</param>
     /// <returns>None; Cancelled, and it is not open.</returns>
-    public async ValueTask<FsError> OpenAsync(ulong ino, bool isWriter, CancellationToken interrupted)
+    public async ValueTask<FsError> OpenAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
     {
-        var file = Files.Open(ino, isWriter);
+        var file = Files.Open(ino, access);
         await Sizes.SettleAsync(file, interrupted);
-        if (!isWriter)
+        if (!access.HasFlag(SharedAccess.ChangesPages))
             return FsError.None;
         if (await file.Turns.EnterAsync(interrupted) != FsError.None)
         {
-            Files.Close(ino, isWriter);
+            Files.Close(ino, access);
             return FsError.Cancelled;
         }
 
@@ -56,6 +57,9 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
     /// <summary>A program learns the size of a file: it may use mappings up to there.</summary>
     public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) =>
         Files.FindOpen(ino) is { } file ? Sizes.SettleAsync(file, interrupted) : default;
+
+    /// <summary>See <see cref="KernelSizes.CorrectAsync"/>.</summary>
+    public ValueTask CorrectSizeAsync(ulong ino, bool isLocked) => Sizes.CorrectAsync(ino, isLocked, this);
 
     /// <summary>Reads pages for the kernel; parameters and outcome are those of any read.</summary>
     public async ValueTask<(FsError Error, int Read)> ReadAsync(
@@ -85,47 +89,12 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
         }
     }
 
-    /// <summary>Writes for a program, while the kernel has none of the pages. It has dropped them itself, but may have
-    /// read one again since, and would write that over the program's bytes.</summary>
-    /// <remarks>Parameters and outcome are those of any write.</remarks>
-    public async ValueTask<(FsError Error, int Written)> WriteAsync(
-        ulong ino, ulong offset, Memory<byte> bytes, bool isAppend, bool clearsSetId, CancellationToken interrupted)
-    {
-        var file = Files.FindOpen(ino)!;
-        while (await file.Turns.EnterAsync(interrupted) == FsError.None)
-        {
-            try
-            {
-                if (file.HasPages && await fs.GetAttributesAsync(ino, default) is (FsError.None, var item))
-                    await DropAsync(file, PagedFile.PagesOf(isAppend ? item.Size : offset, (ulong)bytes.Length));
-                var outcome = await PutAsync(WriteTraits.NeverWaits);
-                if (isAppend)
-                    Sizes.Doubt(ino);
-                if (outcome.Error != FsError.Offline)
-                    return outcome;
-            }
-            finally
-            {
-                file.Turns.Leave();
-            }
-
-            // Without the turn: whoever brings the contents opens the file.
-            if (await PutAsync(WriteTraits.OnlyWaits) is (not FsError.None and var error, _))
-                return (error, 0);
-        }
-
-        return (FsError.Cancelled, 0);
-
-        ValueTask<(FsError Error, int Written)> PutAsync(WriteTraits traits) =>
-            fs.WriteAsync(ino, offset, bytes, isAppend, clearsSetId, traits, interrupted);
-    }
-
     /// <summary>Releases contents of a file to the archive, while the kernel has no pages of it that can be changed.
     /// </summary>
     /// <returns>What the step does.</returns>
     public async ValueTask<bool> ReleaseAsync(ulong ino, Func<ValueTask<bool>> step)
     {
-        var file = Files.Open(ino, isWriter: false);
+        var file = Files.Open(ino, SharedAccess.None);
         _ = await file.Turns.EnterAsync(CancellationToken.None);
         try
         {
@@ -136,7 +105,7 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
         finally
         {
             file.Turns.Leave();
-            Files.Close(ino, isWriter: false);
+            Files.Close(ino, SharedAccess.None);
         }
     }
 
@@ -164,6 +133,24 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
         {
             fs.Isolate($"Pages of mapped files cannot be taken back from the kernel: {failure.Message}");
         }
+    }
+
+    /// <summary>Has the kernel write back and drop pages, while no read of the file's pages can succeed.</summary>
+    /// <remarks>The kernel would wait for a page that it is asking for, so those are left out. Where it has begun to
+    /// ask for another one it may be waiting already: a new thread goes round that.</remarks>
+    public async Task DropAsync(PagedFile file, (ulong From, ulong To) pages)
+    {
+        int asked = file.CountAsked;
+        var dropped = DropAnsweredAsync();
+        while (await Task.WhenAny(dropped, Task.Delay(LookMs)) != dropped)
+        {
+            if (asked == file.CountAsked)
+                continue;
+            asked = file.CountAsked;
+            dropped = DropAnsweredAsync();
+        }
+
+        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListAnswered(pages));
     }
 
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
@@ -198,24 +185,9 @@ internal sealed class SharedPages(FileSystem fs, FuseNotifier notifier) : ILockB
 
     private async Task DropAllAsync(PagedFile file)
     {
+        file.DropStartedMs = Environment.TickCount64;
         await DropAsync(file, (0, PagedFile.End));
+        file.DropStartedMs = 0;
         file.Lent = LockMode.Null;
-    }
-
-    // While no read of the file's pages can succeed. The kernel would wait for a page that it is asking for, so those
-    // are left out. Where it has begun to ask for another one it may be waiting already: a new thread goes round that.
-    private async Task DropAsync(PagedFile file, (ulong From, ulong To) pages)
-    {
-        int asked = file.CountAsked;
-        var dropped = DropAnsweredAsync();
-        while (await Task.WhenAny(dropped, Task.Delay(LookMs)) != dropped)
-        {
-            if (asked == file.CountAsked)
-                continue;
-            asked = file.CountAsked;
-            dropped = DropAnsweredAsync();
-        }
-
-        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListAnswered(pages));
     }
 }

@@ -16,7 +16,7 @@ namespace ScoutFs.Posix.Tests;
 /// one of them has looked at or open before makes no difference.
 /// </summary>
 [OnMount(NeedsRoot = true, NeedsOwnVolume = true)]
-public sealed class CrossMountTests : ClusterFixture
+public sealed partial class CrossMountTests : ClusterFixture
 {
     private const int Page = 4096, Mib = 1 << 20;
 

@@ -64,6 +64,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
             {
                 Shares = _channel.Shares,
+                Notices = _channel,
                 CheckForLinux = parts.Admission.CheckForLinuxAsync,
             },
             parts.Super,

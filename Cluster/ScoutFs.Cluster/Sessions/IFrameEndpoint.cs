@@ -34,8 +34,11 @@ public enum LinkFeatures : ulong
     /// <summary>The commands for share modes.</summary>
     ShareModes = 1,
 
+    /// <summary>The command for change notices.</summary>
+    Notices = 2,
+
     /// <summary>What this release can do.</summary>
-    All = ShareModes,
+    All = ShareModes | Notices,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>

@@ -19,7 +19,7 @@ namespace ScoutFs.Cluster.Sessions;
 /// order in which the leader sent the messages, without a latch of the channel.</para>
 /// <para>Once isolated, for whatever reason, it stays so: every call ends with Isolated and nothing is sent.</para>
 /// </remarks>
-public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
+public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
 {
     // Constant after construction, the two callbacks after Attach.
     private readonly ulong _fsid;
@@ -413,6 +413,7 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
             // This one may not know these commands. If it does, it hears of all open files ahead of all locks.
             _session.Withdraw(WireCommand.Share);
             _session.Withdraw(WireCommand.ShareReport);
+            WithdrawNotices();
             _shares.OnNewLeader(link.Features.HasFlag(LinkFeatures.ShareModes));
         }
 
@@ -504,6 +505,9 @@ public sealed class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
                 var map = new WireOpenInoMap { Args = Disk.Ref<WireOpenInoArgs>(payload) };
                 _mount!.ReadOpenInodes(map.Args.Group, map.Bits);
                 Respond(WireCommand.OpenInoMap, token, Disk.Bytes(in map));
+                return true;
+            case WireCommand.Notice when payload.Length == Disk.SizeOf<WireNotice>():
+                _ = AnswerNoticeAsync(token, Disk.Ref<WireNotice>(payload));
                 return true;
             default:
                 _counters.Add(Counter.NetUnknownRequest);

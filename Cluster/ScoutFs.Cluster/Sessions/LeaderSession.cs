@@ -58,6 +58,16 @@ internal sealed class LeaderSession
         }
     }
 
+    /// <summary>What its connection supports; null while it has none.</summary>
+    public LinkFeatures? Features
+    {
+        get
+        {
+            lock (_latch)
+                return _connection?.Features;
+        }
+    }
+
     /// <summary>True once the mount may go.</summary>
     public bool IsFarewellAnswered
     {
@@ -158,6 +168,8 @@ internal sealed class LeaderSession
 
         if (received.Command is WireCommand.Share or WireCommand.ShareReport)
             return connection.Features.HasFlag(LinkFeatures.ShareModes) && OnShare(received);
+        if (received.Command == WireCommand.Notice)
+            return connection.Features.HasFlag(LinkFeatures.Notices) && OnNotice(received);
         return received.IsResponse ? OnResponse(received) : OnRequest(received);
     }
 
@@ -192,6 +204,17 @@ internal sealed class LeaderSession
             default:
                 return false;
         }
+    }
+
+    private bool OnNotice(in ReceivedFrame received)
+    {
+        if (!IsExactly<WireNotice>(received))
+            return false;
+        if (received.IsResponse)
+            _table.OnNoticeResponse(Rid, Disk.Ref<WireNotice>(received.Payload));
+        else
+            _table.OnNotice(this, received.Id, Disk.Ref<WireNotice>(received.Payload));
+        return true;
     }
 
     private bool OnResponse(in ReceivedFrame received)

@@ -134,7 +134,7 @@ public sealed class ReliableSession
         if (header.Seq == 0 || header.Id == 0 || header.DataLen > FrameHeader.MaxPayloadBytes)
             return false;
         bool isKnown = (WireCommand)header.Command
-            is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport;
+            is <= WireCommand.Farewell or WireCommand.Share or WireCommand.ShareReport or WireCommand.Notice;
         if (!isKnown || (header.Flags & ~FrameHeader.FlagResponse) != 0)
             return false;
         if (header.Error > WireErrors.Greatest || (header.Error != 0 && (!isResponse || header.DataLen != 0)))
@@ -208,13 +208,17 @@ public sealed class ReliableSession
     }
 
     /// <summary>Mount: forgets the requests of a command, before <see cref="Accept"/> of another leader.</summary>
-    public void Withdraw(WireCommand command)
+    /// <param name="command">The command.</param>
+    /// <param name="withdrawn">Receives the states of the requests; null: they are not needed.</param>
+    public void Withdraw(WireCommand command, ICollection<object>? withdrawn = null)
     {
         Invariant.Require(_isGreeting);
         foreach (var (id, frame) in _requests)
         {
             if (frame.Header.Command != (byte)command)
                 continue;
+            if (frame.State is { } state)
+                withdrawn?.Add(state);
             _requests.Remove(id);
             Retire(_asked, frame);
         }

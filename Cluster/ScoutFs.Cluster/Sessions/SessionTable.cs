@@ -36,6 +36,7 @@ public sealed class SessionTable
     private readonly LockServer _locks;
     private readonly OpenMapService _openMap;
     private readonly ShareServer _shares;
+    private readonly NoticeRelay _notices = new();
     private readonly Queue<(ulong Rid, bool IsLast)> _recovered = new();
     private bool _isStopped;
 
@@ -162,7 +163,11 @@ public sealed class SessionTable
     {
         LeaderSession? session;
         lock (_latch)
+        {
             _sessions.Remove(rid, out session);
+            _notices.Skip(rid);
+        }
+
         session?.Abandon();
     }
 
@@ -251,6 +256,8 @@ public sealed class SessionTable
     {
         if (!session.Detach(connection))
             return;
+        lock (_latch)
+            _notices.Skip(session.Rid);
         if (session.IsFarewellAnswered)
             Close(session.Rid);
     }
@@ -291,6 +298,20 @@ public sealed class SessionTable
     {
         lock (_latch)
             _openMap.OnAnswer(rid, answer);
+    }
+
+    /// <summary>A mount sends a change notice to the others.</summary>
+    internal void OnNotice(LeaderSession sender, ulong requestId, in WireNotice notice)
+    {
+        lock (_latch)
+            _notices.Start(sender, requestId, notice, _sessions.Values, areMountsMissing: _expected.Count > 0);
+    }
+
+    /// <summary>A mount has handled a change notice.</summary>
+    internal void OnNoticeResponse(ulong rid, in WireNotice response)
+    {
+        lock (_latch)
+            _notices.OnResponse(rid, response.RelayId, response.IsWatched != 0);
     }
 
     /// <summary>A mount wants share bits.</summary>

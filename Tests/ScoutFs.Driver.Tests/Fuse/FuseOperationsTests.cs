@@ -43,10 +43,7 @@ internal sealed class FuseOperationsTests : MountedFixture
     public async Task Attributes_OfASharedVolume_AreKeptWhereTheKernelNoticesOldAnswers(uint minor, ulong keptSec)
     {
         ulong ino = await CreateAsync("file");
-        _operations = new FuseOperations(
-            Fs, new FuseOptions { MountPoint = "/nowhere", IsShared = true }, new FuseNotifier(null), "");
-        var init = new FuseInitIn { Major = 7, Minor = minor, Flags = AllFlags, Flags2 = AllFlags };
-        Assert.That(await AskAsync(FuseOpcode.Init, 0, init), Is.Zero);
+        await InitializeSharedAsync(minor);
         Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "file\0"u8), Is.Zero);
         var found = _request.Read<FuseEntryOut>();
         Assert.That((found.Node, found.EntryValidSec, found.AttrValidSec), Is.EqualTo((ino, 0UL, keptSec)));
@@ -59,6 +56,34 @@ internal sealed class FuseOperationsTests : MountedFixture
         Assert.That(_request.Read<FuseEntryOut>().AttrValidSec, Is.Zero);
         Assert.That(await AskAsync(FuseOpcode.SetAttr, ino, default(FuseSetAttrIn)), Is.Zero);
         Assert.That(_request.Read<FuseAttrOut>().ValidSec, Is.Zero);
+    }
+
+    [Test]
+    public async Task Create_OfAFileThatAnotherNodeJustCreated_OpensAndTruncatesIt()
+    {
+        ulong ino = await MakeFileAsync("file", Random(100));
+        await InitializeSharedAsync();
+        var create = new FuseCreateIn { Flags = FuseCreateIn.WriteOnly | FuseCreateIn.Truncate };
+        var exclusive = create with { Flags = create.Flags | FuseCreateIn.Exclusive };
+        Assert.That(await AskAsync(FuseOpcode.Create, Root, exclusive, "file\0"u8), Is.EqualTo(ErrnoMap.Exists));
+        Assert.That(await AskAsync(FuseOpcode.Create, Root, create, "file\0"u8), Is.Zero);
+        var opened = _request.Read<FuseEntryOut>();
+        Assert.That((opened.Node, opened.Attr.Size), Is.EqualTo((ino, 0UL)));
+
+        // The kernel looks the name up again, and decides.
+        Assert.That(await AskAsync(FuseOpcode.MkDir, Root, default(FuseMkDirIn), "dir\0"u8), Is.Zero);
+        Assert.That(await AskAsync(FuseOpcode.Create, Root, create, "dir\0"u8), Is.EqualTo(116));
+    }
+
+    [Test]
+    public async Task Link_OnASharedVolume_NamesATemporaryFileButNotARemovedOne()
+    {
+        await InitializeSharedAsync();
+        Assert.That(await AskAsync(FuseOpcode.TmpFile, Root, default(FuseCreateIn), "/\0"u8), Is.Zero);
+        ulong ino = _request.Read<FuseEntryOut>().Node;
+        Assert.That(await AskAsync(FuseOpcode.Link, Root, ino, "name\0"u8), Is.Zero);
+        Assert.That(await AskAsync<byte>(FuseOpcode.Unlink, Root, 0, "name\0"u8), Is.Zero);
+        Assert.That(await AskAsync(FuseOpcode.Link, Root, ino, "again\0"u8), Is.EqualTo(ErrnoMap.NoEntry));
     }
 
     [Test]
@@ -348,6 +373,14 @@ internal sealed class FuseOperationsTests : MountedFixture
     private Task<int> AskAsync<T>(FuseOpcode opcode, ulong node, in T arguments, ReadOnlySpan<byte> payload = default)
         where T : unmanaged =>
         AnswerAsync(_request.Ask(opcode, node, arguments, payload));
+
+    private async Task InitializeSharedAsync(uint minor = 45)
+    {
+        _operations = new FuseOperations(
+            Fs, new FuseOptions { MountPoint = "/nowhere", IsShared = true }, new FuseNotifier(null), "");
+        var init = new FuseInitIn { Major = 7, Minor = minor, Flags = AllFlags, Flags2 = AllFlags };
+        Assert.That(await AskAsync(FuseOpcode.Init, 0, init), Is.Zero);
+    }
 
     private async Task<int> AnswerAsync(FakeRequest request)
     {

@@ -24,14 +24,16 @@ public sealed unsafe class AsyncQueue : IDisposable
 
     public void Dispose() => Result.Of(Libc.Syscall(IsArm ? 1 : 207, _context, 0, 0)).Ok("io_destroy");
 
-    /// <summary>Begins to write; the bytes must stay as they are until the end.</summary>
-    public Result SubmitWrite(OpenFile file, long offset, PageBuffer buffer)
+    /// <summary>Begins to write; the bytes must stay as they are until the end. Flags are those of pwritev2(2).
+    /// </summary>
+    public Result SubmitWrite(OpenFile file, long offset, PageBuffer buffer, int flags = 0)
     {
         const ushort Write = 1;
         fixed (byte* bytes = buffer.Bytes)
         {
             var request = new Request
             {
+                Flags = flags,
                 Operation = Write,
                 File = file.Number,
                 Bytes = (nint)bytes,
@@ -56,6 +58,7 @@ public sealed unsafe class AsyncQueue : IDisposable
     [StructLayout(LayoutKind.Explicit, Size = 64)]
     private struct Request
     {
+        [FieldOffset(12)] public int Flags;
         [FieldOffset(16)] public ushort Operation;
         [FieldOffset(20)] public int File;
         [FieldOffset(24)] public long Bytes;

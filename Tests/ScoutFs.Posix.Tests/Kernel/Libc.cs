@@ -99,6 +99,9 @@ internal static unsafe partial class Libc
     [LibraryImport(C, EntryPoint = "writev", SetLastError = true)]
     public static partial nint Writev(int file, void* pieces, int count);
 
+    [LibraryImport(C, EntryPoint = "pwritev2", SetLastError = true)]
+    public static partial nint Pwritev2(int file, void* pieces, int count, long offset, int flags);
+
     [LibraryImport(C, EntryPoint = "lseek", SetLastError = true)]
     public static partial long Lseek(int file, long offset, int whence);
 

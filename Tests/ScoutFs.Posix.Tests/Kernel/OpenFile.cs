@@ -83,6 +83,27 @@ public sealed unsafe class OpenFile : IDisposable
 
     public Result WriteAt(long offset, string text) => WriteAt(offset, Encoding.Latin1.GetBytes(text));
 
+    /// <summary>Calls pwritev2(2) with the bytes in parts of equal length; offset -1 is the file offset.</summary>
+    public Result WriteParts(long offset, ReadOnlySpan<byte> bytes, int parts, int flags)
+    {
+        nint* vectors = stackalloc nint[2 * parts];
+        int each = bytes.Length / parts;
+        fixed (byte* start = bytes)
+        {
+            for (int i = 0; i < parts; i++)
+                (vectors[2 * i], vectors[2 * i + 1]) = ((nint)start + i * each, each);
+            return Result.Of(Libc.Pwritev2(Number, vectors, parts, offset, flags));
+        }
+    }
+
+    /// <summary>Bytes between the file offset and EOF (FIONREAD).</summary>
+    public int CountReadable()
+    {
+        int count = 0;
+        Ioctl(0x541b, &count).Ok();
+        return count;
+    }
+
     /// <summary>Lets the kernel copy a range to another file (copy_file_range).</summary>
     public Result CopyTo(OpenFile to, long offset, long toOffset, long sizeBytes)
         => Result.Of(Libc.CopyFileRange(Number, &offset, to.Number, &toOffset, (nuint)sizeBytes, 0));

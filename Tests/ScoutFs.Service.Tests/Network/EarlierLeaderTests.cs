@@ -3,6 +3,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Service.Clusters;
+using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
@@ -20,15 +21,21 @@ internal sealed class EarlierLeaderTests
         Assert.That(await nodes[0].ClaimAsync(1), Is.EqualTo(FsError.None));
         Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock));
 
+        // The earlier release gets no change notice, neither as a member nor as the leader.
+        var notice = new ChangeNotice(ChangeKind.Extended, 1, 1);
+        _ = await nodes[1].Node.Fs.Notices!.SendAsync(notice);
+
         // Requests are under way while the leader changes.
         var moving = MoveLeaderAsync(2, nodes[0], nodes[1], earlier);
         for (ulong ino = 100; !moving.IsCompleted; ino++)
         {
             Assert.That(await nodes[1].ClaimAsync(ino), Is.EqualTo(FsError.None));
+            _ = await nodes[1].Node.Fs.Notices!.SendAsync(notice);
             await Task.Delay(10, GrpcCluster.Token);
         }
 
         await moving;
+        Assert.That(await nodes[1].Node.Fs.Notices!.SendAsync(notice), Is.True);
         Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.None));
         Assert.That(await nodes[0].ClaimAsync(2), Is.EqualTo(FsError.None));
         Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Has.One.Contains("earlier release"));

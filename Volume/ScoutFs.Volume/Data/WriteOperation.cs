@@ -32,6 +32,9 @@ public enum WriteTraits
 
     /// <summary>Waits for the archive as the write would, and writes nothing.</summary>
     OnlyWaits = 1 << 3,
+
+    /// <summary>Fails with Stale unless the offset equals the size of the file.</summary>
+    OnlyAtEnd = 1 << 4,
 }
 
 /// <summary>Writes a piece of a file into buffers (engine §8.5).</summary>
@@ -219,6 +222,8 @@ public struct WriteOperation : IOperation
             return InodeAccess.CheckRegular(item);
         if (InodeAccess.CheckChangeable(item) is var error and not FsError.None)
             return error;
+        if (Has(WriteTraits.OnlyAtEnd) && Offset != item.Size)
+            return FsError.Stale;
         return Offset > long.MaxValue - (ulong)_bytes.Length ? FsError.FileTooLarge : FsError.None;
     }
 

@@ -73,6 +73,9 @@ public enum WireCommand : byte
 
     /// <summary>Says which share bits the mount has of some files.</summary>
     ShareReport = 129,
+
+    /// <summary>Mount: reports a change to the other mounts. Leader: relays the report.</summary>
+    Notice = 130,
 }
 
 /// <summary>Header of a frame; payload of at most 1100 bytes follows (cluster §3.2).</summary>
@@ -217,6 +220,36 @@ public struct WireShare
     /// <summary>Zero.</summary>
     [At(13)]
     public Pad3 Pad;
+}
+
+/// <summary>A change that the kernels of other nodes must learn of; unknown to Linux scoutfs.</summary>
+[OnDisk(32)]
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+public struct WireNotice
+{
+    /// <summary>Set by the leader when it relays the notice, and repeated in the response.</summary>
+    [At(0)]
+    public Le64 RelayId;
+
+    /// <summary>Inode.</summary>
+    [At(8)]
+    public Le64 Ino;
+
+    /// <summary>New size of the file in bytes; 0 for a directory.</summary>
+    [At(16)]
+    public Le64 Size;
+
+    /// <summary>1: the file was extended; 2: it was truncated; 3: the directory was moved.</summary>
+    [At(24)]
+    public byte Kind;
+
+    /// <summary>In a response, 1: a recipient needs further notices about the inode, or did not respond.</summary>
+    [At(25)]
+    public byte IsWatched;
+
+    /// <summary>Zero.</summary>
+    [At(26)]
+    public Pad6 Pad;
 }
 
 /// <summary>A range of inode numbers (cluster §5).</summary>

@@ -34,6 +34,19 @@ public sealed partial class FileSystem
     /// <summary>Share modes between mounts; null: the node has the volume alone.</summary>
     public IShareModes? Shares { get; internal init; }
 
+    /// <summary>Notices between mounts; null in standalone mode.</summary>
+    public IChangeNotices? Notices { get; internal init; }
+
+    /// <summary>Number of cluster locks that were granted to this mount so far.</summary>
+    public ulong CountGrants
+    {
+        get
+        {
+            lock (_runner.Gate)
+                return _mount.Locks.GrantStamp;
+        }
+    }
+
     /// <summary>Stays the same as long as every path of directories leads where it did, and no directory has got
     /// xattrs.</summary>
     public long PathStamp => _runner.Items.PathStamp;
@@ -165,6 +178,14 @@ public sealed partial class FileSystem
     public ValueTask<(FsError Error, LockLoan? Loan)> BorrowAsync(
         ulong ino, LockMode mode, ILockBorrower borrower, CancellationToken cancellationToken) =>
         _mount.Locks.LendAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
+
+    /// <summary>Identifies the grant of an inode's write lock; 0: this mount does not hold it.</summary>
+    /// <remarks>While the result stays the same, no other mount has read or changed the inode.</remarks>
+    public ulong WriteGrantOf(ulong ino)
+    {
+        lock (_runner.Gate)
+            return _mount.Locks.TryFind(LockRange.InodeGroup(ino), LockMode.Write, out var held) ? held.WriteSeq : 0;
+    }
 
     /// <summary>The borrower has read what it came for, or goes without.</summary>
     public void EndFetch(LockLoan loan) => _mount.Locks.EndFetch(loan);

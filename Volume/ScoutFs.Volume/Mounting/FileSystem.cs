@@ -269,6 +269,9 @@ public sealed partial class FileSystem : IDisposable
         CancellationToken cancellationToken) =>
         WritePiecesAsync(ino, offset, bytes, isAppend, clearsSetId, null, traits, cancellationToken);
 
+    /// <summary>Most bytes that <see cref="WritePieceAsync"/> writes in one atomic step.</summary>
+    public int MaxPieceBytes => Math.Min(WriteOperation.MaxBytes, _mount.Data.Buffers.MaxWriteBytes);
+
     /// <summary>Writes the first piece of some bytes, as much as one transaction takes.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; ignored for an append.</param>
@@ -377,8 +380,6 @@ public sealed partial class FileSystem : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _dataReader.Dispose();
-
-    private int MaxPieceBytes => Math.Min(WriteOperation.MaxBytes, _mount.Data.Buffers.MaxWriteBytes);
 
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesSlowAsync(
         ulong ino, CancellationToken cancellationToken)

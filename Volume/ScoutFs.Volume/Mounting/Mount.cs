@@ -37,6 +37,9 @@ public sealed record MountParts(
     /// <summary>Share modes between mounts; null: there are no others.</summary>
     public IShareModes? Shares { get; init; }
 
+    /// <summary>Notices between mounts; null in standalone mode.</summary>
+    public IChangeNotices? Notices { get; init; }
+
     /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
     public DevicePair? WithLeader { get; init; }
 
@@ -108,7 +111,11 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Deferred = new DeferredDeletions(this);
         Orphans = new OrphanScanner(this);
         Runner.Returns = new SpaceReturns(this);
-        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time) { Shares = parts.Shares };
+        FileSystem = new FileSystem(this, parts.DataDevice, parts.Time)
+        {
+            Shares = parts.Shares,
+            Notices = parts.Notices,
+        };
     }
 
     /// <summary>The filesystem's operations.</summary>

@@ -1,0 +1,53 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Sessions;
+
+/// <content>Change notices to and from other mounts (PROTOCOL.md, "Change notices").</content>
+public sealed partial class LeaderChannel : IChangeNotices
+{
+    private volatile Func<ChangeNotice, Task<bool>>? _recipient;
+
+    /// <inheritdoc/>
+    public void SetRecipient(Func<ChangeNotice, Task<bool>> recipient) => _recipient = recipient;
+
+    /// <inheritdoc/>
+    public async Task<bool> SendAsync(ChangeNotice notice)
+    {
+        PendingCall call;
+        lock (_latch)
+        {
+            // A write under a lock that the mount holds must not wait for an election.
+            if (!_session.IsOpen || _link is not { } link || !link.Features.HasFlag(LinkFeatures.Notices))
+                return true;
+            var wire = new WireNotice { Ino = notice.Ino, Size = notice.SizeBytes, Kind = (byte)notice.Kind };
+            _ = _session.Request(WireCommand.Notice, Disk.Bytes(in wire), call = new PendingCall());
+            link.NotifyFrames();
+        }
+
+        var (error, response) = await CallAsync<WireNotice>(call, CancellationToken.None);
+        return error != FsError.None || response.IsWatched != 0;
+    }
+
+    // A new leader may not know the command. Called with the latch held.
+    private void WithdrawNotices()
+    {
+        var withdrawn = new List<object>();
+        _session.Withdraw(WireCommand.Notice, withdrawn);
+        foreach (object call in withdrawn)
+            _ = ((PendingCall)call).TrySetResult(FsError.Cancelled);
+    }
+
+    private async Task AnswerNoticeAsync(ulong token, WireNotice notice)
+    {
+        bool isWatched = _recipient is { } recipient
+            && await recipient(new ChangeNotice((ChangeKind)notice.Kind, notice.Ino, notice.Size));
+        notice.IsWatched = isWatched ? (byte)1 : (byte)0;
+        Respond(WireCommand.Notice, token, Disk.Bytes(in notice));
+    }
+}

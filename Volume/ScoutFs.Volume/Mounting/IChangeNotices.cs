@@ -1,0 +1,41 @@
+using System;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Volume.Mounting;
+
+/// <summary>What happened to an inode; on the wire, never renumber.</summary>
+public enum ChangeKind : byte
+{
+    /// <summary>Not a change.</summary>
+    None = 0,
+
+    /// <summary>The file is at least as long as the notice states.</summary>
+    Extended = 1,
+
+    /// <summary>The file was set to the size that the notice states.</summary>
+    Truncated = 2,
+
+    /// <summary>The directory has another name or parent.</summary>
+    Moved = 3,
+}
+
+/// <summary>A change to state that a kernel uses without asking its filesystem.</summary>
+/// <param name="Kind">What happened.</param>
+/// <param name="Ino">Inode number.</param>
+/// <param name="SizeBytes">New size of a file; 0 for a directory.</param>
+public readonly record struct ChangeNotice(ChangeKind Kind, ulong Ino, ulong SizeBytes = 0);
+
+/// <summary>Delivers notices to the front ends of other mounts (DESIGN.md, "Change notices"). Implemented by Cluster.
+/// </summary>
+/// <remarks>Delivery is best effort: the consistency of the volume never depends on it. Thread-safe.</remarks>
+public interface IChangeNotices
+{
+    /// <summary>Sends a notice, and completes when every connected mount has handled it.</summary>
+    /// <returns>False when all mounts that take notices responded that they need none about this inode.</returns>
+    Task<bool> SendAsync(ChangeNotice notice);
+
+    /// <summary>Sets the recipient of other mounts' notices.</summary>
+    /// <param name="recipient">Returns whether it needs further notices about the inode. It must not block its thread
+    /// or throw.</param>
+    void SetRecipient(Func<ChangeNotice, Task<bool>> recipient);
+}
