@@ -31,6 +31,10 @@ internal static class OfflineCopy
         if (tag is { Copy: null })
             return null;
 
+        // It was online when the archiver last saw it, and its data has changed since.
+        if (file.IsIndexed && tag is { DataSeq: not 0 })
+            return null;
+
         // data_seq is unknown, or ftruncate to the same size has changed it. A new release would include the new end.
         ulong blocks = BlocksOf(copy.Size);
         return BlocksOf(inode.Size) > blocks && inode.OnlineBlocks + inode.OfflineBlocks <= blocks ? copy : null;

@@ -14,7 +14,14 @@ internal sealed class OfflineCopyTests
     [TestCase(0, 7, 90000, 2, ExpectedResult = true, Description = "fallocate, tag without data_seq")]
     [TestCase(7, 8, 90000, 22, ExpectedResult = false, Description = "appended to and released")]
     [TestCase(0, 8, 5000, 2, ExpectedResult = false, Description = "overwritten and released")]
-    public bool Copy_OfAnEarlierVersion_IsUsed(int taggedSeq, int dataSeq, int size, int offlineBlocks)
+    public bool Copy_OfAnEarlierVersion_IsUsed(int taggedSeq, int dataSeq, int size, int offlineBlocks) =>
+        IsUsed(taggedSeq, dataSeq, size, offlineBlocks, wasOnline: false);
+
+    [Test]
+    public void Copy_OfAFileThatWasOverwrittenExtendedAndReleasedInPart_IsNotUsed() =>
+        Assert.That(IsUsed(7, 8, 90000, 2, wasOnline: true), Is.False);
+
+    private static bool IsUsed(int taggedSeq, int dataSeq, int size, int offlineBlocks, bool wasOnline)
     {
         var copy = new CopyRecord { Key = "key", Version = 2, Size = 5000, Bytes = 5000, Sha256 = "" };
         var inode = new InodeState
@@ -27,7 +34,7 @@ internal sealed class OfflineCopyTests
             OfflineBlocks = (ulong)offlineBlocks,
         };
         var tag = new FileTag { Copy = copy, DataSeq = (ulong)taggedSeq };
-        var file = new InodeDescription(inode, [], new Dictionary<string, byte[]>(), tag, copy, IsIndexed: false);
+        var file = new InodeDescription(inode, [], new Dictionary<string, byte[]>(), tag, copy, wasOnline);
         return OfflineCopy.Of(file) is not null;
     }
 }
