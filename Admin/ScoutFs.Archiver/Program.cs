@@ -64,7 +64,10 @@ internal static class Program
 
     private static async Task<int> FailAsync(Exception exception, int exitCode)
     {
-        await Console.Error.WriteLineAsync(NameText.Readable(exception.Message));
+        // Only messages about usage and configuration have several lines; they have no names from the volume.
+        bool isOwn = exception is NodeException or UntrustedPathException;
+        await Console.Error.WriteLineAsync(
+            isOwn ? NameText.Readable(exception.Message) : NameText.Escape(exception.Message));
         return exitCode;
     }
 

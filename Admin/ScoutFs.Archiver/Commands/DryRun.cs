@@ -78,7 +78,7 @@ internal static class DryRun
         {
             var paths = await volume.ListPathsAsync(ino, cancellationToken);
             string path = paths is [var first, ..] ? first.TrimStart('/') : "";
-            Console.WriteLine(NameText.Readable($"{action,-8} /{path}  {reason}"));
+            Console.WriteLine(NameText.Escape($"{action,-8} /{path}  {reason}"));
         }
     }
 

@@ -43,7 +43,7 @@ internal static class ExplainCommand
         int exitCode = ExitCodes.Success;
         foreach (string path in paths)
         {
-            Console.WriteLine(NameText.Readable(path));
+            Console.WriteLine(NameText.Escape(path));
             ulong ino = await session.Volume.FindPathAsync(path, cancellationToken);
             if (ino == 0 || await archiver.PlanAsync(ino, cancellationToken) is not var (inode, tag, plan))
             {

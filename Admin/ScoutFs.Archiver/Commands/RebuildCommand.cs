@@ -62,7 +62,7 @@ internal static class RebuildCommand
         await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async say =>
         {
             rebuild = new VolumeRebuild(
-                session.Volume, session.Volume.MountPoint, session.Store, sentence => say(NameText.Readable(sentence)));
+                session.Volume, session.Volume.MountPoint, session.Store, sentence => say(NameText.Escape(sentence)));
             long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
             await rebuild.RunAsync(fsid, time, session.Settings.Archive.CountParallel, cancellationToken);
         });

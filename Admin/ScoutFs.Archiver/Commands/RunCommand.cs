@@ -6,7 +6,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Service;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -73,7 +72,7 @@ internal static class RunCommand
         Mover? mover = null;
         await ProgressLine.RunAsync(() => Describe(report, mover), async say =>
         {
-            report = new MoverReport(TimeProvider.System, sentence => say(NameText.Readable(sentence)));
+            report = new MoverReport(TimeProvider.System, say);
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, TimeProvider.System);
             mover = own;
             say($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");

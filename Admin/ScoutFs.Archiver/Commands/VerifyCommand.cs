@@ -61,7 +61,7 @@ internal static class VerifyCommand
             void Report(string sentence)
             {
                 faults++;
-                say(NameText.Readable(sentence));
+                say(NameText.Escape(sentence));
             }
         });
         Console.WriteLine(Describe());

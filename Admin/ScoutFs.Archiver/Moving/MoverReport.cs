@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Moving;
 
@@ -87,6 +88,6 @@ internal sealed class MoverReport
             _said[sentence] = now;
         }
 
-        _say(sentence);
+        _say(NameText.Escape(sentence));
     }
 }

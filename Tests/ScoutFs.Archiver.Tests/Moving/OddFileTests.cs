@@ -54,6 +54,15 @@ internal sealed class OddFileTests
     }
 
     [Test]
+    public async Task Name_WithControlCharacters_IsLoggedEscaped()
+    {
+        var archive = new SimulatedArchive { Volume = { Oversized = 10 } };
+        archive.Volume.Write(10, "a\u001b[2J\nb", [1]);
+        await archive.ArchiveAsync();
+        Assert.That(archive.Said.Single(), Does.Contain(@"a\x1b[2J\x0ab"));
+    }
+
+    [Test]
     public async Task File_FromBeforeTheYearOne_IsReleased()
     {
         var archive = new SimulatedArchive();
