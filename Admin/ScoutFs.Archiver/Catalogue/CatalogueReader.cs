@@ -26,7 +26,7 @@ internal static class CatalogueReader
     public static async IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<string>? skip,
+        Action<CatalogueDamage>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var open = new List<IAsyncEnumerator<InodeRecord>>();
@@ -66,7 +66,7 @@ internal static class CatalogueReader
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<string>? skip,
+        Action<CatalogueDamage>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var ofOne = new List<InodeRecord>();
@@ -101,7 +101,7 @@ internal static class CatalogueReader
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
         IObjectStore store,
         string segment,
-        Action<string>? skip,
+        Action<CatalogueDamage>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Side by side they are read for long, and a service would close connections in which nothing moves.
@@ -119,12 +119,12 @@ internal static class CatalogueReader
             }
             catch (JsonException exception) when (skip is not null)
             {
-                skip($"Line {number} of {segment} in {store.Name} is damaged and skipped: {exception.Message}");
+                Skip($"Line {number} of {segment} in {store.Name} is damaged and skipped: {exception.Message}");
                 continue;
             }
             catch (InvalidDataException exception) when (skip is not null)
             {
-                skip($"{segment} in {store.Name} is damaged and skipped from line {number} on: {exception.Message}");
+                Skip($"{segment} in {store.Name} is damaged and skipped from line {number} on: {exception.Message}");
                 yield break;
             }
             catch (Exception exception) when (exception is JsonException or InvalidDataException or IOException)
@@ -137,6 +137,8 @@ internal static class CatalogueReader
 
             yield return record;
         }
+
+        void Skip(string message) => skip?.Invoke(new CatalogueDamage(segment, message));
     }
 
     private static async Task<Stream> FetchAsync(

@@ -1,10 +1,12 @@
 using System;
 using System.CommandLine;
 using System.Globalization;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -47,6 +49,8 @@ internal static class CleanCommand
                 CultureInfo.InvariantCulture,
                 $"{result.CountForgotten} old copies {(isDry ? "would be " : "")}deleted ")
             + $"({ByteText.Of(result.BytesForgotten)})");
-        return ExitCodes.Success;
+        foreach (string damage in cleaner.Damage)
+            await Console.Error.WriteLineAsync(NameText.Escape(damage));
+        return cleaner.Damage.Any() ? ExitCodes.Failed : ExitCodes.Success;
     }
 }

@@ -45,7 +45,7 @@ internal static class VerifyCommand
         await ProgressLine.RunAsync(Describe, async say =>
         {
             await foreach (var records in CatalogueReader.ReadInodesAsync(
-                session.Store, parts, Report, cancellationToken))
+                session.Store, parts, damage => Report(damage.Message), cancellationToken))
             {
                 if (records[^1].Copy is not { } copy)
                     continue;

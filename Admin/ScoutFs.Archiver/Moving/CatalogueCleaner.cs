@@ -34,16 +34,23 @@ internal sealed class CatalogueCleaner
     private readonly CleanSettings _settings;
     private readonly TimeProvider _time;
 
+    // Parts with unreadable records. They are never deleted: the fault may be in the reading.
+    private readonly Dictionary<string, string> _damaged = new(StringComparer.Ordinal);
+
     /// <summary>Makes one.</summary>
     public CatalogueCleaner(IArchiveVolume volume, IObjectStore store, CleanSettings settings, TimeProvider time) =>
         (_volume, _store, _settings, _time) = (volume, store, settings, time);
+
+    /// <summary>A message for each damaged part that was met.</summary>
+    public IEnumerable<string> Damage =>
+        _damaged.Values.Select(message => $"{message} Run \"scoutfs-archiver verify\", then delete that part.");
 
     /// <summary>Merges small parts, so that there are never many. Nothing is forgotten.</summary>
     /// <returns>Parts that became one.</returns>
     public async Task<int> MergeAsync(ulong fsid, CancellationToken cancellationToken)
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
-        if (parts.GroupBy(ArchiveKeys.LevelOf).Where(level => level.Key < WholeLevel)
+        if (parts.Except(_damaged.Keys).GroupBy(ArchiveKeys.LevelOf).Where(level => level.Key < WholeLevel)
                 .MaxBy(level => level.Count()) is not { } most
             || most.Count() < PartsOfLevel)
             return 0;
@@ -52,7 +59,7 @@ internal sealed class CatalogueCleaner
         long count = 0;
         await using (var writer = new CatalogueWriter(_store, whole, 0))
         {
-            await foreach (var record in CatalogueReader.ReadAsync(_store, merged, cancellationToken))
+            await foreach (var record in CatalogueReader.ReadAsync(_store, merged, Skip, cancellationToken))
             {
                 await writer.AddAsync(record, cancellationToken);
                 count++;
@@ -77,6 +84,7 @@ internal sealed class CatalogueCleaner
         var result = new CleanResult();
         if (parts.Count == 0)
             return result;
+        _damaged.Clear();
         long now = _time.GetUtcNow().ToUnixTimeSeconds();
         long since = now - (long)_settings.Keep.TotalSeconds;
         bool isShared = await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken);
@@ -87,8 +95,7 @@ internal sealed class CatalogueCleaner
         var writer = isDry ? null : new CatalogueWriter(_store, whole, 0);
         try
         {
-            // No record is skipped: the part that has it is deleted afterwards.
-            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, null, cancellationToken))
+            await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken))
             {
                 result.CountInodes++;
                 progress?.Invoke(result.CountInodes);
@@ -173,6 +180,8 @@ internal sealed class CatalogueCleaner
         }
     }
 
+    private void Skip(CatalogueDamage damage) => _damaged[damage.Part] = damage.Message;
+
     private async Task ReplaceAsync(
         IEnumerable<string> parts, string whole, long countRecords, CancellationToken cancellationToken)
     {
@@ -187,7 +196,7 @@ internal sealed class CatalogueCleaner
                 + "be trusted. The parts that it was made of stay.");
         }
 
-        foreach (string part in parts)
+        foreach (string part in parts.Except(_damaged.Keys))
             await _store.DeleteAsync(part, cancellationToken);
     }
 }

@@ -220,6 +220,8 @@ internal sealed class Mover : IDisposable
             if (_group!.Alive is not [var first, ..] || first != _settings.Name)
                 continue;
             _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
+            foreach (string damage in cleaner.Damage)
+                _report.Say(damage);
             if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(_cleaned) < _settings.Clean.Every)
                 continue;
             _cleaned = _time.GetTimestamp();

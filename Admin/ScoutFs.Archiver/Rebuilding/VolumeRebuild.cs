@@ -107,12 +107,12 @@ internal sealed class VolumeRebuild
             CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
 
         // The catalogue is read several times.
-        void Skip(string sentence)
+        void Skip(CatalogueDamage found)
         {
-            if (!damage.Add(sentence))
+            if (!damage.Add(found.Message))
                 return;
             Result.Fail();
-            _say(sentence);
+            _say(found.Message);
         }
     }
 

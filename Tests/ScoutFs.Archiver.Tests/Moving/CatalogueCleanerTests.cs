@@ -98,6 +98,23 @@ internal sealed class CatalogueCleanerTests
         Assert.That(await FindLastAsync(archive), Is.Null);
     }
 
+    [Test]
+    public async Task Part_ThatIsDamaged_StaysWhileTheRestIsCleaned()
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "kept", [1]);
+        await archive.ArchiveAsync();
+        string part = archive.Store.Objects.Keys.Single(key => key.Contains("/catalogue/", StringComparison.Ordinal));
+        archive.Store.Damage(part);
+        archive.Volume.Write(11, "deleted", [2]);
+        await archive.ArchiveAsync();
+        archive.Volume.Delete(11);
+        await CleanAsync(archive, Keep);
+        archive.Time.Pass(TimeSpan.FromDays(31));
+        await CleanAsync(archive, Keep);
+        Assert.That(archive.Store.Objects.Keys, Has.Member(part).And.One.Contain("/contents/"));
+    }
+
     private static Task<CleanResult> CleanAsync(SimulatedArchive archive, TimeSpan keep) =>
         new CatalogueCleaner(
             archive.Volume, archive.Store, new CleanSettings(TimeSpan.Zero, keep), archive.Time).CleanAsync(
