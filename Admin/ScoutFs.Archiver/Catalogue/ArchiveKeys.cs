@@ -55,6 +55,10 @@ internal static class ArchiveKeys
     /// <summary>Folder of seqs that the volume has a <see cref="LifeMark"/> of.</summary>
     public static string Reached(ulong fsid) => OfVolume(fsid) + "reached/";
 
+    /// <summary>The seq of the newest <see cref="LifeMark"/>, which is written here before it is on the
+    /// volume.</summary>
+    public static string Announced(ulong fsid) => OfVolume(fsid) + "announced";
+
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";
 

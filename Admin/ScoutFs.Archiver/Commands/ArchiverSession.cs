@@ -56,12 +56,18 @@ internal sealed class ArchiverSession : IDisposable
         }
     }
 
-    /// <summary>The volume's number in the archive. If it was set back to a snapshot, that is said.</summary>
+    /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
     public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken)
     {
         var life = await VolumeLife.FindAsync(Volume, Store, cancellationToken);
         if (life.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
+        if (await life.FindStoreRollbackAsync(cancellationToken) is not null)
+        {
+            await Console.Error.WriteLineAsync(
+                $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
+        }
+
         return life.Number;
     }
 

@@ -61,7 +61,7 @@ internal static class ExplainCommand
             if (tag?.Copy is { } copy)
             {
                 bool isThere = await contents.IsThereAsync(copy, cancellationToken);
-                Console.WriteLine($"  copy     {copy.Key}{(isThere ? "" : " IS MISSING")}");
+                Console.WriteLine($"  copy     {copy.Key}{(isThere ? "" : " IS MISSING: run verify")}");
                 Console.WriteLine($"  sha256   {copy.Sha256}");
             }
 

@@ -3,15 +3,13 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Volumes;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Service;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>verify</c>: reads the archive and compares it with its checksums.</summary>
+/// <summary><c>verify</c>: compares volume, catalogue and store, and repairs the archive.</summary>
 internal static class VerifyCommand
 {
     /// <summary>The command.</summary>
@@ -21,8 +19,8 @@ internal static class VerifyCommand
         var quick = new Option<bool>("--quick") { Description = "Only look whether each copy is there in its length." };
         var command = new Command(
             "verify",
-            "Reads the newest copy of each file in the archive and compares its checksum. Ends with 1 when one is "
-            + "wrong.")
+            "Compares the volume with the catalogue, and each file's newest copy with its checksum. Repairs the "
+            + "archive from the volume where it can. Exits with status 1 when it found a fault.")
         {
             config, quick,
         };
@@ -34,37 +32,33 @@ internal static class VerifyCommand
     private static async Task<int> RunAsync(string? config, bool isQuick, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
-        var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         ulong number = await session.FindNumberAsync(cancellationToken);
-        var parts = await CatalogueReader.ListAsync(session.Store, number, cancellationToken);
-        long count = 0;
-        long bytes = 0;
-        long faults = 0;
-        string Describe() => string.Create(
-            CultureInfo.InvariantCulture, $"{count} copies compared ({ByteText.Of(bytes)}), {faults} wrong");
-        await ProgressLine.RunAsync(Describe, async say =>
+        var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
+        ArchiveCheck? check = null;
+        await ProgressLine.RunAsync(() => Describe(check), async say =>
         {
-            await foreach (var records in CatalogueReader.ReadInodesAsync(
-                session.Store, parts, damage => Report(damage.Message), cancellationToken))
+            check = new ArchiveCheck(
+                session.Volume,
+                session.Store,
+                number,
+                session.Settings.Archive,
+                sentence => say(NameText.Escape(sentence)),
+                TimeProvider.System)
             {
-                if (records[^1].Copy is not { } copy)
-                    continue;
-                string? fault = isQuick
-                    ? await contents.IsThereAsync(copy, cancellationToken) ? null : $"{copy.Key} is missing."
-                    : await contents.FindFaultAsync(copy, cancellationToken);
-                count++;
-                bytes += (long)copy.Bytes;
-                if (fault is not null)
-                    Report($"{await session.Volume.NameAsync(records[^1].Ino, cancellationToken)}: {fault}");
-            }
-
-            void Report(string sentence)
-            {
-                faults++;
-                say(NameText.Escape(sentence));
-            }
+                IsQuick = isQuick,
+            };
+            await check.RunAsync(positions, cancellationToken);
         });
-        Console.WriteLine(Describe());
-        return faults == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        Console.WriteLine(Describe(check));
+        return check!.CountFaults == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
+
+    private static string Describe(ArchiveCheck? check) => check is null
+        ? "Reading the catalogue"
+        : string.Create(
+            CultureInfo.InvariantCulture,
+            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), {check.CountFaults} wrong")
+        + (check.CountRepaired == 0
+            ? ""
+            : string.Create(CultureInfo.InvariantCulture, $", {check.CountRepaired} repaired"));
 }

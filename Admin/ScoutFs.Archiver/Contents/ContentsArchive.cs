@@ -8,6 +8,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -91,6 +92,26 @@ internal sealed class ContentsArchive
         return copy;
     }
 
+    /// <summary>Replaces the bad copy of a file that is online.</summary>
+    /// <returns>Null when the file was changed or deleted meanwhile.</returns>
+    public async Task<CopyRecord?> RepairAsync(
+        ulong fsid, InodeState inode, FileTag tag, CancellationToken cancellationToken)
+    {
+        if (await CopyAsync(fsid, inode, null, cancellationToken) is not { } copy)
+            return null;
+        await _store.FlushAsync(cancellationToken);
+
+        // Without a digest it is among the changes that the catalogue does not have.
+        if (copy != tag.Copy)
+        {
+            var corrected = tag with { Copy = copy, Record = "" };
+            _ = await _volume.SetTagsAsync(
+                [new TagChange(inode.Ino, corrected, ReleaseIndex.AttributeOf(tag), null)], cancellationToken);
+        }
+
+        return copy;
+    }
+
     /// <summary>Compares a copy with what was noted of it.</summary>
     /// <returns>Null, or a sentence that says what is wrong.</returns>
     public async Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
@@ -117,9 +138,6 @@ internal sealed class ContentsArchive
             return $"{copy.Key} in {_store.Name} cannot be read: {exception.Message}";
         }
     }
-
-    /// <summary>Returns when all copies that were made before are there after a loss of power, too.</summary>
-    public Task FlushAsync(CancellationToken cancellationToken) => _store.FlushAsync(cancellationToken);
 
     /// <summary>Fails while the store is unavailable: its responses then say nothing about copies.</summary>
     public Task RequireStoreAsync(CancellationToken cancellationToken) =>

@@ -1,8 +1,6 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using System.Security.Cryptography;
-using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -110,7 +108,7 @@ internal sealed class ChangeArchiver
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);
-        string digest = DigestOf(fsid, record);
+        string digest = InodeRecords.DigestOf(fsid, record);
         if (digest != _rootDigest)
             await RecordAsync(fsid, [record], cancellationToken);
         _rootDigest = digest;
@@ -163,27 +161,15 @@ internal sealed class ChangeArchiver
     {
         if (await _volume.DescribeAsync([ino], cancellationToken) is not [var found])
             return null;
-        var tag = TagOf(found);
-        return (found.Inode, tag, await PlanAsync(found.Inode, tag, found.Links, cancellationToken));
+        var plan = await _excluded.PlanAsync(_volume, found, cancellationToken);
+        return (found.Inode, InodeRecords.TagOf(found), plan);
     }
 
-    // The copy that offline blocks are in is noted for each version, and more to be trusted than a tag.
-    private static FileTag? TagOf(InodeDescription found) =>
-        found.Inode.OfflineBlocks > 0 && OfflineCopy.Of(found) is { } copy
-            ? (found.Tag ?? new FileTag()) with { Copy = copy }
-            : found.Tag;
-
-    private async Task<FilePlan> PlanAsync(
-        InodeState inode, FileTag? tag, IReadOnlyList<LinkRecord> links, CancellationToken cancellationToken)
+    /// <summary>Forgets which directories the catalogue has, because the store has lost records.</summary>
+    public void ForgetRecorded()
     {
-        bool isExcluded = false;
-        if (inode.IsFile && _settings.Exclude.Count > 0)
-        {
-            var paths = _excluded.NeedsPaths ? await _volume.ListPathsAsync(inode.Ino, cancellationToken) : [];
-            isExcluded = _excluded.Covers([.. links.Select(link => RecordText.Decode(link.Name))], paths);
-        }
-
-        return FilePlan.ForArchiving(inode, tag, isExcluded);
+        _directories.Clear();
+        _rootDigest = null;
     }
 
     private async Task<ulong> ArchiveBatchAsync(
@@ -269,6 +255,9 @@ internal sealed class ChangeArchiver
     {
         string segment = ArchiveKeys.NewSegment(fsid, 0, _time.GetUtcNow());
         await CatalogueWriter.WriteAsync(_store, segment, records, cancellationToken);
+        if (_settings.ReadsBack && records.Count > 0
+            && await _store.FindLengthAsync(segment, cancellationToken) is null or 0)
+            throw new StoreException($"{_store.Name} acknowledged the write of {segment}, but does not have it.");
         await _store.FlushAsync(cancellationToken);
     }
 
@@ -300,8 +289,8 @@ internal sealed class ChangeArchiver
     {
         var inode = file.Inode;
         ulong ino = inode.Ino;
-        var old = TagOf(file);
-        var plan = await PlanAsync(inode, old, file.Links, cancellationToken);
+        var old = InodeRecords.TagOf(file);
+        var plan = await _excluded.PlanAsync(_volume, file, cancellationToken);
         if (plan.Step == FileStep.RecallAndCopy)
         {
             if (await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken) is null)
@@ -343,7 +332,7 @@ internal sealed class ChangeArchiver
         var record = await DescribeAsync(file with { Inode = inode }, copy, cancellationToken);
         if (!inode.IsFile)
             return (record, null);
-        string digest = DigestOf(fsid, record);
+        string digest = InodeRecords.DigestOf(fsid, record);
         if (old?.Record == digest)
         {
             // It came back from the archive, and takes space again, as one that was used just now.
@@ -365,37 +354,7 @@ internal sealed class ChangeArchiver
         return (record, new TagChange(ino, tag, indexed, old is null ? null : ReleaseIndex.AttributeOf(old)));
     }
 
-    private async Task<InodeRecord> DescribeAsync(
-        InodeDescription file, CopyRecord? copy, CancellationToken cancellationToken)
-    {
-        var inode = file.Inode;
-        var (target, device) = await _volume.ReadNodeAsync(inode, cancellationToken);
-        return new InodeRecord
-        {
-            Ino = inode.Ino,
-            Seq = inode.MetaSeq,
-            Time = _time.GetUtcNow().ToUnixTimeSeconds(),
-            Mode = inode.Mode,
-            Uid = inode.Uid,
-            Gid = inode.Gid,
-            Size = inode.Size,
-            Mtime = inode.Mtime,
-            Crtime = inode.Crtime,
-            Project = inode.Project,
-            IsRetained = inode.IsRetained,
-            Device = device,
-            Target = target is null ? null : RecordText.Encode(target),
-            Links = file.Links,
-            Xattrs = file.Xattrs.Count == 0 ? null : file.Xattrs,
-            Copy = copy,
-        };
-    }
-
-    // Of everything that a rebuilt volume gets, and of where the record is.
-    private static string DigestOf(ulong fsid, InodeRecord record)
-    {
-        var lasting = record with { Seq = fsid, Time = 0 };
-        byte[] hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(lasting, CatalogueJson.Default.InodeRecord));
-        return Convert.ToHexStringLower(hash.AsSpan(0, 16));
-    }
+    private Task<InodeRecord> DescribeAsync(
+        InodeDescription file, CopyRecord? copy, CancellationToken cancellationToken) =>
+        InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
 }

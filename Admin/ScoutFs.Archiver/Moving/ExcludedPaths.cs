@@ -2,6 +2,11 @@ using System;
 using System.Collections.Generic;
 using System.IO.Enumeration;
 using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
@@ -28,6 +33,26 @@ internal sealed class ExcludedPaths
     public bool Covers(IReadOnlyCollection<string> names, IReadOnlyCollection<string> paths) =>
         (_ofNames.Count > 0 && names.Count > 0 && names.All(name => IsLike(_ofNames, name)))
         || (paths.Count > 0 && paths.All(path => IsLike(_ofPaths, path.TrimStart('/'))));
+
+    /// <summary>Whether a file of a volume is left out.</summary>
+    public async Task<bool> CoversAsync(
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
+    {
+        if (!file.Inode.IsFile)
+            return false;
+        var paths = NeedsPaths ? await volume.ListPathsAsync(file.Inode.Ino, cancellationToken) : [];
+        return Covers([.. file.Links.Select(link => RecordText.Decode(link.Name))], paths);
+    }
+
+    /// <summary>What archiving does with an inode under these patterns.</summary>
+    public async Task<FilePlan> PlanAsync(
+        IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
+    {
+        var plan = FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false);
+        return plan.Step == FileStep.Copy && await CoversAsync(volume, file, cancellationToken)
+            ? FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: true)
+            : plan;
+    }
 
     private static bool IsLike(IEnumerable<string> patterns, string name) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));

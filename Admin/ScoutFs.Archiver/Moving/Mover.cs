@@ -135,8 +135,7 @@ internal sealed class Mover : IDisposable
 
         // What the last mount had not committed is lost, and with it tags of files.
         _positions.Lose();
-        await VolumeRecord.WriteAsync(
-            _store, life.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
+        await WriteVolumeRecordAsync(cancellationToken);
         await _group.BeatAsync(_positions, cancellationToken);
         _shares = _group.Shares;
     }
@@ -195,10 +194,35 @@ internal sealed class Mover : IDisposable
     private async Task<(int Count, ulong Reached)> PassAsync(
         ChangeArchiver archiver, ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
     {
-        ulong reached = await _life!.ReachAsync(lastSeq, committedSeq, cancellationToken);
+        if (await _life!.FindStoreRollbackAsync(cancellationToken) is { } markSeq)
+        {
+            archiver.ForgetRecorded();
+            await RepairStoreAsync(markSeq, cancellationToken);
+        }
+
+        ulong reached = await _life.ReachAsync(lastSeq, committedSeq, cancellationToken);
         await archiver.RecordRootAsync(_life.Number, _shares, cancellationToken);
         return (await archiver.ArchiveAsync(_life.Number, _positions, _shares, reached, cancellationToken), reached);
     }
+
+    // Until the mark is confirmed the rollback is found again, so an interruption loses nothing.
+    private async Task RepairStoreAsync(ulong markSeq, CancellationToken cancellationToken)
+    {
+        _report.Say($"The archive {_store.Name} was rolled back. It is compared with the volume and repaired.");
+        var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time)
+        {
+            IsQuick = true,
+            RecordedSeq = markSeq,
+        };
+        await check.RunAsync(_positions, cancellationToken);
+        await WriteVolumeRecordAsync(cancellationToken);
+        await _volume.SyncAsync(cancellationToken);
+        await _life.ConfirmAsync(markSeq, cancellationToken);
+        _report.Say($"After the rollback {check.CountFaults} faults were found, and {check.CountRepaired} repaired.");
+    }
+
+    private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(
+        _store, _life!.Number, _settings.Volume, _time.GetUtcNow().ToUnixTimeSeconds(), cancellationToken);
 
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {

@@ -209,7 +209,7 @@ internal sealed class SpaceReleaser
                 return null;
             if (await _contents.FindFaultAsync(tag!.Copy!, cancellationToken) is not { } fault)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute);
-            await CopyAgainAsync(inode, tag, attribute, fault, cancellationToken);
+            await CopyAgainAsync(inode, tag, fault, cancellationToken);
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
@@ -229,7 +229,7 @@ internal sealed class SpaceReleaser
     }
 
     private async Task CopyAgainAsync(
-        InodeState inode, FileTag tag, string attribute, string fault, CancellationToken cancellationToken)
+        InodeState inode, FileTag tag, string fault, CancellationToken cancellationToken)
     {
         string lost = $"{await _volume.NameAsync(inode.Ino, cancellationToken)} has no good copy: {fault}";
         if (inode.OfflineBlocks > 0)
@@ -239,15 +239,6 @@ internal sealed class SpaceReleaser
         }
 
         _report.Say($"{lost} It is copied again.");
-        if (await _contents.CopyAsync(_fsid, inode, null, cancellationToken) is not { } copy)
-            return;
-        await _contents.FlushAsync(cancellationToken);
-
-        // Without a digest it is among the changes that the catalogue does not have.
-        if (copy != tag.Copy)
-        {
-            var corrected = new TagChange(inode.Ino, tag with { Copy = copy, Record = "" }, attribute, null);
-            _ = await _volume.SetTagsAsync([corrected], cancellationToken);
-        }
+        _ = await _contents.RepairAsync(_fsid, inode, tag, cancellationToken);
     }
 }

@@ -80,21 +80,52 @@ internal sealed class VolumeLife
                 .AnyAsync(change => change.Ino != InodeState.RootIno, cancellationToken))
             return Math.Min(lastSeq, _reached.Seq);
 
+        await MarkAsync(committedSeq, cancellationToken);
+        return lastSeq;
+    }
+
+    /// <summary>Notes a committed seq on the volume and in the store.</summary>
+    public async Task MarkAsync(ulong committedSeq, CancellationToken cancellationToken)
+    {
+        if (committedSeq <= _reached.Seq)
+            return;
+
+        // A new mark would hide it.
+        if (await FindStoreRollbackAsync(cancellationToken) is not null)
+            throw new StoreException($"The archive {_store.Name} was rolled back.");
+        var seqs = await ListReachedAsync(_store, Number, cancellationToken);
         if (Earlier is { } earlier && seqs.Count == 0)
             await VolumeRecord.AddHeirAsync(_store, earlier, Number, cancellationToken);
         var mark = _reached with { Seq = committedSeq };
+        await _store.WriteTextAsync(
+            ArchiveKeys.Announced(Number), mark.Seq.ToString(CultureInfo.InvariantCulture), cancellationToken);
         await _volume.SetMarkAsync(mark, cancellationToken);
-        await using (var writer = _store.Create(KeyOf(mark.Seq), 0))
-        {
-            await writer.WriteAsync("The volume has come so far.\n"u8.ToArray(), cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
-        }
-
-        await _store.FlushAsync(cancellationToken);
-        _reached = mark;
-        foreach (ulong seq in seqs)
+        await ConfirmAsync(mark.Seq, cancellationToken);
+        foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
             await _store.DeleteAsync(KeyOf(seq), cancellationToken);
-        return lastSeq;
+    }
+
+    /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>
+    /// <returns>The seq of the volume's mark that the store has never heard of; null when all is well.</returns>
+    public async Task<ulong?> FindStoreRollbackAsync(CancellationToken cancellationToken)
+    {
+        // The volume first: a mark is announced in the store before it is there.
+        var mark = await _volume.FindMarkAsync(cancellationToken);
+        if (mark.Life != _reached.Life || mark.Seq == 0
+            || (await ListReachedAsync(_store, Number, cancellationToken)).Any(seq => seq >= mark.Seq))
+            return null;
+        string? text = await _store.ReadTextAsync(ArchiveKeys.Announced(Number), cancellationToken);
+        return ulong.TryParse(text, CultureInfo.InvariantCulture, out ulong announced) && announced >= mark.Seq
+            ? null
+            : mark.Seq;
+    }
+
+    /// <summary>Notes the seq of the volume's mark in the store.</summary>
+    public async Task ConfirmAsync(ulong seq, CancellationToken cancellationToken)
+    {
+        await _store.WriteTextAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);
+        await _store.FlushAsync(cancellationToken);
+        _reached = _reached with { Seq = Math.Max(_reached.Seq, seq) };
     }
 
     private static async Task<IReadOnlyList<ulong>> ListReachedAsync(

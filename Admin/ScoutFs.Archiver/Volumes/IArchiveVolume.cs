@@ -20,11 +20,18 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Puts a mark in place of lesser ones, and returns when it is durable.</summary>
     Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken);
 
+    /// <summary>Returns when everything that was changed through this mount is durable.</summary>
+    Task SyncAsync(CancellationToken cancellationToken);
+
     /// <summary>The volume as a whole.</summary>
     Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken);
 
     /// <summary>Inodes whose last change has a seq in a range, in the order of seqs.</summary>
     IAsyncEnumerable<ChangedInode> ListChangesAsync(ulong firstSeq, ulong lastSeq, CancellationToken cancellationToken);
+
+    /// <summary>Inodes that changed after a recently committed seq, also in open transactions; some may be
+    /// missed.</summary>
+    IAsyncEnumerable<ChangedInode> ListUncommittedAsync(ulong committedSeq, CancellationToken cancellationToken);
 
     /// <summary>An inode, with everything that programs have written before.</summary>
     /// <returns>Null when it is gone.</returns>

@@ -74,8 +74,11 @@ internal sealed class MountedVolume : IArchiveVolume
                 failure.Fault, $"Cannot note at {MountPoint} how far it is archived: {failure.Message}", failure);
         }
 
-        await RunAsync(_volume.SyncAsync(cancellationToken));
+        await SyncAsync(cancellationToken);
     }
+
+    /// <inheritdoc/>
+    public Task SyncAsync(CancellationToken cancellationToken) => RunAsync(_volume.SyncAsync(cancellationToken));
 
     /// <inheritdoc/>
     public async Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
@@ -105,6 +108,12 @@ internal sealed class MountedVolume : IArchiveVolume
             }
         }
     }
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(
+        ulong committedSeq, CancellationToken cancellationToken) =>
+        ListAsync(_volume.ListUncommittedChangesAsync(committedSeq, cancellationToken), cancellationToken)
+            .SelectMany(changes => changes.Select(change => new ChangedInode(change.Seq, change.Ino)));
 
     /// <inheritdoc/>
     public async Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken)

@@ -127,6 +127,7 @@ internal sealed class MoverTests
             await RunOnceAsync(archive);
             Assert.That(await ListAsync(archive, isSetBack ? Fsid + 1 : Fsid), Is.EqualTo(["old 01", "file 03"]));
             Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None), Is.EqualTo(isSetBack));
+            Assert.That(archive.Said, Has.None.Contain("rolled back"), "The store has lost nothing");
         }
     }
 
@@ -140,6 +141,82 @@ internal sealed class MoverTests
         Assert.That((await ReadAsync(archive, Fsid))[0].Mode, Is.EqualTo(0x41c0));
         Assert.That(await archive.Volume.FindMarkAsync(None), Is.EqualTo(mark));
         Assert.That(archive.Store.Objects.Keys, Has.One.Contain("/reached/"));
+    }
+
+    [Test]
+    public async Task Store_RolledBack_IsRepairedThoughTheMoverDiesAtEachCall()
+    {
+        bool hasDied = true;
+        for (int calls = 0; hasDied; calls++)
+        {
+            var archive = await BeginAsync();
+            var restore = archive.Store.TakeBackup();
+            archive.Volume.Write(11, "new", [2]);
+            archive.Volume.Rename(10, "renamed");
+            await RunOnceAsync(archive);
+            restore();
+            archive.Store.CallsLeft = calls;
+            try
+            {
+                await RunOnceAsync(archive);
+                hasDied = false;
+            }
+            catch (StoreException)
+            {
+                archive.Volume.Crash();
+            }
+
+            archive.Store.CallsLeft = int.MaxValue;
+            await RunOnceAsync(archive);
+            Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["renamed 01", "new 02"]));
+            Assert.That(archive.Said, Has.Some.Contain("rolled back"));
+        }
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Store_RolledBackUnderARunningMover_IsRepaired(CancellationToken cancellationToken)
+    {
+        var archive = await BeginAsync();
+        var restore = archive.Store.TakeBackup();
+        await RunAsync(
+            archive,
+            async () =>
+            {
+                archive.Volume.Write(11, "new", [2]);
+                while (await archive.Volume.FindTagAsync(11, cancellationToken) is null)
+                    await Task.Delay(10, cancellationToken);
+                var tagged = (await archive.Volume.FindInodeAsync(11, cancellationToken))!;
+                while ((await archive.Volume.FindMarkAsync(cancellationToken)).Seq < tagged.MetaSeq
+                    || !(await MoverGroup.ReadAllAsync(archive.Store, Fsid, None)).Positions.IsDone(11, tagged.MetaSeq))
+                    await Task.Delay(10, cancellationToken);
+                restore();
+                await WaitForCopyAsync(archive, 11, cancellationToken);
+            },
+            cancellationToken);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "new 02"]));
+    }
+
+    private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var mover = MakeMover(archive);
+        var running = mover.RunAsync(ending.Token);
+        try
+        {
+            await during();
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await running;
+        }
+    }
+
+    private static async Task WaitForCopyAsync(SimulatedArchive archive, ulong ino, CancellationToken cancellationToken)
+    {
+        while (!(await ReadAsync(archive, Fsid)).Any(record => record.Ino == ino && record.Copy is not null))
+            await Task.Delay(10, cancellationToken);
     }
 
     private static async Task<SimulatedArchive> BeginAsync()

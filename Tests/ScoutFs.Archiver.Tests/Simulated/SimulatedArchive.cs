@@ -48,6 +48,19 @@ internal sealed class SimulatedArchive
         new SpaceReleaser(Volume, SimulatedVolume.Fsid, Release, Contents, Report, Time)
             .ReleaseAsync(AllShares, CancellationToken.None);
 
+    /// <summary>Does what "verify" does.</summary>
+    public async Task<(long Faults, long Repaired)> VerifyAsync()
+    {
+        Volume.Commit();
+        var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, Said.Add, Time);
+        await check.RunAsync(Positions, CancellationToken.None);
+        return (check.CountFaults, check.CountRepaired);
+    }
+
+    /// <summary>Keys of the objects in a folder of the archive.</summary>
+    public string[] KeysIn(string folder) =>
+        [.. Store.Objects.Keys.Where(key => key.Contains($"/{folder}/", StringComparison.Ordinal))];
+
     public Task<ulong?> RecallAsync(ulong ino) => new ContentsRecall(Volume, Contents).RecallAsync(
         ino, 0, ulong.MaxValue / 2, CancellationToken.None);
 }

@@ -20,6 +20,9 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Calls that still work; then each fails.</summary>
     public int CallsLeft { get; set; } = int.MaxValue;
 
+    /// <summary>Decides by its key whether a complete object is stored. It may throw.</summary>
+    public Func<string, bool> Accepts { get; set; } = _ => true;
+
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
 
     public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key);
@@ -83,6 +86,21 @@ internal sealed class SimulatedStore : IObjectStore
         return Task.CompletedTask;
     }
 
+    /// <summary>Returns what restores the objects of now, as a backup does.</summary>
+    public Action TakeBackup()
+    {
+        var backup = _objects.ToDictionary();
+        return () =>
+        {
+            lock (_latch)
+            {
+                _objects.Clear();
+                foreach (var (key, bytes) in backup)
+                    _objects[key] = bytes;
+            }
+        };
+    }
+
     public void Damage(string key)
     {
         lock (_latch)
@@ -115,7 +133,8 @@ internal sealed class SimulatedStore : IObjectStore
             lock (store._latch)
             {
                 store.Count();
-                store._objects[key] = _bytes.ToArray();
+                if (store.Accepts(key))
+                    store._objects[key] = _bytes.ToArray();
             }
 
             return Task.CompletedTask;

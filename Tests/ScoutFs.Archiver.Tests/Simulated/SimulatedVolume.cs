@@ -198,6 +198,16 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
+    public Task SyncAsync(CancellationToken cancellationToken)
+    {
+        Commit();
+        return Task.CompletedTask;
+    }
+
+    public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(
+        ulong committedSeq, CancellationToken cancellationToken) =>
+        ListChangesAsync(committedSeq + 1, ulong.MaxValue, cancellationToken);
+
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {
         lock (_latch)

@@ -1,0 +1,34 @@
+using System.IO;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>Small objects of text.</summary>
+internal static class StoreTexts
+{
+    /// <summary>Reads one; null when it does not exist.</summary>
+    public static async Task<string?> ReadTextAsync(
+        this IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var reader = new StreamReader(await store.OpenAsync(key, 0, null, cancellationToken));
+            return await reader.ReadToEndAsync(cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Writes one. It is durable after the next flush.</summary>
+    public static async Task WriteTextAsync(
+        this IObjectStore store, string key, string text, CancellationToken cancellationToken)
+    {
+        await using var writer = store.Create(key, text.Length);
+        await writer.WriteAsync(Encoding.UTF8.GetBytes(text), cancellationToken);
+        await writer.CompleteAsync(cancellationToken);
+    }
+}
