@@ -59,6 +59,9 @@ internal static class ArchiveKeys
     /// volume.</summary>
     public static string Announced(ulong fsid) => OfVolume(fsid) + "announced";
 
+    /// <summary>The exclude patterns that all archived files were checked against.</summary>
+    public static string Policy(ulong fsid) => OfVolume(fsid) + "policy";
+
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";
 

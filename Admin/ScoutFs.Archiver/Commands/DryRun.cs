@@ -33,7 +33,7 @@ internal static class DryRun
             await foreach (var change in volume.ListChangesAsync(first, space.CommittedSeq, cancellationToken))
             {
                 if (positions.IsDone(change.Ino, change.Seq)
-                    || await archiver.PlanAsync(change.Ino, cancellationToken) is not var (inode, _, plan)
+                    || await archiver.PlanAsync(change.Ino, cancellationToken) is not var (inode, _, plan, _)
                     || plan.Step == FileStep.Record)
                     continue;
                 await PrintAsync(Describe(plan.Step), change.Ino, plan.Reason);
@@ -50,19 +50,19 @@ internal static class DryRun
         {
             ulong target = space.TotalBlocks / 100 * (ulong)settings.Release.StopPercent;
             ulong used = space.TotalBlocks - space.FreeBlocks;
-            var releaser = new SpaceReleaser(volume, number, settings.Release, contents, report, TimeProvider.System);
+            var releaser = new SpaceReleaser(
+                volume, number, settings.Release, settings.Archive.Exclude, contents, report, TimeProvider.System);
             await foreach (var file in releaser.ListCandidatesAsync(cancellationToken))
             {
                 if (used <= target)
                     break;
-                if (await volume.FindInodeAsync(file.Ino, cancellationToken) is not { } inode)
-                    continue;
-                var tag = await volume.FindTagAsync(file.Ino, cancellationToken);
-                if (FilePlan.WhyNotRelease(inode, tag, settings.Release, DateTimeOffset.UtcNow) is not null)
+                var now = DateTimeOffset.UtcNow;
+                if (await archiver.PlanAsync(file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded)
+                    || FilePlan.WhyNotRelease(inode, tag, isExcluded, settings.Release, now) is not null)
                     continue;
                 used -= Math.Min(used, inode.OnlineBlocks);
                 countReleases++;
-                var lastUse = DateTimeOffset.FromUnixTimeSeconds(tag!.Used);
+                var lastUse = DateTimeOffset.FromUnixTimeSeconds((long)file.Used);
                 string since = lastUse.ToString("u", CultureInfo.InvariantCulture);
                 await PrintAsync("release", file.Ino, $"It has a copy, and was last used {since}.");
             }

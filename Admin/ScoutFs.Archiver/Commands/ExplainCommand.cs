@@ -45,7 +45,7 @@ internal static class ExplainCommand
         {
             Console.WriteLine(NameText.Escape(path));
             ulong ino = await session.Volume.FindPathAsync(path, cancellationToken);
-            if (ino == 0 || await archiver.PlanAsync(ino, cancellationToken) is not var (inode, tag, plan))
+            if (ino == 0 || await archiver.PlanAsync(ino, cancellationToken) is not var (inode, tag, plan, isExcluded))
             {
                 Console.WriteLine("  There is no such file on the volume.");
                 exitCode = ExitCodes.Failed;
@@ -66,7 +66,8 @@ internal static class ExplainCommand
             }
 
             Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
-            string? held = FilePlan.WhyNotRelease(inode, tag, session.Settings.Release, DateTimeOffset.UtcNow);
+            string? held = FilePlan.WhyNotRelease(
+                inode, tag, isExcluded, session.Settings.Release, DateTimeOffset.UtcNow);
             Console.WriteLine(held is null
                 ? string.Create(
                     CultureInfo.InvariantCulture,

@@ -1,10 +1,12 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
 using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
@@ -76,6 +78,8 @@ internal static class RunCommand
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, TimeProvider.System);
             mover = own;
             say($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
+            foreach (string warning in ListPatternWarnings(session.Settings))
+                report.Say(warning);
             if (isOnce)
                 await mover.RunOnceAsync(cancellationToken);
             else
@@ -83,6 +87,19 @@ internal static class RunCommand
         });
         Console.WriteLine(Describe(report, mover));
         return ExitCodes.Success;
+    }
+
+    // Not errors: such a pattern can match, and a user's new directory must not keep the archiver from starting.
+    private static IEnumerable<string> ListPatternWarnings(ArchiverSettings settings)
+    {
+        string root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(settings.Volume));
+        foreach (string pattern in settings.Archive.Exclude)
+        {
+            if (pattern.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+                yield return $"archive.exclude: \"{pattern}\" has the mount point. Paths begin at the volume's root.";
+            else if (Directory.Exists(Path.Join(root, pattern)))
+                yield return $"archive.exclude: \"{pattern}\" is a directory. Its files need \"{pattern}/*\".";
+        }
     }
 
     private static string Describe(MoverReport? report, Mover? mover)

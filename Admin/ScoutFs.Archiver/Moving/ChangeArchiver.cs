@@ -156,13 +156,14 @@ internal sealed class ChangeArchiver
 
     /// <summary>What would be done with an inode.</summary>
     /// <returns>Null when it is gone.</returns>
-    public async Task<(InodeState Inode, FileTag? Tag, FilePlan Plan)?> PlanAsync(
+    public async Task<(InodeState Inode, FileTag? Tag, FilePlan Plan, bool IsExcluded)?> PlanAsync(
         ulong ino, CancellationToken cancellationToken)
     {
         if (await _volume.DescribeAsync([ino], cancellationToken) is not [var found])
             return null;
         var plan = await _excluded.PlanAsync(_volume, found, cancellationToken);
-        return (found.Inode, InodeRecords.TagOf(found), plan);
+        bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
+        return (found.Inode, InodeRecords.TagOf(found), plan, isExcluded);
     }
 
     /// <summary>Forgets which directories the catalogue has, because the store has lost records.</summary>
@@ -335,6 +336,9 @@ internal sealed class ChangeArchiver
         string digest = InodeRecords.DigestOf(fsid, record);
         if (old?.Record == digest)
         {
+            if (plan.Step == FileStep.Exclude && !file.IsIndexed)
+                return (null, new TagChange(ino, old, ReleaseIndex.Excluded, null));
+
             // It came back from the archive, and takes space again, as one that was used just now.
             if (copy is null || inode.OnlineBlocks == 0 || file.IsIndexed)
                 return null;
@@ -350,8 +354,11 @@ internal sealed class ChangeArchiver
         var tag = new FileTag { Copy = copy, DataSeq = inode.DataSeq, Record = digest, Used = used };
 
         // What takes no space is not looked for when space is needed.
-        string? indexed = inode.OnlineBlocks > 0 ? ReleaseIndex.AttributeOf(tag) : null;
-        return (record, new TagChange(ino, tag, indexed, old is null ? null : ReleaseIndex.AttributeOf(old)));
+        string? indexed = plan.Step == FileStep.Exclude ? ReleaseIndex.Excluded
+            : inode.OnlineBlocks > 0 ? ReleaseIndex.AttributeOf(tag)
+            : null;
+        string? unindexed = old is null ? null : ReleaseIndex.AttributeOf(old) ?? ReleaseIndex.Excluded;
+        return (record, new TagChange(ino, tag, indexed, unindexed));
     }
 
     private Task<InodeRecord> DescribeAsync(

@@ -25,6 +25,7 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan LongestReviewPause = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
 
     private readonly IArchiveVolume _volume;
@@ -83,6 +84,7 @@ internal sealed class Mover : IDisposable
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         await JoinAsync(cancellationToken);
+        _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
         bool isReleased = false;
         while (true)
@@ -112,7 +114,31 @@ internal sealed class Mover : IDisposable
 
     private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
 
-    private SpaceReleaser MakeReleaser() => new(_volume, _life!.Number, _settings.Release, _contents, _report, _time);
+    private SpaceReleaser MakeReleaser() =>
+        new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time);
+
+    private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
+    {
+        var review = new ExclusionReview(_volume, _store, _settings.Archive.Exclude, _report);
+        await review.ReviewAsync(_shares, cancellationToken);
+        await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
+        return review;
+    }
+
+    // A review takes a tenth of the time at most.
+    private async Task ReviewAsync(CancellationToken cancellationToken)
+    {
+        var review = await BeginReviewAsync(cancellationToken);
+        var pause = _settings.Archive.MaxDelay;
+        while (review.NeedsRepeating)
+        {
+            await Task.Delay(pause < LongestReviewPause ? pause : LongestReviewPause, _time, cancellationToken);
+            long start = _time.GetTimestamp();
+            await review.ReviewAsync(_shares, cancellationToken);
+            var rest = _time.GetElapsedTime(start) * 9;
+            pause = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
+        }
+    }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
     {
@@ -120,6 +146,7 @@ internal sealed class Mover : IDisposable
         await Task.WhenAll(
             KeepAsync(BeatAsync, mount),
             KeepAsync(ArchiveAsync, mount),
+            KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(CleanAsync, mount));
     }

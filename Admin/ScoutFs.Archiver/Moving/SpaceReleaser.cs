@@ -29,6 +29,7 @@ internal sealed class SpaceReleaser
     private readonly IArchiveVolume _volume;
     private readonly ulong _fsid;
     private readonly ReleaseSettings _settings;
+    private readonly ExcludedPaths _excluded;
     private readonly ContentsArchive _contents;
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
@@ -38,6 +39,7 @@ internal sealed class SpaceReleaser
         IArchiveVolume volume,
         ulong fsid,
         ReleaseSettings settings,
+        IReadOnlyList<string> exclude,
         ContentsArchive contents,
         MoverReport report,
         TimeProvider time)
@@ -45,6 +47,7 @@ internal sealed class SpaceReleaser
         _volume = volume;
         _fsid = fsid;
         _settings = settings;
+        _excluded = new ExcludedPaths(exclude);
         _contents = contents;
         _report = report;
         _time = time;
@@ -205,7 +208,8 @@ internal sealed class SpaceReleaser
                 return null;
             }
 
-            if (FilePlan.WhyNotRelease(inode, tag, _settings, _time.GetUtcNow()) is not null)
+            bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
+            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, _settings, _time.GetUtcNow()) is not null)
                 return null;
             if (await _contents.FindFaultAsync(tag!.Copy!, cancellationToken) is not { } fault)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute);

@@ -44,11 +44,12 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Says why a file cannot be released now.</summary>
     /// <param name="inode">Its state.</param>
     /// <param name="tag">What was noted at it.</param>
+    /// <param name="isExcluded">The configuration leaves its contents out.</param>
     /// <param name="settings">What may be released.</param>
     /// <param name="now">The time.</param>
     /// <returns>Null when it can.</returns>
     public static string? WhyNotRelease(
-        InodeState inode, FileTag? tag, ReleaseSettings settings, DateTimeOffset now)
+        InodeState inode, FileTag? tag, bool isExcluded, ReleaseSettings settings, DateTimeOffset now)
     {
         if (!inode.IsFile)
             return "Only files have contents.";
@@ -58,6 +59,8 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return "There is no copy of it.";
         if (copy.Version != inode.DataVersion || copy.Size != inode.Size)
             return "Its contents are newer than the copy.";
+        if (isExcluded)
+            return "The configuration excludes it (archive.exclude).";
         if (inode.Size < settings.MinSize)
             return string.Create(
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");

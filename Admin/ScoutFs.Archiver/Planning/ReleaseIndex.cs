@@ -18,8 +18,15 @@ internal static class ReleaseIndex
     /// <summary>Class of the largest files.</summary>
     public const int LastClass = 240;
 
+    /// <summary>The time of excluded files, in <see cref="FirstClass"/>. No release reaches it; they are in the index
+    /// so that they are found when they are no longer excluded.</summary>
+    public const ulong Never = long.MaxValue;
+
     private const string Prefix = "scoutfs.hide.indx.archiver";
     private const int BlockBytes = 4096;
+
+    /// <summary>The attribute of an excluded file.</summary>
+    public static string Excluded { get; } = AttributeOf(FirstClass, Never);
 
     /// <summary>The class of a size: files of a class are at most twice as large as others of it.</summary>
     public static int ClassOf(ulong size) =>

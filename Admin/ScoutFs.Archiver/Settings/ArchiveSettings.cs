@@ -10,4 +10,17 @@ namespace ScoutFs.Archiver.Settings;
 /// <param name="CountParallel">Files at a time.</param>
 /// <param name="ReadsBack">Each copy is read from the store once before it counts as one.</param>
 internal sealed record ArchiveSettings(
-    TimeSpan Quiet, IReadOnlyList<string> Exclude, int CountParallel, bool ReadsBack);
+    TimeSpan Quiet, IReadOnlyList<string> Exclude, int CountParallel, bool ReadsBack)
+{
+    /// <summary>As configured; zero: the default.</summary>
+    public TimeSpan ConfiguredMaxDelay { get; init; }
+
+    /// <summary>How long a file that keeps changing, or is no longer excluded, waits for a copy.</summary>
+    public TimeSpan MaxDelay => ConfiguredMaxDelay > TimeSpan.Zero
+        ? ConfiguredMaxDelay
+        : TimeSpan.FromSeconds(Math.Max(30, 5 * Quiet.TotalSeconds));
+
+    /// <summary>Time between further copies of a file that still keeps changing. Each is a full copy that stays for
+    /// clean.keepDays, so the default is long.</summary>
+    public TimeSpan BusyInterval => ConfiguredMaxDelay > TimeSpan.Zero ? ConfiguredMaxDelay : TimeSpan.FromDays(1);
+}

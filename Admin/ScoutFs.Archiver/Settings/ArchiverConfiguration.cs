@@ -47,11 +47,7 @@ internal static class ArchiverConfiguration
             Volume = volume,
             Name = ReadName(reader, volume),
             Store = ReadStore(reader),
-            Archive = new ArchiveSettings(
-                TimeSpan.FromSeconds(reader.Number("archive:quietSeconds", 0, 86_400)),
-                reader.Texts("archive:exclude"),
-                reader.Number("archive:parallel", 1, 64),
-                reader.Choice("archive:readBack", ("true", true), ("false", false))),
+            Archive = ReadArchive(reader),
             Release = ReadRelease(reader),
             Recall = new RecallSettings(
                 reader.Number("recall:parallel", 1, 64),
@@ -78,6 +74,40 @@ internal static class ArchiverConfiguration
         return name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.') && name[0] != '.'
             ? name
             : throw reader.Refusal("name", "it has letters, digits, -, _ and . only, and does not begin with .");
+    }
+
+    private static ArchiveSettings ReadArchive(SettingsReader reader)
+    {
+        int quiet = reader.Number("archive:quietSeconds", 0, 86_400);
+        int maxDelay = reader.Number("archive:maxDelaySeconds", 0, 31_536_000);
+        if (maxDelay > 0 && maxDelay < quiet)
+            throw reader.Refusal("archive:maxDelaySeconds", $"it must not be below quietSeconds, {quiet}");
+        var patterns = reader.Texts("archive:exclude");
+        foreach (string pattern in patterns)
+        {
+            if (FindFault(pattern) is { } fault)
+                throw reader.Refusal("archive:exclude", $"the pattern \"{pattern}\" can match no file: {fault}");
+        }
+
+        return new ArchiveSettings(
+            TimeSpan.FromSeconds(quiet),
+            patterns,
+            reader.Number("archive:parallel", 1, 64),
+            reader.Choice("archive:readBack", ("true", true), ("false", false)))
+        {
+            ConfiguredMaxDelay = TimeSpan.FromSeconds(maxDelay),
+        };
+    }
+
+    private static string? FindFault(string pattern)
+    {
+        if (pattern.EndsWith('/'))
+            return $"for the files of that directory write \"{pattern}*\"";
+        if (pattern.AsSpan().ContainsAny('\0', '\ufffd'))
+            return "it has a NUL, or the file is not saved as UTF-8";
+        return pattern.TrimStart('/').Split('/').Any(name => name is "" or "." or "..")
+            ? "no name in a path is empty, \".\" or \"..\""
+            : null;
     }
 
     private static ReleaseSettings ReadRelease(SettingsReader reader)

@@ -73,6 +73,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Places of the release index: files of a class, those that were unused for longest first.</summary>
     IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken cancellationToken);
 
+    /// <summary>Files that have <see cref="Planning.ReleaseIndex.Excluded"/>.</summary>
+    IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken);
+
     /// <summary>Extended attributes but for those of the archiver.</summary>
     Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
         InodeState inode, CancellationToken cancellationToken);

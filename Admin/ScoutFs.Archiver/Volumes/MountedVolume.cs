@@ -235,6 +235,17 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
+    public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasIndex)
+            return AsyncEnumerable.Empty<ulong>();
+        var first = new XattrIndexPlace(ReleaseIndex.FirstClass, ReleaseIndex.Never, 0);
+        var last = new XattrIndexPlace(ReleaseIndex.FirstClass, ReleaseIndex.Never, ulong.MaxValue);
+        return ListAsync(_volume.ListXattrIndexAsync(first, last, cancellationToken), cancellationToken)
+            .Select(place => place.Ino);
+    }
+
+    /// <inheritdoc/>
     public async Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
         InodeState inode, CancellationToken cancellationToken)
     {

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -195,6 +196,40 @@ internal sealed class MoverTests
             },
             cancellationToken);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "new 02"]));
+    }
+
+    [Test]
+    public async Task File_NoLongerExcluded_GetsACopy([Values] bool isMoved, [Values] bool isIndexed)
+    {
+        var archive = await BeginAsync();
+        archive.Archive = archive.Archive with { Exclude = ["/scratch/*"] };
+        archive.Volume.Folder = "/scratch/";
+        archive.Volume.Write(11, "out", [2]);
+        await RunOnceAsync(archive);
+        if (!isIndexed)
+        {
+            // As an older archiver leaves it.
+            await archive.Volume.RemoveFromIndexAsync(11, ReleaseIndex.Excluded, None);
+            await archive.Store.DeleteAsync(ArchiveKeys.Policy(Fsid), None);
+            await RunOnceAsync(archive);
+        }
+
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01"]));
+        if (isMoved)
+            archive.Volume.Folder = "/results/";
+        else
+            archive.Archive = archive.Archive with { Exclude = [] };
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "out 02"]));
+        Assert.That(await archive.Volume.ListExcludedAsync(None).ToListAsync(), Is.Empty);
+    }
+
+    [Test]
+    public async Task File_ExcludedAfterItsCopy_IsNotReleased()
+    {
+        var archive = await BeginAsync();
+        archive.Archive = archive.Archive with { Exclude = ["old"] };
+        Assert.That(await archive.ReleaseAsync(), Is.Zero);
     }
 
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)

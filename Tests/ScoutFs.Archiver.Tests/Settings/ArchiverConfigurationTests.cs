@@ -52,6 +52,14 @@ internal sealed class ArchiverConfigurationTests
         }
     }
 
+    [Test]
+    public void Pattern_ThatCanMatchNoFile_IsRefused(
+        [Values("scratch/", "/a//b", "./a", "/a/../b", "\ufffd")] string bad)
+    {
+        File.WriteAllText(_file, Good.Replace("*.tmp", bad));
+        Assert.That(() => ArchiverConfiguration.Read(_file), Throws.Exception.Message.Contains("can match no file"));
+    }
+
     [TestCase("\"volume\": \"/v\", \"stor\": { \"directory\": \"/b\" }", "store")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"release\": { \"minAg\": 3 }", "minAgeHour")]
     [TestCase("\"volume\": \"/v\"", "store.directory")]

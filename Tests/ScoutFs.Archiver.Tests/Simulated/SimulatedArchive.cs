@@ -45,7 +45,7 @@ internal sealed class SimulatedArchive
     }
 
     public Task<int> ReleaseAsync() =>
-        new SpaceReleaser(Volume, SimulatedVolume.Fsid, Release, Contents, Report, Time)
+        new SpaceReleaser(Volume, SimulatedVolume.Fsid, Release, Archive.Exclude, Contents, Report, Time)
             .ReleaseAsync(AllShares, CancellationToken.None);
 
     /// <summary>Does what "verify" does.</summary>

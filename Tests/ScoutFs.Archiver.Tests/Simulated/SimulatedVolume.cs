@@ -6,6 +6,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
@@ -50,6 +51,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     /// <summary>An inode that fails every <see cref="DescribeAsync"/> that includes it.</summary>
     public ulong? Oversized { get; set; }
+
+    /// <summary>What all paths begin with. Changing it changes no file, as when their directory is renamed.</summary>
+    public string Folder { get; set; } = "";
 
     public List<ulong> FailedWaits { get; } = [];
 
@@ -366,6 +370,11 @@ internal sealed class SimulatedVolume : IArchiveVolume
         await Task.CompletedTask;
     }
 
+    public IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken) =>
+        ListIndexAsync(ReleaseIndex.FirstClass, ulong.MaxValue, cancellationToken)
+            .Where(file => file.Used == ReleaseIndex.Never)
+            .Select(file => file.Ino);
+
     public Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
         InodeState inode, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<string, byte[]>>(new Dictionary<string, byte[]>());
@@ -387,7 +396,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken)
     {
         lock (_latch)
-            return Task.FromResult<IReadOnlyList<string>>([Get(ino).Name]);
+            return Task.FromResult<IReadOnlyList<string>>([Folder + Get(ino).Name]);
     }
 
     public Task<(string? Target, ulong Device)> ReadNodeAsync(

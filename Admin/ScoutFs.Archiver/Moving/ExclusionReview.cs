@@ -1,0 +1,112 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>Queues files that are no longer excluded. Not thread-safe.</summary>
+/// <remarks>Neither new patterns nor the rename of a directory change a file, so the change feed does not list it.
+/// Changing its tag does.</remarks>
+internal sealed class ExclusionReview
+{
+    private readonly IArchiveVolume _volume;
+    private readonly IObjectStore _store;
+    private readonly ExcludedPaths _excluded;
+    private readonly string _policy;
+    private readonly MoverReport _report;
+
+    /// <summary>Makes one.</summary>
+    public ExclusionReview(
+        IArchiveVolume volume, IObjectStore store, IReadOnlyList<string> patterns, MoverReport report)
+    {
+        (_volume, _store, _report) = (volume, store, report);
+        _excluded = new ExcludedPaths(patterns);
+        _policy = "exclude\n" + string.Concat(patterns.Order(StringComparer.Ordinal).Select(line => line + "\n"));
+    }
+
+    /// <summary>A rename of a directory can end the exclusion of a file.</summary>
+    public bool NeedsRepeating => _excluded.NeedsPaths;
+
+    /// <summary>Checks all archived files if the patterns are new. That also finds excluded files that are not in the
+    /// index: those of an older archiver, and of a volume of format version 1.</summary>
+    public async Task ApplyPolicyAsync(ulong fsid, ChangePositions positions, CancellationToken cancellationToken)
+    {
+        if (await _store.ReadTextAsync(ArchiveKeys.Policy(fsid), cancellationToken) == _policy)
+            return;
+        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var archived = _volume.ListChangesAsync(1, committed, cancellationToken)
+            .Where(change => positions.IsDone(change.Ino, change.Seq))
+            .Select(change => change.Ino);
+        await RequeueAsync(archived, areIndexed: false, cancellationToken);
+        await _store.WriteTextAsync(ArchiveKeys.Policy(fsid), _policy, cancellationToken);
+    }
+
+    /// <summary>Checks the excluded files of some shares.</summary>
+    public Task ReviewAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken) => RequeueAsync(
+        _volume.ListExcludedAsync(cancellationToken)
+            .Where(ino => shares.Contains(WorkShares.ShareOf(ino)))
+            .Where(MayHaveLeftAsync),
+        areIndexed: true,
+        cancellationToken);
+
+    // Cheaper than a description, which waits for writers.
+    private async ValueTask<bool> MayHaveLeftAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var paths = await _volume.ListPathsAsync(ino, cancellationToken);
+            return !_excluded.Covers([.. paths.Select(path => path[(path.LastIndexOf('/') + 1)..])], paths);
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return true;
+        }
+    }
+
+    private async Task RequeueAsync(IAsyncEnumerable<ulong> inos, bool areIndexed, CancellationToken cancellationToken)
+    {
+        bool isChanged = false;
+        await foreach (ulong[] batch in inos.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
+        {
+            var changes = new List<TagChange>();
+            foreach (var file in await _volume.DescribeEachAsync(batch, SayAsync, cancellationToken))
+            {
+                try
+                {
+                    var step = (await _excluded.PlanAsync(_volume, file, cancellationToken)).Step;
+                    if (step == FileStep.Copy || (step == FileStep.Exclude && !file.IsIndexed))
+                        changes.Add(InodeRecords.Requeue(file));
+                    else if (areIndexed && step != FileStep.Exclude)
+                        await _volume.RemoveFromIndexAsync(file.Inode.Ino, ReleaseIndex.Excluded, cancellationToken);
+                }
+                catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+                {
+                    await SayAsync(file.Inode.Ino, exception);
+                }
+            }
+
+            if (changes.Count == 0)
+                continue;
+            isChanged = true;
+            foreach (var (ino, exception) in await _volume.SetTagsAsync(changes, cancellationToken))
+                await SayAsync(ino, exception);
+        }
+
+        if (isChanged)
+            await _volume.SyncAsync(cancellationToken);
+
+        async Task SayAsync(ulong ino, Exception exception)
+        {
+            if (exception is VolumeCallException { Fault: VolumeFault.Lost })
+                throw exception;
+            if (exception is not VolumeCallException { Fault: VolumeFault.Gone })
+                _report.Say($"{await _volume.NameAsync(ino, cancellationToken)}: {exception.Message}");
+        }
+    }
+}
