@@ -35,6 +35,10 @@ internal static class ArchiveKeys
         CultureInfo.InvariantCulture,
         $"{OfVolume(fsid)}{Contents}/{ino >> FolderShift:x}/{ino:x}.{version:x}");
 
+    /// <summary>A copy of a file that changed while it was read. No other copy has that key.</summary>
+    public static string NewBusyContents(ulong fsid, ulong ino, ulong version) =>
+        $"{OfContents(fsid, ino, version)}.busy{Guid.NewGuid():n}";
+
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => OfVolume(fsid) + "catalogue/";
 

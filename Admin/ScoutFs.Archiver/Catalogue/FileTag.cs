@@ -11,6 +11,10 @@ internal sealed record FileTag
     /// <summary>Name of the attribute.</summary>
     public const string Name = "scoutfs.hide.srch.archiver";
 
+    /// <summary>The <see cref="DataSeq"/> of a copy that was made in an open transaction, which later writes may
+    /// share. No file has it.</summary>
+    public const ulong OpenDataSeq = ulong.MaxValue;
+
     /// <summary>The archive that it is about, see <see cref="StoreMark.Id"/>.</summary>
     [JsonPropertyName("archive")]
     public string Archive { get; init; } = "";

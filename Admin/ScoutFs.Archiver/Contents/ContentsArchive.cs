@@ -36,14 +36,28 @@ internal sealed class ContentsArchive
     /// <param name="copied">Told how many bytes each step has copied.</param>
     /// <param name="cancellationToken">Ends it; nothing is left behind.</param>
     /// <returns>Null when the file was changed or deleted meanwhile: it is among the changes again.</returns>
-    public async Task<CopyRecord?> CopyAsync(
-        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken)
+    public Task<CopyRecord?> CopyAsync(
+        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
+        ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
+        inode,
+        inode.DataVersion,
+        copied,
+        cancellationToken);
+
+    /// <summary>Copies a file while it is being written. The copy may be a mix of versions, so it is for the catalogue
+    /// only: no tag may name it.</summary>
+    /// <returns>Null when the file was truncated or deleted meanwhile.</returns>
+    public Task<CopyRecord?> CopyBusyAsync(
+        ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
+        ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion), inode, null, copied, cancellationToken);
+
+    private async Task<CopyRecord?> WriteAsync(
+        string key, InodeState inode, ulong? version, Action<int>? copied, CancellationToken cancellationToken)
     {
-        string key = ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion);
         var places = await PlanAsync(inode, cancellationToken);
 
         // Each read compares the version; nothing but holes needs none.
-        if (places.Count == 0
+        if (places.Count == 0 && version is not null
             && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.DataVersion != inode.DataVersion)
             return null;
         var pieces = new List<ContentsPiece>(places.Count);
@@ -57,7 +71,7 @@ internal sealed class ContentsArchive
             foreach (var place in places)
             {
                 var piece = buffer.AsMemory(0, (int)place.Length);
-                await _volume.ReadAsync(inode.Ino, inode.DataVersion, place.Offset, piece, cancellationToken);
+                await _volume.ReadAsync(inode.Ino, version, place.Offset, piece, cancellationToken);
                 whole.AppendData(piece.Span);
                 pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, HashOf(piece.Span)));
                 await writer.WriteAsync(piece, cancellationToken);

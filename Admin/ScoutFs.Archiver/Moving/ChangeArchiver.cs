@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -93,11 +94,32 @@ internal sealed class ChangeArchiver
 
         async Task FinishAsync(ulong position)
         {
-            ulong durableAt = await ArchiveBatchAsync(fsid, positions, batch, cancellationToken);
+            ulong durableAt = await ArchiveBatchAsync(fsid, positions, batch, null, cancellationToken);
             positions.Finish(position, shares, durableAt);
             count += batch.Count;
             batch.Clear();
         }
+    }
+
+    /// <summary>Archives inodes in the state that they have now, though they keep changing. They stay among the
+    /// changes.</summary>
+    /// <param name="fsid">The volume.</param>
+    /// <param name="positions">They learn what failed.</param>
+    /// <param name="changes">The inodes.</param>
+    /// <param name="mark">Makes a new <see cref="LifeMark"/>; these states are beyond the last one.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <returns>Files whose data was copied.</returns>
+    public async Task<IReadOnlyCollection<ulong>> ArchiveBusyAsync(
+        ulong fsid,
+        ChangePositions positions,
+        IEnumerable<ChangedInode> changes,
+        Func<CancellationToken, Task> mark,
+        CancellationToken cancellationToken)
+    {
+        var busy = new BusyBatch(mark, []);
+        foreach (var batch in changes.Chunk(BatchInodes))
+            _ = await ArchiveBatchAsync(fsid, positions, [.. batch], busy, cancellationToken);
+        return busy.Copied;
     }
 
     /// <summary>Records the root directory, if it is in one of some shares and has changed.</summary>
@@ -134,7 +156,7 @@ internal sealed class ChangeArchiver
         }
 
         var still = new ChangePositions();
-        ulong durableAt = await ArchiveBatchAsync(fsid, still, now, cancellationToken);
+        ulong durableAt = await ArchiveBatchAsync(fsid, still, now, null, cancellationToken);
         foreach (ulong ino in failed.Except(still.ListFailed().Keys))
             positions.Recover(ino);
 
@@ -174,7 +196,7 @@ internal sealed class ChangeArchiver
     }
 
     private async Task<ulong> ArchiveBatchAsync(
-        ulong fsid, ChangePositions positions, List<ChangedInode> batch, CancellationToken cancellation)
+        ulong fsid, ChangePositions positions, List<ChangedInode> batch, BusyBatch? busy, CancellationToken cancellation)
     {
         if (batch.Count == 0)
             return 0;
@@ -194,12 +216,12 @@ internal sealed class ChangeArchiver
         var files = await _volume.DescribeEachAsync(seqs.Keys, FailAsync, cancellation);
 
         // A later change has a place of its own. Two records of one seq could not be told apart.
-        var unchanged = files.Where(file => file.Inode.MetaSeq <= seqs[file.Inode.Ino]);
+        var unchanged = files.Where(file => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino]);
         await Parallel.ForEachAsync(unchanged, options, async (file, cancellationToken) =>
         {
             try
             {
-                if (await ArchiveInodeAsync(fsid, file, cancellationToken) is not var (record, tag))
+                if (await ArchiveInodeAsync(fsid, file, busy, cancellationToken) is not var (record, tag))
                     return;
                 lock (latch)
                 {
@@ -219,6 +241,8 @@ internal sealed class ChangeArchiver
                 await FailAsync(file.Inode.Ino, exception);
             }
         });
+        if (busy is not null && records.Count > 0)
+            await busy.Mark(cancellation);
         await AddDirectoriesAsync(records, cancellation);
         await RecordAsync(fsid, records, cancellation);
         if (tags.Count == 0)
@@ -286,7 +310,7 @@ internal sealed class ChangeArchiver
     private static bool IsDirectory(uint mode) => new InodeState { Ino = 0, Mode = mode }.IsDirectory;
 
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
-        ulong fsid, InodeDescription file, CancellationToken cancellationToken)
+        ulong fsid, InodeDescription file, BusyBatch? busy, CancellationToken cancellationToken)
     {
         var inode = file.Inode;
         ulong ino = inode.Ino;
@@ -312,12 +336,17 @@ internal sealed class ChangeArchiver
         }
 
         var copy = old?.Copy;
+        bool isMixed = false;
         switch (plan.Step)
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
                 copy = await _contents.CopyAsync(fsid, inode, _report.Copy, cancellationToken);
+                isMixed = copy is null;
+                if (isMixed && busy is not null)
+                    copy = await _contents.CopyBusyAsync(fsid, inode, _report.Copy, cancellationToken);
                 if (copy is null)
                     return null;
+                busy?.Copied.Add(ino);
                 _report.FinishCopy();
                 break;
             case FileStep.Leave:
@@ -331,7 +360,11 @@ internal sealed class ChangeArchiver
         }
 
         var record = await DescribeAsync(file with { Inode = inode }, copy, cancellationToken);
-        if (!inode.IsFile)
+
+        // A later state of the same transaction must come after it.
+        if (busy is not null)
+            record = record with { Seq = record.Seq - 1 };
+        if (!inode.IsFile || isMixed)
             return (record, null);
         string digest = InodeRecords.DigestOf(fsid, record);
         if (old?.Record == digest)
@@ -351,7 +384,8 @@ internal sealed class ChangeArchiver
             return (record, null);
         bool isSame = copy is not null && old?.Copy?.Key == copy.Key;
         long used = isSame ? old!.Used : Math.Min(inode.Mtime.Seconds, record.Time);
-        var tag = new FileTag { Copy = copy, DataSeq = inode.DataSeq, Record = digest, Used = used };
+        ulong dataSeq = busy is null ? inode.DataSeq : FileTag.OpenDataSeq;
+        var tag = new FileTag { Copy = copy, DataSeq = dataSeq, Record = digest, Used = used };
 
         // What takes no space is not looked for when space is needed.
         string? indexed = plan.Step == FileStep.Exclude ? ReleaseIndex.Excluded
@@ -364,4 +398,6 @@ internal sealed class ChangeArchiver
     private Task<InodeRecord> DescribeAsync(
         InodeDescription file, CopyRecord? copy, CancellationToken cancellationToken) =>
         InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
+
+    private sealed record BusyBatch(Func<CancellationToken, Task> Mark, ConcurrentBag<ulong> Copied);
 }

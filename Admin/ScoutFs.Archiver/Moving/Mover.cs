@@ -19,6 +19,9 @@ namespace ScoutFs.Archiver.Moving;
 /// store.</remarks>
 internal sealed class Mover : IDisposable
 {
+    private const int MaxPassesOnce = 4;
+    private const int MaxPending = 100_000;
+
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
     // Whoever looks at the newest changes makes all nodes commit theirs.
@@ -86,26 +89,12 @@ internal sealed class Mover : IDisposable
         await JoinAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
-        bool isReleased = false;
-        while (true)
-        {
-            var space = await _volume.GetSpaceAsync(cancellationToken);
-            _positions.Commit(space.CommittedSeq);
-            var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
-
-            // Tags make files come once more, when they are committed.
-            if (count == 0 && _positions.IsSettled)
-            {
-                if (isReleased)
-                    break;
-                isReleased = true;
-                if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) == 0)
-                    break;
-            }
-
-            await Task.Delay(Pause, _time, cancellationToken);
-        }
-
+        await _volume.SyncAsync(cancellationToken);
+        ulong reached = await SettleAsync(archiver, cancellationToken);
+        var pending = await ListPendingAsync(reached, cancellationToken);
+        _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
+        if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
+            _ = await SettleAsync(archiver, cancellationToken);
         await LeaveAsync();
     }
 
@@ -138,6 +127,38 @@ internal sealed class Mover : IDisposable
             var rest = _time.GetElapsedTime(start) * 9;
             pause = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
         }
+    }
+
+    // Tags make files come once more, when they are committed. On a volume in use there are always more changes.
+    private async Task<ulong> SettleAsync(ChangeArchiver archiver, CancellationToken cancellationToken)
+    {
+        for (int passes = 0; ;)
+        {
+            var space = await _volume.GetSpaceAsync(cancellationToken);
+            _positions.Commit(space.CommittedSeq);
+            var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
+            if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
+                return space.CommittedSeq;
+            await Task.Delay(Pause, _time, cancellationToken);
+        }
+    }
+
+    // The newest changes behind a seq: those of files that are never quiet are among them.
+    private async Task<List<ChangedInode>> ListPendingAsync(ulong seq, CancellationToken cancellationToken)
+    {
+        var shares = _shares;
+        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        return await _volume.ListChangesAsync(seq + 1, committed, cancellationToken)
+            .Concat(_volume.ListUncommittedAsync(committed, cancellationToken))
+            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(WorkShares.ShareOf(change.Ino)))
+            .TakeLast(MaxPending)
+            .ToListAsync(cancellationToken);
+    }
+
+    private async Task MarkAsync(CancellationToken cancellationToken)
+    {
+        await _volume.SyncAsync(cancellationToken);
+        await _life!.MarkAsync((await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
     }
 
     private async Task ShareWorkAsync(CancellationTokenSource mount)
@@ -199,6 +220,7 @@ internal sealed class Mover : IDisposable
     {
         var archiver = MakeArchiver();
         var quiet = new QuietTime(_settings.Archive.Quiet);
+        var busy = new BusyFiles(_settings.Archive.MaxDelay, _settings.Archive.BusyInterval);
         long start = _time.GetTimestamp();
         long retried = start;
         while (true)
@@ -207,6 +229,15 @@ internal sealed class Mover : IDisposable
             _positions.Commit(space.CommittedSeq);
             ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
             var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
+            var now = _time.GetElapsedTime(start);
+            if (limit > 0 && busy.IsPollDue(now))
+            {
+                var overdue = busy.Poll(now, await ListPendingAsync(limit, cancellationToken));
+                foreach (ulong ino in await archiver.ArchiveBusyAsync(
+                    _life!.Number, _positions, overdue, MarkAsync, cancellationToken))
+                    busy.Finish(ino, now);
+            }
+
             if (_time.GetElapsedTime(retried) > RetryFailed)
             {
                 retried = _time.GetTimestamp();

@@ -100,8 +100,9 @@ internal interface IArchiveVolume : IDisposable
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken);
 
     /// <summary>Fills a buffer with contents of a file, all of which are on the volume.</summary>
-    /// <exception cref="VolumeCallException">Changed, when the file has another version before or after.</exception>
-    Task ReadAsync(ulong ino, ulong version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken);
+    /// <exception cref="VolumeCallException">Changed, when the file is too short, or a version is given and the file
+    /// has another one before or after.</exception>
+    Task ReadAsync(ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
     /// <summary>Frees all blocks of files, in one call: for each first the note as <see cref="SetReleasedAsync"/> makes
     /// it, then the release, then the file leaves the release index. What fails ends the work on its file.</summary>

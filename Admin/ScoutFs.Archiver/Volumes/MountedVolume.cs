@@ -326,14 +326,15 @@ internal sealed class MountedVolume : IArchiveVolume
 
     /// <inheritdoc/>
     public Task ReadAsync(
-        ulong ino, ulong version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
+        ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         return RunAsync(ReadAllAsync());
 
         async Task<bool> ReadAllAsync()
         {
-            await using var contents = _volume.OpenContents(
-                new FileVersion(ino, version), (long)offset, buffer.Length);
+            await using var contents = version is { } wanted
+                ? _volume.OpenContents(new FileVersion(ino, wanted), (long)offset, buffer.Length)
+                : _volume.OpenChangingContents(ino, (long)offset, buffer.Length);
             await contents.ReadExactlyAsync(buffer, cancellationToken);
 
             // They are good when the end has come.

@@ -232,6 +232,28 @@ internal sealed class MoverTests
         Assert.That(await archive.ReleaseAsync(), Is.Zero);
     }
 
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task File_ThatNeverStopsChanging_GetsACopyThatReleasesNothing(
+        [Values] bool isOnce, CancellationToken cancellationToken)
+    {
+        var archive = await BeginAsync();
+        archive.Archive = archive.Archive with { ConfiguredMaxDelay = TimeSpan.FromMilliseconds(50) };
+        archive.Volume.Write(11, "log", [2]);
+        archive.Volume.Busy = 11;
+        if (isOnce)
+            await RunOnceAsync(archive);
+        else
+            await RunAsync(archive, () => WaitForCopyAsync(archive, 11, cancellationToken), cancellationToken);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 02"]));
+        Assert.That(await archive.Volume.FindTagAsync(11, None), Is.Null);
+
+        archive.Volume.Busy = null;
+        archive.Volume.Overwrite(11, [3]);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 03"]));
+    }
+
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -55,6 +55,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>What all paths begin with. Changing it changes no file, as when their directory is renamed.</summary>
     public string Folder { get; set; } = "";
 
+    /// <summary>A file that is written continuously: it gets a new version after each commit that a mover sees, and
+    /// during each read.</summary>
+    public ulong? Busy { get; set; }
+
     public List<ulong> FailedWaits { get; } = [];
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
@@ -219,6 +223,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
             RequireMount();
             if (CommitsByItself)
                 Commit();
+            if (Busy is { } busy)
+                Overwrite(busy, []);
             ulong used = (ulong)_inodes.Values.Sum(inode => inode.CountBlocks - inode.Offline.Count);
             return Task.FromResult(
                 new VolumeSpace(Fsid, _seq - 1, TotalBlocks, TotalBlocks - Math.Min(TotalBlocks, used)));
@@ -431,8 +437,10 @@ internal sealed class SimulatedVolume : IArchiveVolume
     }
 
     public Task ReadAsync(
-        ulong ino, ulong version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
+        ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
+        if (ino == Busy)
+            Overwrite(ino, []);
         lock (_latch)
             Get(ino, version).Contents.AsMemory((int)offset, buffer.Length).CopyTo(buffer);
         return Task.CompletedTask;
