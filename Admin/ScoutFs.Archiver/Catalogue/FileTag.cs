@@ -31,7 +31,7 @@ internal sealed record FileTag
     [JsonPropertyName("record")]
     public string Record { get; init; } = "";
 
-    /// <summary>When its contents were last changed, or recalled by somebody, in seconds since 1970.</summary>
+    /// <summary>When it was last known to be written, read or recalled, in seconds since 1970.</summary>
     [JsonPropertyName("used")]
     public long Used { get; init; }
 

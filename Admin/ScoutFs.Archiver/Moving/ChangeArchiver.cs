@@ -384,6 +384,7 @@ internal sealed class ChangeArchiver
             return (record, null);
         bool isSame = copy is not null && old?.Copy?.Key == copy.Key;
         long used = isSame ? old!.Used : Math.Min(inode.Mtime.Seconds, record.Time);
+        used = FilePlan.LastUse(inode, used, _time.GetUtcNow());
         ulong dataSeq = busy is null ? inode.DataSeq : FileTag.OpenDataSeq;
         var tag = new FileTag { Copy = copy, DataSeq = dataSeq, Record = digest, Used = used };
 

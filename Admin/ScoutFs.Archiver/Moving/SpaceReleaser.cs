@@ -60,6 +60,34 @@ internal sealed class SpaceReleaser
         var space = await _volume.GetSpaceAsync(cancellationToken);
         if (space.UsedPercent < _settings.StartPercent)
             return 0;
+        var (count, isEnough) = await ReleaseAsync(space, _settings, shares, cancellationToken);
+        if (count == 0 && !isEnough && _settings.MinAge > TimeSpan.Zero
+            && _settings.EmergencyPercent > 0 && space.UsedPercent >= _settings.EmergencyPercent)
+        {
+            _report.Say(
+                $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
+                + "files are released, too.");
+            var urgent = _settings with { MinAge = TimeSpan.Zero };
+            (count, isEnough) = await ReleaseAsync(space, urgent, shares, cancellationToken);
+        }
+
+        if (count == 0 && !isEnough && _settings.StopPercent > 0)
+        {
+            _report.Say(
+                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others have no "
+                + "copy yet, are too small or were used lately (release.minSize, release.minAgeHours).");
+        }
+
+        return count;
+    }
+
+    /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
+    public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
+        ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);
+
+    private async Task<(int Count, bool IsEnough)> ReleaseAsync(
+        VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shares, CancellationToken cancellationToken)
+    {
         int count = 0;
         long freed = 0;
         bool isEnough = false;
@@ -71,26 +99,19 @@ internal sealed class SpaceReleaser
         var some = ListUntilEnoughAsync().Chunk(FilesOfCall);
         await Parallel.ForEachAsync(some, options, async (files, cancellation) =>
         {
-            var (countReleased, blocks) = await ReleaseAsync(files, cancellation);
+            var (countReleased, blocks) = await ReleaseAsync(files, settings, cancellation);
             _ = Interlocked.Add(ref freed, (long)blocks);
             _ = Interlocked.Add(ref count, countReleased);
         });
-        if (count == 0 && !isEnough && _settings.StopPercent > 0)
-        {
-            _report.Say(
-                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others have no "
-                + "copy yet, are too small or were used lately (release.minSize, release.minAgeHours).");
-        }
-
-        return count;
+        return (count, isEnough);
 
         async IAsyncEnumerable<IndexedFile> ListUntilEnoughAsync()
         {
             int looked = 0;
-            await foreach (var file in ListCandidatesAsync(cancellationToken))
+            var own = ListIndexedAsync(settings, cancellationToken)
+                .Where(file => shares.Contains(WorkShares.ShareOf(file.Ino)));
+            await foreach (var file in ReorderAsync(own, isDry: false, cancellationToken))
             {
-                if (!shares.Contains(WorkShares.ShareOf(file.Ino)))
-                    continue;
                 if (++looked % FilesBetweenLooks == 0)
                 {
                     space = await _volume.GetSpaceAsync(cancellationToken);
@@ -107,11 +128,69 @@ internal sealed class SpaceReleaser
         }
     }
 
-    /// <summary>Files that would be released first, in their order.</summary>
-    public async IAsyncEnumerable<IndexedFile> ListCandidatesAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+    // A read changes no file, so the index does not know of it. Such a file moves to its place when its turn comes.
+    private async IAsyncEnumerable<IndexedFile> ReorderAsync(
+        IAsyncEnumerable<IndexedFile> indexed, bool isDry, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ulong lastUsed = (ulong)Math.Max(0, (_time.GetUtcNow() - _settings.MinAge).ToUnixTimeSeconds());
+        var next = new PriorityQueue<IndexedFile, (int, ulong, ulong)>();
+        await foreach (var files in indexed.Chunk(FilesOfCall).WithCancellation(cancellationToken))
+        {
+            var found = await DescribeAsync(files, cancellationToken);
+            var moves = new List<TagChange>();
+            foreach (var file in files)
+            {
+                var placed = file;
+                if (found.TryGetValue(file.Ino, out var now) && MoveOf(file, now) is { } move)
+                {
+                    moves.Add(move);
+                    placed = file with { Used = (ulong)move.Tag.Used };
+                }
+
+                next.Enqueue(placed, RankOf(placed));
+            }
+
+            if (!isDry && moves.Count > 0)
+                _ = await _volume.SetTagsAsync(moves, cancellationToken);
+            while (next.TryPeek(out _, out var rank) && rank.CompareTo(RankOf(files[^1])) <= 0)
+                yield return next.Dequeue();
+        }
+
+        while (next.TryDequeue(out var file, out _))
+            yield return file;
+    }
+
+    private (int, ulong, ulong) RankOf(IndexedFile file) =>
+        (_settings.IsLargestFirst ? -file.SizeClass : 0, file.Used, file.Ino);
+
+    private TagChange? MoveOf(IndexedFile file, InodeDescription found)
+    {
+        string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
+        if (found.Tag is not { Copy: { } copy } tag || copy.Version != found.Inode.DataVersion
+            || ReleaseIndex.AttributeOf(tag) != attribute)
+            return null;
+        var moved = tag with { Used = FilePlan.LastUse(found.Inode, tag.Used, _time.GetUtcNow()) };
+        return moved.Used > (long)file.Used
+            ? new TagChange(file.Ino, moved, ReleaseIndex.AttributeOf(moved), attribute)
+            : null;
+    }
+
+    private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
+        IEnumerable<IndexedFile> files, CancellationToken cancellationToken)
+    {
+        var found = await _volume.DescribeEachAsync(
+            [.. files.Select(file => file.Ino).Distinct()],
+            (ino, exception) => SayAsync(ino, exception, cancellationToken),
+            cancellationToken);
+        return found.ToDictionary(file => file.Inode.Ino);
+    }
+
+    private async Task SayAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
+        _report.Say($"{await _volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
+
+    private async IAsyncEnumerable<IndexedFile> ListIndexedAsync(
+        ReleaseSettings settings, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        ulong lastUsed = (ulong)Math.Max(0, (_time.GetUtcNow() - settings.MinAge).ToUnixTimeSeconds());
         int firstClass = ReleaseIndex.ClassOf(_settings.MinSize);
         var classes = Enumerable.Range(firstClass, ReleaseIndex.LastClass - firstClass + 1);
         if (_settings.IsLargestFirst)
@@ -158,15 +237,14 @@ internal sealed class SpaceReleaser
     /// <summary>Releases files where that is safe and wanted.</summary>
     /// <returns>How many were released, and blocks that became free.</returns>
     private async Task<(int Count, ulong Blocks)> ReleaseAsync(
-        IReadOnlyCollection<IndexedFile> files, CancellationToken cancellationToken)
+        IReadOnlyCollection<IndexedFile> files, ReleaseSettings settings, CancellationToken cancellationToken)
     {
-        var found = (await _volume.DescribeEachAsync([.. files.Select(file => file.Ino)], SayAsync, cancellationToken))
-            .ToDictionary(file => file.Inode.Ino);
+        var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
         foreach (var file in files)
         {
             if (found.TryGetValue(file.Ino, out var now)
-                && await PlanAsync(file, now, cancellationToken) is { } release)
+                && await PlanAsync(file, now, settings, cancellationToken) is { } release)
                 releases[file.Ino] = release;
         }
 
@@ -178,7 +256,7 @@ internal sealed class SpaceReleaser
 
             // One file does not keep the others from being released.
             if (exception.Fault == VolumeFault.Refused)
-                await SayAsync(ino, exception);
+                await SayAsync(ino, exception, cancellationToken);
         }
 
         ulong blocks = 0;
@@ -189,13 +267,10 @@ internal sealed class SpaceReleaser
         }
 
         return (releases.Count, blocks);
-
-        async Task SayAsync(ulong ino, Exception exception) =>
-            _report.Say($"{await _volume.NameAsync(ino, cancellationToken)} cannot be released: {exception.Message}");
     }
 
     private async Task<FileRelease?> PlanAsync(
-        IndexedFile file, InodeDescription found, CancellationToken cancellationToken)
+        IndexedFile file, InodeDescription found, ReleaseSettings settings, CancellationToken cancellationToken)
     {
         string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
         var (inode, tag) = (found.Inode, found.Tag);
@@ -209,7 +284,7 @@ internal sealed class SpaceReleaser
             }
 
             bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
-            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, _settings, _time.GetUtcNow()) is not null)
+            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings, _time.GetUtcNow()) is not null)
                 return null;
             if (await _contents.FindFaultAsync(tag!.Copy!, cancellationToken) is not { } fault)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute);

@@ -66,10 +66,17 @@ internal sealed record FilePlan(FileStep Step, string Reason)
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");
 
         // In seconds: users can set times that DateTimeOffset cannot hold.
-        return tag.Used > (now - settings.MinAge).ToUnixTimeSeconds()
+        return LastUse(inode, tag.Used, now) > (now - settings.MinAge).ToUnixTimeSeconds()
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $"It was changed or recalled less than {settings.MinAge.TotalHours:0} hours ago (release.minAgeHours).")
+                $"It was used less than {settings.MinAge.TotalHours:0} hours ago (release.minAgeHours).")
             : null;
     }
+
+    /// <summary>The later of a known use and the atime, in seconds since 1970.</summary>
+    /// <remarks>An atime far in the future was set by a user, and would keep the file online permanently.</remarks>
+    public static long LastUse(InodeState inode, long used, DateTimeOffset now) =>
+        inode.Atime is { } atime && atime.Seconds <= now.AddDays(1).ToUnixTimeSeconds()
+            ? Math.Max(used, Math.Min(atime.Seconds, now.ToUnixTimeSeconds()))
+            : used;
 }

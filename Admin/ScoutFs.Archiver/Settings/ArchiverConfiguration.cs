@@ -123,7 +123,10 @@ internal static class ArchiverConfiguration
             stop,
             TimeSpan.FromHours(reader.Number("release:minAgeHours", 0, 876_000)),
             minSize,
-            reader.Choice("release:order", ("oldest", false), ("largest", true)));
+            reader.Choice("release:order", ("oldest", false), ("largest", true)))
+        {
+            EmergencyPercent = reader.Number("release:emergencyPercent", 0, 100),
+        };
     }
 
     private static StoreSettings ReadStore(SettingsReader reader)

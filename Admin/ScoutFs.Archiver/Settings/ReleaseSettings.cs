@@ -5,8 +5,13 @@ namespace ScoutFs.Archiver.Settings;
 /// <summary>When and what is released.</summary>
 /// <param name="StartPercent">Used part of the data device at which it begins.</param>
 /// <param name="StopPercent">Used part at which it ends.</param>
-/// <param name="MinAge">Files that were changed or recalled since stay.</param>
+/// <param name="MinAge">Files that were written, read or recalled since stay.</param>
 /// <param name="MinSize">Smaller files stay, in bytes.</param>
 /// <param name="IsLargestFirst">Rather than those that were unused for longest.</param>
 internal sealed record ReleaseSettings(
-    int StartPercent, int StopPercent, TimeSpan MinAge, ulong MinSize, bool IsLargestFirst);
+    int StartPercent, int StopPercent, TimeSpan MinAge, ulong MinSize, bool IsLargestFirst)
+{
+    /// <summary>Used part from which <see cref="MinAge"/> is ignored if no other file can be released; 0:
+    /// never.</summary>
+    public int EmergencyPercent { get; init; }
+}

@@ -46,6 +46,9 @@ internal sealed record InodeState
     /// <summary>Last change of contents.</summary>
     public RecordTime Mtime { get; init; }
 
+    /// <summary>Its atime; null: unknown.</summary>
+    public RecordTime? Atime { get; init; }
+
     /// <summary>Creation.</summary>
     public RecordTime Crtime { get; init; }
 

@@ -482,6 +482,7 @@ internal sealed class MountedVolume : IArchiveVolume
         OnlineBlocks = (ulong)(file.OnlineBytes / BlockBytes),
         OfflineBlocks = (ulong)(file.OfflineBytes / BlockBytes),
         Mtime = new RecordTime(file.ModifyTime.Seconds, file.ModifyTime.Nanoseconds),
+        Atime = file.AccessTime is { } atime ? new RecordTime(atime.Seconds, atime.Nanoseconds) : null,
         Crtime = new RecordTime(file.CreationTime.Seconds, file.CreationTime.Nanoseconds),
         IsRetained = file.IsRetained,
         Project = file.ProjectId,

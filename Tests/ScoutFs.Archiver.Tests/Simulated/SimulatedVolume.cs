@@ -103,6 +103,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
             _inodes[RootIno] = Touch(Root);
     }
 
+    /// <summary>Moves the atime as a read does: the file is not among the changes.</summary>
+    public void Access(ulong ino, DateTimeOffset time)
+    {
+        lock (_latch)
+            _inodes[ino] = _inodes[ino] with { Atime = time.ToUnixTimeSeconds() };
+    }
+
     public void SetMode(ulong ino, uint mode)
     {
         lock (_latch)
@@ -567,6 +574,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
         public long Mtime { get; init; }
 
+        public long Atime { get; init; }
+
         public uint Mode { get; init; } = 0x81a4;
 
         public byte[] Contents { get; init; } = [];
@@ -594,6 +603,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
             OnlineBlocks = (ulong)(CountBlocks - Offline.Count),
             OfflineBlocks = (ulong)Offline.Count,
             Mtime = new RecordTime(Mtime, 0),
+            Atime = new RecordTime(Atime, 0),
         };
     }
 }

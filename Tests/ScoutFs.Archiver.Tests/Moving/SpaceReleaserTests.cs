@@ -1,0 +1,64 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Moving;
+
+/// <summary>Which files are released, and when.</summary>
+internal sealed class SpaceReleaserTests
+{
+    [Test]
+    public async Task Files_ReadSinceTheirCopy_GoInTheOrderOfTheirLastAccess()
+    {
+        var archive = await MakeAsync();
+        var now = archive.Time.GetUtcNow();
+        archive.Volume.Access(10, now.AddDays(-2));
+        archive.Volume.Access(11, now.AddDays(-3));
+        var releaser = new SpaceReleaser(
+            archive.Volume, SimulatedVolume.Fsid, archive.Release, [], archive.Contents, archive.Report, archive.Time);
+        var order = await releaser.ListCandidatesAsync(CancellationToken.None).Select(file => file.Ino).ToListAsync();
+        Assert.That(order, Is.EqualTo([12UL, 11UL, 10UL]));
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(3));
+    }
+
+    [Test]
+    public async Task File_ReadJustNow_StaysUntilItIsOldEnough()
+    {
+        var archive = await MakeAsync();
+        archive.Volume.Access(10, archive.Time.GetUtcNow());
+        archive.Volume.Access(11, archive.Time.GetUtcNow().AddYears(50));
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(2));
+        Assert.That(archive.Volume.Read(10), Is.Not.Null);
+        archive.Time.Pass(TimeSpan.FromDays(2));
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    [TestCase(4, 97, ExpectedResult = 0)]
+    [TestCase(3, 97, ExpectedResult = 3)]
+    [TestCase(3, 0, ExpectedResult = 0)]
+    public async Task<int> Files_JustRecalled_AreReleasedOnlyAtTheEmergencyWatermark(int totalBlocks, int percent)
+    {
+        var archive = await MakeAsync();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(3));
+        foreach (ulong ino in archive.Volume.Inodes)
+            _ = await archive.RecallAsync(ino);
+        await archive.ArchiveAsync();
+        archive.Volume.TotalBlocks = (ulong)totalBlocks;
+        archive.Release = archive.Release with { EmergencyPercent = percent };
+        return await archive.ReleaseAsync();
+    }
+
+    private static async Task<SimulatedArchive> MakeAsync()
+    {
+        var archive = new SimulatedArchive();
+        archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1) };
+        for (ulong ino = 10; ino < 13; ino++)
+            archive.Volume.Write(ino, $"file{ino}", [1], mtime: (long)ino);
+        await archive.ArchiveAsync();
+        return archive;
+    }
+}
