@@ -66,6 +66,9 @@ internal static class ArchiveKeys
     /// <summary>The exclude patterns that all archived files were checked against.</summary>
     public static string Policy(ulong fsid) => OfVolume(fsid) + "policy";
 
+    /// <summary>The quota rules, one a line.</summary>
+    public static string Quota(ulong fsid) => OfVolume(fsid) + "quota";
+
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";
 

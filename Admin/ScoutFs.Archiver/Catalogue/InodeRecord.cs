@@ -45,6 +45,10 @@ internal sealed record InodeRecord
     [JsonPropertyName("mtime")]
     public RecordTime Mtime { get; init; }
 
+    /// <summary>Its atime when the record was made; null: unknown.</summary>
+    [JsonPropertyName("atime")]
+    public RecordTime? Atime { get; init; }
+
     /// <summary>Creation.</summary>
     [JsonPropertyName("crtime")]
     public RecordTime Crtime { get; init; }

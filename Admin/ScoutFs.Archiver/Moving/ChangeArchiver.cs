@@ -44,6 +44,9 @@ internal sealed class ChangeArchiver
     // Of the record that RecordRootAsync wrote last.
     private string? _rootDigest;
 
+    // As the store has them; null: not read yet.
+    private string? _quotaRules;
+
     /// <summary>Makes one.</summary>
     public ChangeArchiver(
         IArchiveVolume volume,
@@ -122,7 +125,8 @@ internal sealed class ChangeArchiver
         return busy.Copied;
     }
 
-    /// <summary>Records the root directory, if it is in one of some shares and has changed.</summary>
+    /// <summary>Records changes of the root directory and of quota rules, if the root is in one of some
+    /// shares.</summary>
     /// <remarks>Each <see cref="LifeMark"/> puts it behind the changes that may be archived.</remarks>
     public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
@@ -134,6 +138,15 @@ internal sealed class ChangeArchiver
         if (digest != _rootDigest)
             await RecordAsync(fsid, [record], cancellationToken);
         _rootDigest = digest;
+
+        var listed = await _volume.ListQuotaRulesAsync(cancellationToken);
+        string rules = string.Concat(listed.Select(rule => rule + "\n"));
+        _quotaRules ??= await _store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
+        if (rules == _quotaRules)
+            return;
+        await _store.WriteTextAsync(ArchiveKeys.Quota(fsid), rules, cancellationToken);
+        await _store.FlushAsync(cancellationToken);
+        _quotaRules = rules;
     }
 
     /// <summary>Tries again what could not be copied.</summary>
@@ -192,7 +205,7 @@ internal sealed class ChangeArchiver
     public void ForgetRecorded()
     {
         _directories.Clear();
-        _rootDigest = null;
+        (_rootDigest, _quotaRules) = (null, null);
     }
 
     private async Task<ulong> ArchiveBatchAsync(

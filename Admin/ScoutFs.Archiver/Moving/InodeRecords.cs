@@ -42,6 +42,7 @@ internal static class InodeRecords
             Gid = inode.Gid,
             Size = inode.Size,
             Mtime = inode.Mtime,
+            Atime = inode.Atime,
             Crtime = inode.Crtime,
             Project = inode.Project,
             IsRetained = inode.IsRetained,
@@ -56,7 +57,8 @@ internal static class InodeRecords
     /// <summary>Digest of everything that a rebuilt volume gets, and of the volume that the record is of.</summary>
     public static string DigestOf(ulong fsid, InodeRecord record)
     {
-        var lasting = record with { Seq = fsid, Time = 0 };
+        // A read is no reason for a new record.
+        var lasting = record with { Seq = fsid, Time = 0, Atime = null };
         byte[] hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(lasting, CatalogueJson.Default.InodeRecord));
         return Convert.ToHexStringLower(hash.AsSpan(0, 16));
     }

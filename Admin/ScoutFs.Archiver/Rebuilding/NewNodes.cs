@@ -76,7 +76,7 @@ internal sealed class NewNodes
             throw Failure("set the owner of", name);
     }
 
-    /// <summary>Gives a node its mode and, last, its time of change.</summary>
+    /// <summary>Gives a node its mode and, last, its atime and mtime.</summary>
     public void Describe(ulong directory, string name, InodeRecord record)
     {
         var state = new InodeState { Ino = record.Ino, Mode = record.Mode };
@@ -85,14 +85,16 @@ internal sealed class NewNodes
         if (!state.IsSymbolicLink
             && ExportNative.ChangeModeAt(parent.Handle, bytes, record.Mode & PermissionMask, 0) != 0)
             throw Failure("set the mode of", name);
-        var time = new ExportNative.NativeTime
-        {
-            Seconds = record.Mtime.Seconds,
-            Nanoseconds = record.Mtime.Nanoseconds,
-        };
-        if (ExportNative.SetTimesAt(parent.Handle, bytes, [time, time], ExportNative.AtNoFollow) != 0)
+        if (ExportNative.SetTimesAt(
+            parent.Handle,
+            bytes,
+            [ToNative(record.Atime ?? record.Mtime), ToNative(record.Mtime)],
+            ExportNative.AtNoFollow) != 0)
             throw Failure("set the times of", name);
     }
+
+    private static ExportNative.NativeTime ToNative(RecordTime time) =>
+        new() { Seconds = time.Seconds, Nanoseconds = time.Nanoseconds };
 
     private static byte[] Encode(string name) => NameText.TryEncode(name + '\0', out byte[] bytes)
         ? bytes

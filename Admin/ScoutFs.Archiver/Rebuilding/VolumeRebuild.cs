@@ -65,13 +65,22 @@ internal sealed class VolumeRebuild
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
+        bool hasRecords = false;
         await foreach (var records in ReadAsync())
         {
             if (InodeHistory.At(records, time) is not { } record)
                 continue;
+            hasRecords = true;
             _names.See(record);
             if (IsDirectory(record))
                 _directories[record.Ino] = record;
+        }
+
+        if (!hasRecords)
+        {
+            throw new StoreException(
+                $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was made. Choose a later time "
+                + "with --at, or another volume with --from.");
         }
 
         if (_names.AnyContested)
@@ -103,6 +112,9 @@ internal sealed class VolumeRebuild
             await DescribeDirectoryAsync(directory, cancellationToken);
         }
 
+        await RestoreQuotaAsync(fsid, cancellationToken);
+        await _volume.SyncAsync(cancellationToken);
+
         IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
             CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
 
@@ -113,6 +125,25 @@ internal sealed class VolumeRebuild
                 return;
             Result.Fail();
             _say(found.Message);
+        }
+    }
+
+    // Last, since a rule could refuse the files.
+    private async Task RestoreQuotaAsync(ulong fsid, CancellationToken cancellationToken)
+    {
+        string text = await _store.ReadTextAsync(ArchiveKeys.Quota(fsid), cancellationToken) ?? "";
+        var present = await _volume.ListQuotaRulesAsync(cancellationToken);
+        foreach (string rule in text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Except(present))
+        {
+            try
+            {
+                await _volume.AddQuotaRuleAsync(rule, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+            {
+                Result.Fail();
+                _say($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
+            }
         }
     }
 
@@ -204,10 +235,10 @@ internal sealed class VolumeRebuild
             _say($"{name} has no copy: it comes back empty.");
         if (record.Copy is not null)
             await _volume.SetReleasedAsync(ino, record.Copy, cancellationToken);
-        if (isNew)
+        if (isNew || !isFile)
             await _volume.RestoreAsync(ino, record, cancellationToken);
         if (record.Copy is { } copy)
-            await PunchHolesAsync(ino, copy, cancellationToken);
+            await PunchHolesAsync(ino, name, copy, cancellationToken);
         foreach (var link in held.Skip(1))
         {
             var (otherDirectory, otherName) = PlaceOf(record, link);
@@ -239,12 +270,29 @@ internal sealed class VolumeRebuild
             await _volume.SetXattrAsync(ino, RecordText.Decode(name), value, cancellationToken);
     }
 
-    private async Task PunchHolesAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    private async Task PunchHolesAsync(ulong ino, string name, CopyRecord copy, CancellationToken cancellationToken)
     {
         if (!copy.IsMapped)
             return;
+        IReadOnlyList<ContentsPiece> pieces;
+        try
+        {
+            pieces = await _contents.ReadMapAsync(copy, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // A recall fills the holes with zeros.
+            return;
+        }
+        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsMissing: true })
+        {
+            Result.Fail();
+            _say($"{name} cannot be read until its map is restored from a backup: {exception.Message}");
+            return;
+        }
+
         ulong end = 0;
-        foreach (var piece in await _contents.ReadMapAsync(copy, cancellationToken))
+        foreach (var piece in pieces)
         {
             if (piece.Offset > end)
                 await _volume.PunchAsync(ino, copy.Version, end, piece.Offset - end, cancellationToken);

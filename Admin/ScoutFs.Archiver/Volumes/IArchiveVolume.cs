@@ -124,6 +124,12 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Makes archived blocks of a file a hole.</summary>
     Task PunchAsync(ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken);
 
+    /// <summary>All quota rules, as <see cref="QuotaText"/> writes them.</summary>
+    Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken);
+
+    /// <summary>Adds such a rule.</summary>
+    Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken);
+
     /// <summary>Puts a file under retention.</summary>
     Task RetainAsync(ulong ino, CancellationToken cancellationToken);
 

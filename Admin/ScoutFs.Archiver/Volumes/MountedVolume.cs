@@ -391,6 +391,22 @@ internal sealed class MountedVolume : IArchiveVolume
             new FileVersion(ino, version), (long)offset, (long)length, cancellationToken));
 
     /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken)
+    {
+        // Quotas came with the same format version as the index.
+        if (!_hasIndex)
+            return [];
+        var rules = ListAsync(_volume.ListQuotaRulesAsync(cancellationToken), cancellationToken);
+        return await rules.Select(rule => QuotaText.Of(rule)).ToListAsync(cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken) =>
+        RunAsync(_volume.AddQuotaRuleAsync(
+            QuotaText.TryParse(rule) ?? throw new VolumeCallException(VolumeFault.Refused, "The line is damaged."),
+            cancellationToken));
+
+    /// <inheritdoc/>
     public Task RetainAsync(ulong ino, CancellationToken cancellationToken) =>
         RunAsync(_volume.SetFileAsync(ino, new FileChanges { IsRetained = true }, cancellationToken));
 

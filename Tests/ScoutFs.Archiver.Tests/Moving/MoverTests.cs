@@ -7,9 +7,11 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 
@@ -252,6 +254,28 @@ internal sealed class MoverTests
         archive.Volume.Overwrite(11, [3]);
         await RunOnceAsync(archive);
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "log 03"]));
+    }
+
+    [Test]
+    public async Task QuotaRulesAndAtime_AreRecorded()
+    {
+        var archive = await BeginAsync();
+        archive.Volume.QuotaRules.Add("1 1 4096 0 2 1000 1 0 0 0 0 7 0");
+        archive.Volume.Access(10, DateTimeOffset.FromUnixTimeSeconds(77));
+        archive.Volume.Rename(10, "renamed");
+        await RunOnceAsync(archive);
+        Assert.That((await ReadAsync(archive, Fsid))[^1].Atime, Is.EqualTo(new RecordTime(77, 0)));
+        var rule = QuotaText.TryParse((await archive.Store.ReadTextAsync(ArchiveKeys.Quota(Fsid), None))!.TrimEnd())!;
+        Assert.That((rule.Limit, rule.First.Value, rule.Third.Value), Is.EqualTo((4096UL, 1000UL, 7UL)));
+    }
+
+    [Test]
+    public async Task Rebuild_AtATimeBeforeTheArchive_IsRefused()
+    {
+        var archive = await BeginAsync();
+        var rebuild = new VolumeRebuild(archive.Volume, "/nowhere", archive.Store, archive.Said.Add);
+        var failure = await Assert.ThrowsAsync<StoreException>(() => rebuild.RunAsync(Fsid, 1, 1, None));
+        Assert.That(failure.Message, Does.Contain("--at"));
     }
 
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)

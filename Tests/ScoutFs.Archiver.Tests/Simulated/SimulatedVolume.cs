@@ -59,6 +59,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// during each read.</summary>
     public ulong? Busy { get; set; }
 
+    public List<string> QuotaRules { get; } = [];
+
     public List<ulong> FailedWaits { get; } = [];
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
@@ -500,6 +502,15 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task PunchAsync(
         ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
+
+    public Task<IReadOnlyList<string>> ListQuotaRulesAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyList<string>>([.. QuotaRules]);
+
+    public Task AddQuotaRuleAsync(string rule, CancellationToken cancellationToken)
+    {
+        QuotaRules.Add(rule);
+        return Task.CompletedTask;
+    }
 
     public Task RetainAsync(ulong ino, CancellationToken cancellationToken) => throw new NotSupportedException();
 
