@@ -69,6 +69,9 @@ internal static class ArchiveKeys
     /// <summary>The quota rules, one a line.</summary>
     public static string Quota(ulong fsid) => OfVolume(fsid) + "quota";
 
+    /// <summary>An object without meaning, for finding out whether the store accepts writes or deletions.</summary>
+    public static string Probe(ulong fsid) => OfVolume(fsid) + "probe";
+
     /// <summary>Folder of movers.</summary>
     public static string Movers(ulong fsid) => OfVolume(fsid) + "movers/";
 

@@ -86,7 +86,7 @@ internal static class RunCommand
                 await mover.RunAsync(cancellationToken);
         });
         Console.WriteLine(Describe(report, mover));
-        return ExitCodes.Success;
+        return isOnce && mover!.CountFailed > 0 ? ExitCodes.Failed : ExitCodes.Success;
     }
 
     // Not errors: such a pattern can match, and a user's new directory must not keep the archiver from starting.

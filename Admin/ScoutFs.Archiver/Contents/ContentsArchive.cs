@@ -157,6 +157,14 @@ internal sealed class ContentsArchive
     public Task RequireStoreAsync(CancellationToken cancellationToken) =>
         _store.RequireAvailableAsync(cancellationToken);
 
+    /// <summary>Requests the restore of a copy from a cold storage class.</summary>
+    public async Task RequestRestoreAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        await _store.RequestRestoreAsync(copy.Key, cancellationToken);
+        if (copy.IsMapped)
+            await _store.RequestRestoreAsync(copy.MapKey, cancellationToken);
+    }
+
     /// <summary>Whether a copy is there in its length: cheap, but no proof.</summary>
     public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes

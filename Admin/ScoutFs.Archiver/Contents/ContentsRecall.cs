@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
@@ -39,18 +40,25 @@ internal sealed class ContentsRecall
         bool wasDamaged = false;
         for (int tries = 1; ; tries++)
         {
+            CopyRecord? copy = null;
             try
             {
                 if (await _volume.DescribeAsync([ino], cancellationToken)
                     is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
                     return recalled;
-                if (OfflineCopy.Of(found) is not { } copy)
+                copy = OfflineCopy.Of(found);
+                if (copy is null)
                     return null;
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
                 if (missing.Count == 0)
                     return recalled;
                 recalled += await StageAsync(inode, copy, missing, cancellationToken);
                 return recalled;
+            }
+            catch (StoreException exception) when (exception.IsCold && copy is not null)
+            {
+                await _archive.RequestRestoreAsync(copy, cancellationToken);
+                throw;
             }
             catch (DamagedCopyException)
             {

@@ -54,6 +54,7 @@ internal sealed class CatalogueCleaner
                 .MaxBy(level => level.Count()) is not { } most
             || most.Count() < PartsOfLevel)
             return 0;
+        await RequireDeletingAsync(fsid, cancellationToken);
         string[] merged = [.. most.Take(PartsOfLevel * 4)];
         string whole = ArchiveKeys.NewSegment(fsid, Math.Min(most.Key + 1, WholeLevel - 1), _time.GetUtcNow());
         long count = 0;
@@ -84,6 +85,8 @@ internal sealed class CatalogueCleaner
         var result = new CleanResult();
         if (parts.Count == 0)
             return result;
+        if (!isDry)
+            await RequireDeletingAsync(fsid, cancellationToken);
         _damaged.Clear();
         long now = _time.GetUtcNow().ToUnixTimeSeconds();
         long since = now - (long)_settings.Keep.TotalSeconds;
@@ -179,6 +182,10 @@ internal sealed class CatalogueCleaner
             return group.Inodes.Contains(ino);
         }
     }
+
+    // Without that permission each attempt would add another copy of the records.
+    private Task RequireDeletingAsync(ulong fsid, CancellationToken cancellationToken) =>
+        _store.DeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken);
 
     private void Skip(CatalogueDamage damage) => _damaged[damage.Part] = damage.Message;
 

@@ -234,7 +234,7 @@ internal sealed class ChangeArchiver
         {
             try
             {
-                if (await ArchiveInodeAsync(fsid, file, busy, cancellationToken) is not var (record, tag))
+                if (await AttemptTwiceAsync(file, cancellationToken) is not var (record, tag))
                     return;
                 lock (latch)
                 {
@@ -251,6 +251,12 @@ internal sealed class ChangeArchiver
             catch (Exception exception) when (exception is DamagedCopyException
                 or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsMissing: true })
             {
+                await FailAsync(file.Inode.Ino, exception);
+            }
+            catch (StoreException exception)
+            {
+                // A store that takes nothing ends the batch. One that refuses this object fails only its file.
+                await _store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
                 await FailAsync(file.Inode.Ino, exception);
             }
         });
@@ -272,6 +278,19 @@ internal sealed class ChangeArchiver
         // Its seq is that of the transaction which is open after all tags were written.
         var last = await _volume.FindInodeAsync(tags[^1].Ino, cancellation);
         return last?.MetaSeq ?? (await _volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
+
+        async Task<(InodeRecord? Record, TagChange? Tag)?> AttemptTwiceAsync(
+            InodeDescription file, CancellationToken cancellationToken)
+        {
+            try
+            {
+                return await ArchiveInodeAsync(fsid, file, busy, cancellationToken);
+            }
+            catch (StoreException exception) when (!exception.IsMissing && !exception.IsCold)
+            {
+                return await ArchiveInodeAsync(fsid, file, busy, cancellationToken);
+            }
+        }
 
         // One file does not keep the others waiting.
         async Task FailAsync(ulong ino, Exception exception)

@@ -67,6 +67,9 @@ internal sealed class Mover : IDisposable
     /// <summary>Recalls that wait for their turn, and that are being served.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
 
+    /// <summary>Files that could not be archived.</summary>
+    public int CountFailed => _positions.ListFailed().Count;
+
     /// <summary>Works until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {

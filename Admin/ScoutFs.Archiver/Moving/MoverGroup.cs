@@ -74,7 +74,7 @@ internal sealed class MoverGroup
 
         // What they knew is in this mover's own record now.
         foreach (string key in dead)
-            await _store.DeleteAsync(key, cancellationToken);
+            await _store.DiscardAsync(key, cancellationToken);
         Alive = [.. alive.Order(StringComparer.Ordinal)];
         Shares = Enumerable.Range(0, WorkShares.Count)
             .Where(share => WorkShares.MoverOf(share, alive) == _name)

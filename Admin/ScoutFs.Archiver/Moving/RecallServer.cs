@@ -135,7 +135,7 @@ internal sealed class RecallServer : IDisposable
         ulong offset = request.Piece * ContentsPiece.MaxBytes;
         try
         {
-            while (!await TryRecallAsync(request.Ino, offset, cancellationToken))
+            for (int attempt = 1; !await TryRecallAsync(request.Ino, offset, attempt, cancellationToken); attempt++)
                 await Task.Delay(Pause, _time, cancellationToken);
         }
         catch (OperationCanceledException)
@@ -150,7 +150,7 @@ internal sealed class RecallServer : IDisposable
         }
     }
 
-    private async Task<bool> TryRecallAsync(ulong ino, ulong offset, CancellationToken cancellationToken)
+    private async Task<bool> TryRecallAsync(ulong ino, ulong offset, int attempt, CancellationToken cancellationToken)
     {
         try
         {
@@ -179,6 +179,12 @@ internal sealed class RecallServer : IDisposable
             _report.Say($"Inode {ino} cannot be recalled: {exception.Message} Programs that wait for it get an error.");
             await FailAsync(ino, cancellationToken);
             return true;
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // A restore takes hours, in which others need the slot. Waiting programs are listed again each minute.
+            _report.Say($"Programs wait for inode {ino}: {exception.Message} Its restore was requested.");
+            return attempt > 1;
         }
         catch (StoreException exception)
         {

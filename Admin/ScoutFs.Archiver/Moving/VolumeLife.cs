@@ -102,7 +102,7 @@ internal sealed class VolumeLife
         await _volume.SetMarkAsync(mark, cancellationToken);
         await ConfirmAsync(mark.Seq, cancellationToken);
         foreach (ulong seq in seqs.Where(seq => seq < mark.Seq))
-            await _store.DeleteAsync(KeyOf(seq), cancellationToken);
+            await _store.DiscardAsync(KeyOf(seq), cancellationToken);
     }
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>

@@ -156,6 +156,9 @@ internal sealed class DirectoryStore : IObjectStore
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.Run(RequireMark, cancellationToken);
 
     /// <inheritdoc/>
+    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.Run(
         () =>
         {

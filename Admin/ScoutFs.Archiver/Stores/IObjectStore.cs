@@ -35,8 +35,24 @@ internal interface IObjectStore : IDisposable
     /// <summary>Deletes an object, if there is one.</summary>
     Task DeleteAsync(string key, CancellationToken cancellationToken);
 
+    /// <summary>Deletes an object that does no harm if the credentials may not delete it.</summary>
+    async Task DiscardAsync(string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await DeleteAsync(key, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsDenied)
+        {
+            // It stays.
+        }
+    }
+
     /// <summary>Fails unless it is the archive that answers, and not a gateway or an empty mount point.</summary>
     Task RequireAvailableAsync(CancellationToken cancellationToken);
+
+    /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
+    Task RequestRestoreAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Removes what is left of objects that were begun before a time and never completed.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);

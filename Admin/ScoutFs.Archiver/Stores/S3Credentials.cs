@@ -1,5 +1,6 @@
 using System;
 using System.IO;
+using System.Threading;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using ScoutFs.Cluster.Grpc.Permissions;
@@ -37,6 +38,11 @@ internal static class S3Credentials
                     : $"The keys of the S3 store are missing. Set {Id} and {Secret}, or write them to {path}.");
         }
 
+        return new FileCredentials(path, profile);
+    }
+
+    private static AWSCredentials ReadFile(string path, string profile)
+    {
         TrustedPaths.Require(path, "S3 credentials file");
         var profiles = new SharedCredentialsFile(path);
         return profiles.TryGetProfile(profile, out var found)
@@ -49,4 +55,25 @@ internal static class S3Credentials
     private static AWSCredentials Make(string id, string secret, string? token) => string.IsNullOrEmpty(token)
         ? new BasicAWSCredentials(id, secret)
         : new SessionAWSCredentials(id, secret, token);
+
+    // Session tokens expire, and another program writes new ones to the file.
+    private sealed class FileCredentials(string path, string profile) : AWSCredentials
+    {
+        private readonly Lock _latch = new();
+
+        // Guarded by _latch.
+        private DateTime _written = File.GetLastWriteTimeUtc(path);
+        private AWSCredentials _current = ReadFile(path, profile);
+
+        public override ImmutableCredentials GetCredentials()
+        {
+            lock (_latch)
+            {
+                var written = File.GetLastWriteTimeUtc(path);
+                if (written != _written)
+                    (_current, _written) = (ReadFile(path, profile), written);
+                return _current.GetCredentials();
+            }
+        }
+    }
 }

@@ -26,6 +26,9 @@ internal sealed class S3Store : IObjectStore
     // S3 allows 10,000; some room for files that grow while they are read.
     private const int MostParts = 9000;
 
+    // How long a restored object stays readable.
+    private const int RestoreDays = 7;
+
     // Each includes the retries of the SDK.
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
@@ -174,6 +177,29 @@ internal sealed class S3Store : IObjectStore
     }
 
     /// <inheritdoc/>
+    public async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
+    {
+        var find = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
+        var found = await CallAsync("find", key, end => _client.GetObjectMetadataAsync(find, end), cancellationToken);
+        var request = new RestoreObjectRequest { BucketName = _place.Bucket, Key = find.Key };
+
+        // The archive tiers of Intelligent-Tiering refuse a lifetime.
+        if (found.StorageClass == S3StorageClass.IntelligentTiering)
+            request.RetrievalTier = GlacierJobTier.Standard;
+        else
+            request.Days = RestoreDays;
+        try
+        {
+            _ = await CallAsync("restore", key, end => _client.RestoreObjectAsync(request, end), cancellationToken);
+        }
+        catch (StoreException exception) when ((exception.InnerException as AmazonS3Exception)?.ErrorCode
+            is "RestoreAlreadyInProgress" or "ObjectAlreadyInActiveTierError" or "InvalidObjectState")
+        {
+            // It is being restored, or needs no restore.
+        }
+    }
+
+    /// <inheritdoc/>
     public async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken)
     {
         var request = new ListMultipartUploadsRequest { BucketName = _place.Bucket, Prefix = _place.Prefix };
@@ -285,7 +311,7 @@ internal sealed class S3Store : IObjectStore
                 "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
                 "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "it does not accept the keys",
                 "AccessDenied" => "these keys may not do that",
-                "InvalidObjectState" => "it is in a cold storage class; restore it with the tools of the service",
+                "InvalidObjectState" => "it is in a cold storage class",
                 _ => exception.Message,
             };
             string code = exception.ErrorCode ?? exception.StatusCode.ToString();
@@ -293,6 +319,7 @@ internal sealed class S3Store : IObjectStore
                 $"Cannot {action} {key} in {Name}: {reason} ({code}).", code == "NoSuchKey", exception)
             {
                 IsCold = code == "InvalidObjectState",
+                IsDenied = code == "AccessDenied",
             };
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

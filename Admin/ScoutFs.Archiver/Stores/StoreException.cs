@@ -17,4 +17,7 @@ internal sealed class StoreException : Exception
 
     /// <summary>The object is in a storage class that cannot be read without a restore.</summary>
     public bool IsCold { get; init; }
+
+    /// <summary>The credentials lack the permission.</summary>
+    public bool IsDenied { get; init; }
 }

@@ -278,6 +278,20 @@ internal sealed class MoverTests
         Assert.That(failure.Message, Does.Contain("--at"));
     }
 
+    [Test]
+    public async Task Store_ThatDeniesDeleting_IsArchivedToAndNotCleaned()
+    {
+        var archive = await BeginAsync();
+        archive.Store.DeniesDeleting = true;
+        archive.Volume.Write(11, "new", [2]);
+        await RunOnceAsync(archive);
+        Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["old 01", "new 02"]));
+        string[] parts = archive.KeysIn("catalogue");
+        var cleaner = new CatalogueCleaner(archive.Volume, archive.Store, new(default, default), archive.Time);
+        _ = await Assert.ThrowsAsync<StoreException>(() => cleaner.CleanAsync(Fsid, isDry: false, null, None));
+        Assert.That(archive.KeysIn("catalogue"), Is.EqualTo(parts));
+    }
+
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.IO;
 using System.IO.Compression;
@@ -60,6 +61,24 @@ internal sealed class OddFileTests
         archive.Volume.Write(10, "a\u001b[2J\nb", [1]);
         await archive.ArchiveAsync();
         Assert.That(archive.Said.Single(), Does.Contain(@"a\x1b[2J\x0ab"));
+    }
+
+    [Test]
+    public async Task Upload_ThatFails_CostsOneRetryAndThenOnlyItsFile([Values(1, 2)] int failures)
+    {
+        var archive = new SimulatedArchive();
+        int left = failures;
+        archive.Store.Accepts = key =>
+        {
+            if (key.Contains("/a.", StringComparison.Ordinal) && left-- > 0)
+                throw new StoreException("EntityTooLarge.");
+            return true;
+        };
+        archive.Volume.Write(10, "large", [1]);
+        archive.Volume.Write(11, "other", [2]);
+        await archive.ArchiveAsync();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(3 - failures));
+        Assert.That(archive.Said, Has.Exactly(failures - 1).Contain("(large): EntityTooLarge"));
     }
 
     [Test]

@@ -23,6 +23,8 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Decides by its key whether a complete object is stored. It may throw.</summary>
     public Func<string, bool> Accepts { get; set; } = _ => true;
 
+    public bool DeniesDeleting { get; set; }
+
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
 
     public IObjectWriter Create(string key, long expectedBytes) => new Writer(this, key);
@@ -69,6 +71,8 @@ internal sealed class SimulatedStore : IObjectStore
         lock (_latch)
         {
             Count();
+            if (DeniesDeleting)
+                throw new StoreException("Access denied.") { IsDenied = true };
             _ = _objects.Remove(key);
         }
 
@@ -76,6 +80,8 @@ internal sealed class SimulatedStore : IObjectStore
     }
 
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -87,6 +87,51 @@ internal sealed class S3FaultTests
             + "<Initiated>2020-01-01T00:00:00.000Z</Initiated></Upload></ListMultipartUploadsResult>");
     }
 
+    [TestCase(202, "")]
+    [TestCase(409, "<Error><Code>RestoreAlreadyInProgress</Code></Error>")]
+    public async Task Recall_OfAColdCopy_RequestsItsRestoreAndWaits(int status, string body)
+    {
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "file", [1, 2, 3]);
+        await archive.ArchiveAsync();
+        _ = await archive.ReleaseAsync();
+        using var server = new ScriptedS3();
+        server.Respond = request => request.Split(' ')[0] switch
+        {
+            "GET" => ScriptedS3.Response(403, "<Error><Code>InvalidObjectState</Code></Error>"),
+            "POST" => ScriptedS3.Response(status, body),
+            _ => ScriptedS3.Response(200, ""),
+        };
+        using var store = server.OpenStore(Patient);
+        var recall = new ContentsRecall(archive.Volume, new ContentsArchive(archive.Volume, store, readsBack: true));
+        var failure = await Assert.ThrowsAsync<StoreException>(
+            () => recall.RecallAsync(10, 0, 3, CancellationToken.None));
+        Assert.That((failure.IsCold, failure.IsMissing), Is.EqualTo((true, false)));
+        Assert.That(server.Requests, Has.One.Contain("?restore"));
+    }
+
+    [Test]
+    public async Task SessionToken_RenewedInItsFile_IsUsed()
+    {
+        string file = Path.GetTempFileName();
+        try
+        {
+            const string Keys = "[default]\naws_access_key_id=id\naws_secret_access_key=secret\naws_session_token=";
+            await File.WriteAllTextAsync(file, Keys + "first");
+            File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+            using var server = new ScriptedS3 { Respond = _ => ScriptedS3.Response(200, "") };
+            using var store = server.OpenStore(Patient, S3Credentials.Read(file, "default"));
+            await WriteAsync(store);
+            await File.WriteAllTextAsync(file, Keys + "second");
+            await WriteAsync(store);
+            Assert.That(server.Requests.Last(), Does.Contain("security-token: second").IgnoreCase);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
     private static async Task WriteAsync(S3Store store)
     {
         await using var writer = store.Create("key", 3);

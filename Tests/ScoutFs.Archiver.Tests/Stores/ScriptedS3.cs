@@ -38,9 +38,9 @@ internal sealed class ScriptedS3 : IDisposable
     public static string Response(int status, string body, int? length = null) =>
         $"HTTP/1.1 {status} Status\r\nConnection: close\r\n{LengthHeader} {length ?? body.Length}\r\n\r\n{body}";
 
-    public S3Store OpenStore(TimeSpan stallTimeout) => new(
+    public S3Store OpenStore(TimeSpan stallTimeout, AWSCredentials? credentials = null) => new(
         new S3Place(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", ""),
-        new BasicAWSCredentials("id", "secret"))
+        credentials ?? new BasicAWSCredentials("id", "secret"))
     {
         StallTimeout = stallTimeout,
     };
