@@ -209,7 +209,11 @@ internal sealed class ChangeArchiver
     }
 
     private async Task<ulong> ArchiveBatchAsync(
-        ulong fsid, ChangePositions positions, List<ChangedInode> batch, BusyBatch? busy, CancellationToken cancellation)
+        ulong fsid,
+        ChangePositions positions,
+        List<ChangedInode> batch,
+        BusyBatch? busy,
+        CancellationToken cancellation)
     {
         if (batch.Count == 0)
             return 0;

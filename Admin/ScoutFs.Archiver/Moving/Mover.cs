@@ -90,12 +90,15 @@ internal sealed class Mover : IDisposable
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
         await JoinAsync(cancellationToken);
+        await _volume.SyncAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
         var archiver = MakeArchiver();
-        await _volume.SyncAsync(cancellationToken);
         ulong reached = await SettleAsync(archiver, cancellationToken);
         var pending = await ListPendingAsync(reached, cancellationToken);
         _ = await archiver.ArchiveBusyAsync(_life!.Number, _positions, pending, MarkAsync, cancellationToken);
+
+        // The release index shows the new copies only after a sync, or some seconds later.
+        await _volume.SyncAsync(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
             _ = await SettleAsync(archiver, cancellationToken);
         await LeaveAsync();
@@ -112,7 +115,8 @@ internal sealed class Mover : IDisposable
     private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
     {
         var review = new ExclusionReview(_volume, _store, _settings.Archive.Exclude, _report);
-        await review.ReviewAsync(_shares, cancellationToken);
+        if (review.NeedsRepeating)
+            await review.ReviewAsync(_shares, cancellationToken);
         await review.ApplyPolicyAsync(_life!.Number, _positions, cancellationToken);
         return review;
     }

@@ -137,6 +137,9 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         RunAsync(context, async volume =>
         {
             ArchiveFailure.Require(await volume.Fs.SyncAsync(volume.Cancelled));
+
+            // The index and the totals then show these changes immediately.
+            ArchiveFailure.Require(await volume.Fs.ForgetWeakReadsAsync(volume.Cancelled));
             return new SyncReply();
         });
 
