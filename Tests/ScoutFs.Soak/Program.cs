@@ -10,6 +10,7 @@ using ScoutFs.Soak.Archiver;
 using ScoutFs.Soak.Faults;
 using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
+using ScoutFs.Soak.Posix;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;
@@ -120,6 +121,17 @@ internal static class Program
           Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
           must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
 
+        soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS]
+
+          Makes random system calls on three mounts of one volume, on descriptors that stay open, and compares each
+          result with that of the same call on ext4. Linux with FUSE and loop devices, as root.
+
+          --calls      stop after this many calls; default: no limit
+          --seconds    stop after this time; default: no limit
+          --seed       determines the calls; default: random
+          --dir        where the images are stored; default: the temporary directory
+          --program    the scoutfs that mounts; default: the one built with this program
+
         soak faults [H-1 ...]
 
           Plants faults that such systems had in a copy of the sources, builds it, and looks whether the tests find
@@ -147,6 +159,8 @@ internal static class Program
             case ["reboot", .. var rest] when OperatingSystem.IsLinux() && rest is [] or ["--dir", _]
                 && LiveSoakOptions.Parse(rest) is { } options:
                 return RebootSoak.Run(options.Directory);
+            case ["posix", .. var rest] when OperatingSystem.IsLinux() && PosixSoakOptions.Parse(rest) is { } options:
+                return PosixSoak.Run(options);
             case [FaultSoak.Verb, .. var rest]:
                 return FaultSoak.Run(rest);
             case ["archive", .. var rest]

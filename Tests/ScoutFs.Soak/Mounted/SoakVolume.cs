@@ -29,14 +29,16 @@ internal sealed class SoakVolume
 
     private readonly string _directory;
     private readonly Programs _programs = new();
-    private readonly string _scoutfs = Programs.Find("ScoutFs.Cli", "scoutfs");
+    private readonly string _scoutfs;
     private int _node;
 
     /// <summary>A volume in a directory of its own; <see cref="Create"/> makes it.</summary>
     /// <param name="directory">The directory.</param>
     /// <param name="mountName">Name of the mount point in it.</param>
-    public SoakVolume(string directory, string mountName = "mnt")
+    /// <param name="program">The scoutfs to use; null: the one built with this program.</param>
+    public SoakVolume(string directory, string mountName = "mnt", string? program = null)
     {
+        _scoutfs = program ?? Programs.Find("ScoutFs.Cli", "scoutfs");
         _directory = directory;
         MountPoint = Path.Combine(directory, mountName);
     }
