@@ -35,6 +35,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private readonly NodeParts _parts;
     private readonly DeviceCut _cut;
     private readonly CutDevice _meta;
+    private readonly IBlockDevice _uncutMeta;
     private readonly Leadership _leadership;
     private readonly QuorumSlot? _slot;
     private readonly Voter? _voter;
@@ -43,16 +44,19 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private readonly LeaderSeeker _seeker;
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
+    private volatile Task _recording = Task.CompletedTask;
     private volatile string _step = "";
     private volatile string _damage = "";
     private bool _isDown;
 
-    private ClusterNode(NodeParts parts, DeviceCut cut, CutDevice meta, QuorumSlot? slot, MountOptions options)
+    private ClusterNode(NodeParts parts, DeviceCut cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
     {
         _parts = parts;
         _cut = cut;
-        _meta = meta;
+        _meta = new CutDevice(meta, cut);
+        _uncutMeta = meta;
         _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
+        _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
         if (slot is { } own)
             _voter = new Voter(parts, _leadership, own);
@@ -71,6 +75,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             options)
         {
             Isolated = _ => CutOff(),
+            OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
         cut.Refused = Isolate;
         var messages = new GatedMessages(_mount);
@@ -219,7 +224,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _step = "The leader takes back what the mount had, or waits for other nodes that leave.";
         error = await _channel.FarewellAsync(CancellationToken.None);
         if (error != FsError.None)
+        {
+            _leadership.Term?.Host.DiagnoseFailedRequest();
             return error;
+        }
+
         _step = "The node ends its part in elections.";
         StopSeeking();
         await _seeking;
@@ -251,6 +260,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         // Others take a node that has ended for dead, and do not fence it.
         _leadership.Stop("the node is shutting down");
         await _leadership.Ended;
+        await _recording;
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
@@ -322,8 +332,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
         var cut = new DeviceCut();
-        var cutMeta = new CutDevice(meta, cut);
-        var shared = new SharedDevice(cutMeta);
+        var shared = new SharedDevice(new CutDevice(meta, cut));
         var parts = new NodeParts
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,
@@ -346,20 +355,21 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         if (await FindForeignLeaderAsync(parts, options.Slot, cancellationToken) is { Length: > 0 } foreign)
             return (FsError.VolumeInUse, null, foreign);
 
-        var node = new ClusterNode(parts, cut, cutMeta, own, options.Mount);
+        var node = new ClusterNode(parts, cut, meta, own, options.Mount);
         options.Joining(node);
         error = await node.StartPartsAsync(cancellationToken);
         if (error == FsError.None)
             return (FsError.None, node, "");
-        string damage = error == FsError.Io ? LeaderDamage.Find(node.Leader) : "";
-        damage = damage.Length > 0 ? damage : node._damage;
-        string reason = node.IsolationReason.Length > 0 ? " " + node.IsolationReason : "";
+        var host = node._leadership.Term?.Host;
+        if (error == FsError.Io)
+            host?.DiagnoseFailedRequest();
+        string damage = host is { Damage.Length: > 0 } ? host.Damage : node._damage;
+        string reason = node.IsolationReason;
         if (reason.Length == 0 && error == FsError.Io && node.Role != QuorumRole.Leader)
-            reason = " If the leader reported this error, its status and log name the cause.";
+            reason = "If the leader reported this error, its status and log name the cause.";
+        (error, message) = VolumeToMount.DescribeFailure(meta.Name, error, damage, reason);
         await node.DisposeAsync();
-        if (damage.Length > 0)
-            return (FsError.Corrupt, null, $"The volume on {meta.Name} cannot be mounted. {damage}");
-        return (error, null, $"The volume on {meta.Name} cannot be mounted: {FsErrorTable.TextOf(error)}.{reason}");
+        return (error, null, message);
     }
 
     // An election would take the volume from it, or ask it to stop.
@@ -398,6 +408,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         LeaderFault = _damage = damage;
         Isolate(damage);
+        _recording = IsolationRecord.WriteAsync(_parts, _cut, _uncutMeta, _slot!.Value.Nr);
     }
 
     private void OnConnected(QuorumLeader leader)

@@ -44,34 +44,34 @@ internal sealed class CutDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public IBlockDevice Blocking { get; }
 
+    private static ValueTask<FsError> Refused => new(FsError.Isolated);
+
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        _cut.IsMade ? new(FsError.Isolated) : WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(
         long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>
-        _cut.IsMade ? new(FsError.Isolated) : WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
-        _cut.IsMade ? new(FsError.Isolated) : WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
-        _cut.IsMade ? new(FsError.Isolated) : WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
-        _cut.IsMade ? new(FsError.Isolated) : WatchAsync(_device.FlushAsync(cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
-        _cut.IsMade
-            ? new(FsError.Isolated)
-            : WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken));
+        _cut.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
@@ -84,6 +84,7 @@ internal sealed class CutDevice : IBlockDevice, IAllocatedRanges
     private async ValueTask<FsError> WatchAsync(ValueTask<FsError> transfer)
     {
         var error = await transfer;
+        _cut.Leave();
         if (error == FsError.Isolated)
             _cut.OnRefusal(_device.Name);
         return error;

@@ -57,7 +57,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     public void OnLocksRecovered(ulong rid, bool isLast) => Leader.OnLocksRecovered(rid);
 
     /// <inheritdoc/>
-    public void OnFault(Exception exception) => _onFault("The leader met a broken invariant: " + exception.Message);
+    public void OnFault(Exception exception) => _onFault("it met a broken invariant: " + exception.Message);
 
     /// <inheritdoc/>
     public void DropLocks(ulong rid) => Sessions?.DropLocks(rid);

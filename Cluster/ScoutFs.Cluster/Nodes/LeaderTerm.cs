@@ -23,15 +23,15 @@ internal sealed class LeaderTerm : IAsyncDisposable
 {
     private readonly NodeParts _parts;
     private readonly ulong _term;
-    private readonly CancellationTokenSource _stop = new();
-    private readonly LeaderHandlers _handlers;
+    private readonly LeaderHost _host;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Guarded by _latch: mounts that are being fenced and cleared away, and all such work.
+    // Guarded by _latch: mounts that are being fenced and reclaimed.
     private readonly Lock _latch = new();
     private readonly HashSet<ulong> _leaving = [];
-    private readonly List<Task> _work = [];
-    private LeaderServer? _leader;
+
+    // Used by StartAsync only.
+    private QuorumSnapshot _quorumAtStart = new([]);
 
     // When each recorded mount was seen first; replaced as a whole.
     private volatile Dictionary<ulong, long> _seen = [];
@@ -39,26 +39,32 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <summary>Creates the term; nothing is read yet.</summary>
     /// <param name="parts">What the node stands on.</param>
     /// <param name="term">The term that the node was elected for.</param>
-    public LeaderTerm(NodeParts parts, ulong term)
+    /// <param name="damaged">See <see cref="LeaderHost.Damaged"/>.</param>
+    public LeaderTerm(NodeParts parts, ulong term, Action<string> damaged)
     {
         _parts = parts;
         _term = term;
-        _handlers = new LeaderHandlers(End) { Greeted = rid => parts.Fencing.OnAlive(rid, TimeSpan.Zero) };
+        _host = new LeaderHost(term, parts.Time, parts.Counters)
+        {
+            Broken = End,
+            Damaged = damaged,
+            Greeted = rid => parts.Fencing.OnAlive(rid, TimeSpan.Zero),
+            MayHaveLinux = () => parts.Admission.MayHaveLinux,
+        };
     }
 
     /// <summary>Whether a voter is taken for dead: a leader that cannot hear of its successor is not waited for.
     /// </summary>
     public Func<QuorumSlot, bool> IsSilent { get; init; } = static _ => false;
 
-    /// <summary>Called with a description when the leader finds corrupt metadata. Must isolate the node: after a mere
-    /// step-down it would be elected again and read the same block, forever.</summary>
-    public required Action<string> Damaged { get; init; }
+    /// <summary>Runs the leader of this term.</summary>
+    public LeaderHost Host => _host;
 
     /// <summary>Sessions of the mounts; null while the leader starts.</summary>
-    public SessionTable? Sessions => _handlers.Sessions;
+    public SessionTable? Sessions => _host.Sessions;
 
     /// <summary>The leader; null while it starts.</summary>
-    public LeaderServer? Leader => _leader;
+    public LeaderServer? Leader => _host.Server;
 
     /// <summary>Completes with a sentence when the leader cannot go on.</summary>
     public Task<string> Ended => _ended.Task;
@@ -73,43 +79,24 @@ internal sealed class LeaderTerm : IAsyncDisposable
         var (fault, former) = await FenceFormerLeadersAsync();
         if (fault.Length > 0)
             return fault;
-        var (error, leader, damage) = await LeaderServer.StartAsync(
-            _parts.Meta.Open(),
-            _parts.Data,
-            _term,
-            _parts.Prng.Fork("leader " + _term),
-            _handlers,
-            _parts.Leader,
-            _parts.Time,
-            _parts.Counters,
-            _stop.Token);
-        if (IsCorruption(error))
-        {
-            string description = LeaderDamage.Describe(damage);
-            Damaged(description);
-            return description;
-        }
-
-        if (leader is null)
-            return $"the volume cannot be led: {FsErrorTable.TextOf(error)}";
-        leader.MayHaveLinux = () => _parts.Admission.MayHaveLinux;
-        _leader = leader;
-        _handlers.Leader = leader;
-        var sessions = new SessionTable(
-            _parts.Super.Header.Fsid, _parts.Super.FormatVersion, _term, _handlers, _stop.Token, _parts.Counters);
+        var error = await _host.StartAsync(
+            _parts.Meta.Open(), _parts.Data, _parts.Leader, _parts.Prng.Fork("leader " + _term), _host.Stopping);
+        if (Leader is not { } leader)
+            return _host.Damage.Length > 0 ? _host.Damage : $"the volume cannot be led: {FsErrorTable.TextOf(error)}";
         var expected = leader.Recovery.PendingRids;
-        foreach (ulong rid in expected)
-            sessions.ExpectMount(rid);
-        _handlers.Sessions = sessions;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));
         foreach (ulong rid in expected.Where(former.Contains))
             StartRemoval(rid, reason: null);
-        Track(_parts.Admission.CheckForLinuxAsync(_stop.Token).AsTask());
-        Track(AwaitMountsAsync(leader));
-        Track(WatchMountsAsync(leader));
-        Track(WatchAsync(leader.Broken, () => End("it met a broken invariant")));
-        Track(WatchAsync(leader.Damaged, () => Damaged(LeaderDamage.Describe(leader.Fault))));
+        foreach (ulong rid in expected.Where(rid => IsolationRecord.Exists(_quorumAtStart, rid)))
+        {
+            ReportRecovery($"mount {rid:x16} has isolated itself and needs no fence; its log says why");
+            StartRemoval(rid, reason: null);
+        }
+
+        _host.Track(_parts.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
+        _host.Track(AwaitMountsAsync(leader));
+        _host.Track(WatchMountsAsync(leader));
         return "";
     }
 
@@ -117,25 +104,16 @@ internal sealed class LeaderTerm : IAsyncDisposable
     public void Cancel()
     {
         _ = _ended.TrySetResult("");
-        _stop.Cancel();
+        _host.Cancel();
     }
 
     /// <summary>Stops serving; nothing is written any more once it has completed. Once.</summary>
     public async ValueTask DisposeAsync()
     {
         Cancel();
-        Sessions?.Stop();
-        if (_leader is not null)
-            await _leader.StopAsync();
-        Task[] work;
-        lock (_latch)
-            work = [.. _work];
-        await Task.WhenAll(work);
-        _leader?.Dispose();
-        _stop.Dispose();
+        await _host.StopAsync();
+        _host.Dispose();
     }
-
-    private static bool IsCorruption(FsError error) => error is FsError.Corrupt or FsError.Stale;
 
     private void ReportRecovery(string detail) => _parts.Report(new(ClusterEventKind.Recovery, _term, detail));
 
@@ -169,11 +147,12 @@ internal sealed class LeaderTerm : IAsyncDisposable
         long start = _parts.Time.GetTimestamp();
         while (true)
         {
-            var (error, snapshot, _) = await _parts.Heard.ReadAsync(records, _stop.Token);
+            var (error, snapshot, _) = await _parts.Heard.ReadAsync(records, _host.Stopping);
             if (error != FsError.None)
                 return (error, []);
             if (snapshot.HasElectedAnother(_parts.Rid, _term) || snapshot.HasElectedAfter(_term))
                 return (FsError.Exists, []);
+            _quorumAtStart = snapshot;
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
             bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot))
                 && _parts.Time.GetElapsedTime(start) < _parts.Timing.StepDown;
@@ -182,7 +161,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 // It was elected while this node was, and is not this node's to fence.
                 foreach (var leader in former)
                 {
-                    if (await ForeignLeader.MayLiveAsync(leader, _parts, _stop.Token))
+                    if (await ForeignLeader.MayLiveAsync(leader, _parts, _host.Stopping))
                         return (FsError.VolumeInUse, [leader]);
                 }
 
@@ -204,7 +183,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async Task<bool> FenceAsync(FenceRequest request, TimeSpan patience)
     {
         using var timeout = new CancellationTokenSource(patience, _parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stop.Token);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _host.Stopping);
         try
         {
             return await _parts.Fencing.FenceAsync(request, both.Token);
@@ -272,7 +251,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 return;
         }
 
-        Track(RemoveAsync(rid, reason));
+        _host.Track(RemoveAsync(rid, reason));
     }
 
     private async Task RemoveAsync(ulong rid, FenceReason? reason)
@@ -285,7 +264,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 return;
             }
 
-            _ = _leader!.Commit.Stable.Clients.TryGetValue(rid, out var client);
+            _ = Leader!.Commit.Stable.Clients.TryGetValue(rid, out var client);
             if (!await FenceAsync(new FenceRequest(rid, client.Address, why), _parts.Timing.Fence))
             {
                 End($"mount {rid:x16} is gone and could not be fenced");
@@ -293,17 +272,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
             }
         }
 
-        // It may have been here all the time, and must not go on as if nothing had happened.
-        Sessions!.Close(rid);
-        FsError error;
-        while ((error = await _leader!.ReclaimAsync(rid)) is not (FsError.None or FsError.Isolated))
+        FsError error, reported = FsError.None;
+        while ((error = await _host.ReclaimAsync(rid)) is not (FsError.None or FsError.Isolated))
         {
-            if (IsCorruption(error))
-            {
-                Damaged(LeaderDamage.Describe(_leader.Fault));
+            if (_host.Damage.Length > 0)
                 return;
-            }
-
+            if (error != reported)
+                ReportRecovery($"mount {rid:x16} cannot be reclaimed ({FsErrorTable.TextOf(error)}); retrying");
+            reported = error;
             if (!await DelayAsync(_parts.Timing.Reclaim))
                 return;
         }
@@ -319,38 +295,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async ValueTask<string> FindSuccessorAsync()
     {
         using var records = _parts.OpenRecords();
-        var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _stop.Token);
+        var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
         return error != FsError.None ? $"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}"
             : snapshot.HasElectedAfter(_term) ? "another node was elected after it"
             : "";
     }
 
-    private async Task WatchAsync(Task end, Action onEnd)
-    {
-        if (await end.OrCancelledAsync(_stop.Token) == FsError.None)
-            onEnd();
-    }
-
-    private ValueTask<bool> DelayAsync(TimeSpan delay) => _parts.Time.DelayAsync(delay, _stop.Token);
-
-    private void Track(Task work)
-    {
-        lock (_latch)
-        {
-            _ = _work.RemoveAll(task => task.IsCompletedSuccessfully);
-            _work.Add(GuardAsync(work));
-        }
-    }
-
-    private async Task GuardAsync(Task work)
-    {
-        try
-        {
-            await work;
-        }
-        catch (Exception exception)
-        {
-            End("it met a broken invariant: " + exception);
-        }
-    }
+    private ValueTask<bool> DelayAsync(TimeSpan delay) => _parts.Time.DelayAsync(delay, _host.Stopping);
 }

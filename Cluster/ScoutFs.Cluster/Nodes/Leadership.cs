@@ -20,6 +20,7 @@ internal sealed class Leadership
     private LeaderServerStatus _status;
     private LeaderTerm? _term;
     private string? _stopReason;
+    private TimeSpan _logMergeWait;
 
     /// <summary>Creates the leadership of a node that does not lead.</summary>
     public Leadership(NodeParts parts) => _parts = parts;
@@ -66,6 +67,16 @@ internal sealed class Leadership
             return _status == LeaderServerStatus.Up ? _term!.Sessions!.Accept(peer) : null;
     }
 
+    /// <summary>Applies the mount option log_merge_wait_timeout_ms to this term and later ones.</summary>
+    public void SetLogMergeWait(TimeSpan wait)
+    {
+        lock (_latch)
+        {
+            _logMergeWait = wait;
+            _term?.Host.SetLogMergeWait(wait);
+        }
+    }
+
     /// <summary>The node was elected.</summary>
     public void Start(ulong term)
     {
@@ -74,7 +85,8 @@ internal sealed class Leadership
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
-            _term = started = new LeaderTerm(_parts, term) { IsSilent = IsSilent, Damaged = Damaged };
+            _term = started = new LeaderTerm(_parts, term, Damaged) { IsSilent = IsSilent };
+            started.Host.SetLogMergeWait(_logMergeWait);
         }
 
         _parts.Report(new(ClusterEventKind.Elected, term, "it fences former leaders before it serves"));

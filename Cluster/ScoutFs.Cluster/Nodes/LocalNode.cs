@@ -31,12 +31,10 @@ public sealed class LocalNode : IMountedNode
     // Whoever unmounts waits for it; the next mount goes on where it ended.
     private static readonly TimeSpan DiscardPatience = TimeSpan.FromSeconds(2);
 
-    private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource<string> _damaged = new();
     private readonly Counters _counters = new();
     private readonly VolumeClaim _claim;
-    private readonly LeaderHandlers _handlers;
-    private LeaderServer? _leader;
-    private SessionTable? _sessions;
+    private readonly LeaderHost _host;
     private LeaderChannel? _channel;
     private InProcessLink? _link;
     private Mount? _mount;
@@ -45,10 +43,14 @@ public sealed class LocalNode : IMountedNode
     private bool _isDown;
     private volatile bool _isLeaving;
 
-    private LocalNode(VolumeClaim claim)
+    private LocalNode(VolumeClaim claim, TimeProvider time)
     {
         _claim = claim;
-        _handlers = new LeaderHandlers(Isolate);
+        _host = new LeaderHost(claim.Term, time, _counters)
+        {
+            Broken = reason => Isolate($"The leader stopped: {reason}. Check the volume."),
+            Damaged = _damaged.SetResult,
+        };
         _counters.Add(Counter.QuorumElected);
         _counters.Add(
             Counter.QuorumFenceLeader,
@@ -78,7 +80,7 @@ public sealed class LocalNode : IMountedNode
                 return step;
             if (!_isLeaving)
                 return "";
-            var error = _leader!.FarewellError;
+            var error = Leader.FarewellError;
             return error == FsError.None
                 ? "The leader takes back what the mount had."
                 : $"The leader cannot take back what the mount had ({FsErrorTable.TextOf(error)}), and tries again.";
@@ -86,7 +88,7 @@ public sealed class LocalNode : IMountedNode
     }
 
     /// <summary>The leader.</summary>
-    internal LeaderServer Leader => _leader!;
+    internal LeaderServer Leader => _host.Server!;
 
     /// <summary>Takes a volume, starts its leader and mounts it.</summary>
     /// <param name="meta">Metadata device, writable; stays the caller's.</param>
@@ -120,7 +122,7 @@ public sealed class LocalNode : IMountedNode
             shared.Open(), slot, rid, options.Fencing, options.Settle, time, cancellationToken);
         if (claim is null)
             return (error, null, Refusal(meta.Name, slot, error, use));
-        var node = new LocalNode(claim);
+        var node = new LocalNode(claim, time);
         cut.Refused = node.Isolate;
         if (here.Any(own => own.Nr == slot))
             node.BeginHeartbeats([.. slots.Where(other => other.Nr != slot)], slot, super.Header.Fsid, options, time);
@@ -148,11 +150,13 @@ public sealed class LocalNode : IMountedNode
         if (error != FsError.None)
         {
             _counters.Add(Counter.ClientFarewellError);
-            Isolate($"The leader could not take back what the mount had: {FsErrorTable.TextOf(error)}.{LeaderFault}");
+            _host.DiagnoseFailedRequest();
+            Isolate($"The leader could not take back what the mount had: {FsErrorTable.TextOf(error)}. {_host.Damage}"
+                .TrimEnd());
             return error;
         }
 
-        await _leader!.DiscardAllAsync(DiscardPatience);
+        await Leader.DiscardAllAsync(DiscardPatience);
         await StopPartsAsync();
         return await _claim.ReleaseAsync();
     }
@@ -168,9 +172,8 @@ public sealed class LocalNode : IMountedNode
 
         if (_mount is not null)
             await _mount.DisposeAsync();
-        _leader?.Dispose();
+        _host.Dispose();
         _claim.Dispose();
-        _stop.Dispose();
     }
 
     // By a timer and not by the mount's loops, as earlier mounts may take long to clear away.
@@ -225,39 +228,27 @@ public sealed class LocalNode : IMountedNode
 
         // What the mount writes counts from the leader's next commit on, which has to flush anyway.
         var pair = meta.OpenPair();
-        var (error, leader, fault) = await LeaderServer.StartAsync(
+        _host.SetLogMergeWait(options.Mount.LogMergeWaitTimeout);
+        var error = await _host.StartAsync(
             new CutDevice(pair.Second, leaderCut),
             new CutDevice(data, leaderCut),
-            Term,
-            prng.Fork("leader"),
-            _handlers,
             options.Leader,
-            time,
-            _counters,
+            prng.Fork("leader"),
             cancellationToken);
-        if (leader is null)
-            return (error, $"The volume on {meta.Name} cannot be led: {FsErrorTable.TextOf(error)}. {fault}");
-        _leader = leader;
-        _handlers.Leader = leader;
-        leader.LogMergeWait = options.Mount.LogMergeWaitTimeout;
+        if (_host.Server is not { } leader)
+            return Fail("");
 
         // All of them are confirmed dead: what they committed stays, what they had is taken back (cluster §4.6).
         foreach (ulong gone in leader.Recovery.PendingRids.ToArray())
         {
-            error = await leader.ReclaimAsync(gone);
+            error = await _host.ReclaimAsync(gone);
             if (error != FsError.None)
-            {
-                return (error, $"The dead mount {gone:x16} cannot be cleared away: {FsErrorTable.TextOf(error)}."
-                    + LeaderFault);
-            }
+                return Fail($"The dead mount {gone:x16} cannot be cleared away.");
         }
 
         error = await _claim.RecordServingAsync();
         if (error != FsError.None)
             return (error, $"The quorum block on {meta.Name} cannot be written: {FsErrorTable.TextOf(error)}.");
-        _sessions = new SessionTable(
-            super.Header.Fsid, super.FormatVersion, Term, _handlers, _stop.Token, _counters);
-        _handlers.Sessions = _sessions;
         _channel = new LeaderChannel(super.Header.Fsid, super.FormatVersion, rid, isQuorumMember: true, _counters);
         _mount = new Mount(
             new MountParts(meta, data, _channel, _channel, time, prng.Fork("mount"), _counters)
@@ -267,7 +258,7 @@ public sealed class LocalNode : IMountedNode
             leader.Super,
             options.Mount)
         {
-            OptionsChanged = changed => leader.LogMergeWait = changed.LogMergeWaitTimeout,
+            OptionsChanged = changed => _host.SetLogMergeWait(changed.LogMergeWaitTimeout),
             Isolated = _ =>
             {
                 _heartbeat?.Dispose();
@@ -279,24 +270,21 @@ public sealed class LocalNode : IMountedNode
         var messages = new GatedMessages(_mount);
         _channel.Attach(messages, messages);
         var address = super.QuorumConfig.Slots[slot];
-        _link = InProcessLink.Connect(_channel, _sessions.Accept(address));
+        _link = InProcessLink.Connect(_channel, _host.Sessions!.Accept(address));
         error = await _channel.GreetAsync(cancellationToken);
         if (error == FsError.None)
             error = await _mount.StartAsync(cancellationToken);
-        if (error == FsError.Io && LeaderDamage.Find(leader) is { Length: > 0 } damage)
-            return (FsError.Corrupt, $"The volume on {meta.Name} cannot be mounted. {damage}");
+        if (error == FsError.Io)
+            _host.DiagnoseFailedRequest();
         if (error != FsError.None)
-        {
-            string reason = IsolationReason.Length > 0 ? " " + IsolationReason : "";
-            return (error, $"The volume on {meta.Name} cannot be mounted: {FsErrorTable.TextOf(error)}.{reason}");
-        }
-
+            return Fail(IsolationReason);
         _mount.AddLoop(leader.DiscardAsync);
         _mount.AddLoop(token => WatchClaimAsync(options.ClaimCheckInterval, time, token));
-        _ = WatchLeaderAsync(_leader.Broken);
-        _ = WatchLeaderAsync(_leader.Damaged);
+        _ = IsolateOnDamageAsync();
         _ = WatchLinkAsync();
         return (FsError.None, "");
+
+        (FsError, string) Fail(string detail) => VolumeToMount.DescribeFailure(meta.Name, error, _host.Damage, detail);
     }
 
     // A start that failed has changed nothing: what it can take back, it does, so that the volume is not in use.
@@ -317,15 +305,10 @@ public sealed class LocalNode : IMountedNode
         _isDown = true;
         _channel?.Isolate();
         _link?.Close();
-        StopSessions();
-        _sessions?.Stop();
-        if (_leader is not null)
-            await _leader.StopAsync();
+        await _host.StopAsync();
         _heartbeat?.Dispose();
         _ = await EndOfLinkAsync();
     }
-
-    private string LeaderFault => _leader is { Fault.IsFound: true } ? $" {_leader.Fault}." : "";
 
     private async ValueTask<(FsError Error, long Bytes)> TrimAsync(CancellationToken cancellationToken)
     {
@@ -337,9 +320,6 @@ public sealed class LocalNode : IMountedNode
             error = await Mount.Transaction.CommitAsync(cancellationToken);
         return (error, Leader.DiscardedBytes - before);
     }
-
-    // CancelAsync would wake whoever waits on threads of the pool.
-    private void StopSessions() => _stop.Cancel();
 
     private void Isolate(string reason)
     {
@@ -371,11 +351,8 @@ public sealed class LocalNode : IMountedNode
         }
     }
 
-    private async Task WatchLeaderAsync(Task end)
-    {
-        await end;
-        Isolate($"The leader stopped: it found its own state broken.{LeaderFault} Check the volume.");
-    }
+    // Only once the mount has started: a failed start needs its devices to release the claim.
+    private async Task IsolateOnDamageAsync() => Isolate(await _damaged.Task);
 
     // Over a link that has ended nothing would ever be answered.
     private async Task WatchLinkAsync()

@@ -29,4 +29,14 @@ internal static class VolumeToMount
             return (exception.Error, default, exception.Message);
         }
     }
+
+    /// <summary>The error and the message for a mount that failed to start.</summary>
+    /// <param name="name">Name of the metadata device.</param>
+    /// <param name="error">The failure as the mount saw it.</param>
+    /// <param name="damage">Corruption that the node's leader found, which takes precedence; may be empty.</param>
+    /// <param name="detail">Further sentences; may be empty.</param>
+    public static (FsError Error, string Message) DescribeFailure(
+        string name, FsError error, string damage, string detail) => damage.Length > 0
+        ? (FsError.Corrupt, $"The volume on {name} cannot be mounted. {damage}")
+        : (error, $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}. {detail}".TrimEnd());
 }

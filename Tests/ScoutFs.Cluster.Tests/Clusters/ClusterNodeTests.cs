@@ -58,6 +58,20 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
+    public void LogMergeWait_OfTheMountOptions_AppliesToTheLeader()
+    {
+        var cluster = new SimCluster(1, slots: 1);
+        cluster.Options = cluster.Options with { Mount = new() { LogMergeWaitTimeout = TimeSpan.FromSeconds(7) } };
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var member = await cluster.MountAsync(0);
+            Assert.That(member.Node.Leader!.LogMergeWait.TotalSeconds, Is.EqualTo(7));
+            await cluster.UnmountAsync();
+        });
+    }
+
+    [Test]
     public void Events_HandoverThenCrash_GiveTheirReasons()
     {
         var cluster = new SimCluster(1, slots: 2);
