@@ -111,6 +111,20 @@ internal sealed partial class FuseConnection : IDisposable
         return found;
     }
 
+    /// <summary>Cancels every READ that is waiting. Thread-safe.</summary>
+    public void InterruptReads()
+    {
+        foreach (var list in _listers)
+        {
+            foreach (var request in list())
+            {
+                var header = request.Header;
+                if (header.Opcode == FuseOpcode.Read)
+                    _ = request.Interrupt(header.Unique);
+            }
+        }
+    }
+
     /// <summary>Handles a request. Never fails: whatever goes wrong becomes the reply.</summary>
     public ValueTask HandleAsync(FuseRequest request)
     {

@@ -14,6 +14,7 @@ namespace ScoutFs.Driver.Fuse;
 public sealed partial class FuseMount : IAsyncDisposable
 {
     private readonly FuseMountPoint _point;
+    private readonly FuseNotifier _notifier;
     private readonly FuseOperations _operations;
     private readonly FuseConnection _connection;
     private readonly FuseDeviceTransport _device;
@@ -28,7 +29,8 @@ public sealed partial class FuseMount : IAsyncDisposable
         _abortWatch = options.IsShared ? AbortWatch.TryStart(point.FindAbortPath()) : null;
         if (options.IsShared && _abortWatch is null)
             LogUnwatched(log);
-        _operations = new FuseOperations(fs, options, new FuseNotifier(device), point.Device);
+        _notifier = new FuseNotifier(device);
+        _operations = new FuseOperations(fs, options, _notifier, point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
         _umountNote = point.IsRoot ? new UmountNote(options) : null;
@@ -148,6 +150,8 @@ public sealed partial class FuseMount : IAsyncDisposable
 
         _device.Start(workers, isBusy: _ring is null);
         _ = WatchAsync(options.UnseenReadsInterval);
+        if (options.IsShared)
+            _ = UnmountWatch.RunAsync(_notifier, _point, _connection);
         _connection.Leave();
     }
 

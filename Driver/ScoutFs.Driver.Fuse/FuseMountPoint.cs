@@ -49,6 +49,9 @@ internal sealed class FuseMountPoint
     /// <summary>Device number of what was mounted, "0:57"; others may be mounted on the same directory later.</summary>
     public string Device { get; private set; } = "";
 
+    /// <summary>False once an unmount has taken the filesystem off its directory.</summary>
+    public bool IsAttached => IsMounted(out _);
+
     /// <summary>Mounts; the kernel's first request can be read then.</summary>
     /// <returns>The connection.</returns>
     /// <exception cref="FuseException">It cannot be mounted there.</exception>

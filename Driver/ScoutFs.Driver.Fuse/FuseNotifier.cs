@@ -15,6 +15,30 @@ namespace ScoutFs.Driver.Fuse;
 internal sealed class FuseNotifier(SafeFileHandle? device)
 {
     private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
+    private int _countInFlight;
+
+    /// <summary>A notification is in flight.</summary>
+    public bool IsBusy => Volatile.Read(ref _countInFlight) > 0;
+
+    /// <summary>Sends a notification about no inode, which only an unmount in progress can block.</summary>
+    /// <param name="interval">Time between checks.</param>
+    /// <param name="onBlocked">Called after each interval for as long as it is blocked in the kernel.</param>
+    public async Task ProbeAsync(TimeSpan interval, Action onBlocked)
+    {
+        int thread = 0;
+        var probe = _threads.RunAsync(() =>
+        {
+            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            bool isKnown = DropAttributes(0);
+            Volatile.Write(ref thread, 0);
+            return isKnown;
+        });
+        while (await Task.WhenAny(probe, Task.Delay(interval)) != probe)
+        {
+            if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
+                onBlocked();
+        }
+    }
 
     /// <summary>Attributes of an inode have changed. Never waits for requests, as long as the inode is in use.
     /// </summary>
@@ -83,6 +107,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)(bytes + unreadableBytes), Error = kind });
         MemoryMarshal.Write(target[headerBytes..], in body);
         tail.CopyTo(target[(bytes - tail.Length)..]);
+        _ = Interlocked.Increment(ref _countInFlight);
         try
         {
             return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0
@@ -92,6 +117,10 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         {
             // The mount has ended.
             return true;
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _countInFlight);
         }
     }
 }

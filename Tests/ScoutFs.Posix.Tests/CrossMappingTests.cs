@@ -286,6 +286,44 @@ public sealed class CrossMappingTests : ClusterFixture
     }
 
     [Test]
+    public async Task Unmount_WhileANotificationWaitsForReadahead_EndsAndReleasesItsLocks()
+    {
+        const int node = 2, willNeed = 3;
+        Roots[node].Write("ahead", new string('.', 2 * Page));
+        Roots[node].Write("lent", "old");
+
+        // Readahead of an offline page keeps that page locked after the file is closed.
+        using (OpenFile file = Roots[node].Open("ahead", O_RDWR))
+            file.Release(0, 2 * Page, file.StatMore().Version).Ok();
+        using (OpenFile file = Roots[node].Open("ahead"))
+        {
+            ulong ino = file.Stat().Ino;
+            Assert.That(Libc.Fadvise(file.Number, Page, Page, willNeed), Is.Zero);
+            Assert.That(SpinWait.SpinUntil(() => file.Waiting(ino).Count > 0, 30_000), Is.True);
+        }
+
+        // After another node had the lock, an open notifies the kernel of the size, which waits for that page.
+        Roots[0].Chmod("ahead", 600).Ok();
+        Roots[node].Open("ahead").Dispose();
+        using (OpenFile file = Roots[node].Open("lent"))
+        using (Mapping mapping = Mapping.Of(file, Page, isWritable: false))
+            Assert.That(mapping.TextAt(0, 3), Is.EqualTo("old"));
+
+        bool hasEnded = false;
+        await RestartAsync(node, async _ =>
+        {
+            Task unmount = Task.Run(() => Result.Of(Libc.Umount2(Cluster.PlaceOf(node), 0)).Ok());
+            Task write = Task.Run(() => Roots[0].Write("lent", "new"));
+            Task both = Task.WhenAll(unmount, write);
+            hasEnded = await Task.WhenAny(both, Task.Delay(TimeSpan.FromSeconds(30))) == both;
+            await Cluster.EndAsync(node);
+            await both;
+        });
+
+        Assert.That((hasEnded, Roots[node].Read("lent")), Is.EqualTo((true, "new")));
+    }
+
+    [Test]
     public async Task Mapping_OnANodeThatWasToldToRefuseThem_IsRefused()
     {
         const int node = 1;
