@@ -107,7 +107,9 @@ internal sealed class FuseMountPoint
         string users = _users.DescribeProcesses(
             process => FindNamespace(process) is { } mounts && namespaces.Add(mounts));
         return users.Length == 0
-            ? "Programs still have files of it open; it ends when they close them."
+            ? "Either applications still have files open after a lazy unmount, or a copy of the mount remains in a "
+                + "mount namespace that this node cannot inspect (see lsns -t mnt). Close the files or unmount the "
+                + "copy, or force the unmount."
             : $"It is still mounted in the mount namespace (a container, say) of {users}; it ends with that, or when "
                 + "it is unmounted there.";
     }
