@@ -317,7 +317,14 @@ public sealed class ClusterMachine(ClusterOptions options)
                 var kind = _options.HasLinux || _prng.NextInt32(3) != 0
                     ? DeathClaimKind.Confirmation
                     : DeathClaimKind.Vouch;
-                World.DeclareDead(living[_prng.NextInt32(living.Length)], mount, kind);
+                var chosen = living[_prng.NextInt32(living.Length)];
+
+                // Administrators also repeat a confirmation on the leader.
+                foreach (var node in living.Where(node =>
+                    node == chosen || (kind == DeathClaimKind.Confirmation && node.Node!.IsLeading)))
+                {
+                    World.DeclareDead(node, mount, kind);
+                }
             }
 
             await Task.Delay(TimeSpan.FromSeconds(20), World.Time);
