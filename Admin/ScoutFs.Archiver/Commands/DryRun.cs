@@ -46,7 +46,11 @@ internal static class DryRun
         }
 
         int countReleases = 0;
-        if (space.UsedPercent >= settings.Release.StartPercent)
+        if (await LinuxReaders.WhyNotReleaseAsync(volume, settings.Release, cancellationToken) is { } refusal)
+        {
+            Console.WriteLine(refusal);
+        }
+        else if (space.UsedPercent >= settings.Release.StartPercent)
         {
             ulong target = space.TotalBlocks / 100 * (ulong)settings.Release.StopPercent;
             ulong used = space.TotalBlocks - space.FreeBlocks;

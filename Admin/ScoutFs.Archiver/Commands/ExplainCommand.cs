@@ -67,7 +67,8 @@ internal static class ExplainCommand
 
             Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
             string? held = FilePlan.WhyNotRelease(
-                inode, tag, isExcluded, session.Settings.Release, DateTimeOffset.UtcNow);
+                inode, tag, isExcluded, session.Settings.Release, DateTimeOffset.UtcNow)
+                ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null
                 ? string.Create(
                     CultureInfo.InvariantCulture,

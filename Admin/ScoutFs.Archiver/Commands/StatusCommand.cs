@@ -50,6 +50,8 @@ internal static class StatusCommand
             }
         }
 
+        string? refusal = await LinuxReaders.WhyNotReleaseAsync(
+            session.Volume, session.Settings.Release, cancellationToken);
         if (isJson)
         {
             await using (var writer = new Utf8JsonWriter(Console.OpenStandardOutput()))
@@ -60,6 +62,7 @@ internal static class StatusCommand
                 writer.WriteString("archive", session.Store.Name);
                 writer.WriteNumber("used_percent", Math.Round(space.UsedPercent, 1));
                 writer.WriteNumber("open_changes", count);
+                writer.WriteString("release_refused", refusal);
                 writer.WriteStartArray("movers");
                 foreach (string mover in movers)
                     writer.WriteStringValue(mover);
@@ -77,6 +80,8 @@ internal static class StatusCommand
         Console.WriteLine($"Archive  {session.Store.Name}");
         Console.WriteLine($"Movers   {(movers.Count == 0 ? "none" : string.Join(", ", movers))}");
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"To do    {count}{more} changed files"));
+        if (refusal is not null)
+            Console.WriteLine($"Release  {refusal}");
         return ExitCodes.Success;
     }
 }

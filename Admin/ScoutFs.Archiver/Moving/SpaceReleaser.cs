@@ -58,7 +58,7 @@ internal sealed class SpaceReleaser
     public async Task<int> ReleaseAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
         var space = await _volume.GetSpaceAsync(cancellationToken);
-        if (space.UsedPercent < _settings.StartPercent)
+        if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
         var (count, isEnough) = await ReleaseAsync(space, _settings, shares, cancellationToken);
         if (count == 0 && !isEnough && _settings.MinAge > TimeSpan.Zero
@@ -84,6 +84,14 @@ internal sealed class SpaceReleaser
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
     public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
         ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);
+
+    private async Task<bool> IsRefusedAsync(CancellationToken cancellationToken)
+    {
+        if (await LinuxReaders.WhyNotReleaseAsync(_volume, _settings, cancellationToken) is not { } reason)
+            return false;
+        _report.Say(reason);
+        return true;
+    }
 
     private async Task<(int Count, bool IsEnough)> ReleaseAsync(
         VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shares, CancellationToken cancellationToken)
@@ -116,6 +124,11 @@ internal sealed class SpaceReleaser
                 {
                     space = await _volume.GetSpaceAsync(cancellationToken);
                     _ = Interlocked.Exchange(ref freed, 0);
+
+                    // Ends the pass, and rules out an emergency pass.
+                    isEnough = await IsRefusedAsync(cancellationToken);
+                    if (isEnough)
+                        yield break;
                 }
 
                 ulong free = Math.Min(space.TotalBlocks, space.FreeBlocks + (ulong)Interlocked.Read(ref freed));

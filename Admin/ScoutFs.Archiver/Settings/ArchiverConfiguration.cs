@@ -126,6 +126,7 @@ internal static class ArchiverConfiguration
             reader.Choice("release:order", ("oldest", false), ("largest", true)))
         {
             EmergencyPercent = reader.Number("release:emergencyPercent", 0, 100),
+            AreLinuxReadersServed = reader.Choice("release:linuxReadersServed", ("true", true), ("false", false)),
         };
     }
 

@@ -14,4 +14,7 @@ internal sealed record ReleaseSettings(
     /// <summary>Used part from which <see cref="MinAge"/> is ignored if no other file can be released; 0:
     /// never.</summary>
     public int EmergencyPercent { get; init; }
+
+    /// <summary>The administrator states that another agent stages files for kernel-module nodes.</summary>
+    public bool AreLinuxReadersServed { get; init; }
 }

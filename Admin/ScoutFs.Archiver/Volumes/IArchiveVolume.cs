@@ -26,6 +26,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>The volume as a whole.</summary>
     Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken);
 
+    /// <summary>Whether the volume allows nodes that run the Linux kernel module.</summary>
+    Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken);
+
     /// <summary>Inodes whose last change has a seq in a range, in the order of seqs.</summary>
     IAsyncEnumerable<ChangedInode> ListChangesAsync(ulong firstSeq, ulong lastSeq, CancellationToken cancellationToken);
 

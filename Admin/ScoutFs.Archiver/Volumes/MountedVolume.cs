@@ -10,6 +10,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
+using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -90,6 +91,10 @@ internal sealed class MountedVolume : IArchiveVolume
             (ulong)(state.TotalDataBytes / BlockBytes),
             (ulong)(state.FreeDataBytes / BlockBytes));
     }
+
+    /// <inheritdoc/>
+    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => LinuxNodes.AllowsAny(
+        await RunAsync(_volume.GetXattrAsync(InodeState.RootIno, LinuxNodes.XattrName, cancellationToken)));
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<ChangedInode> ListChangesAsync(

@@ -48,6 +48,13 @@ internal static class ContentsCommands
 
             await ArchiveCommand.CallAsync(
                 "release ioctl failed", () => opened.ReleaseAsync(dataVersion, from, bytes, cancellationToken));
+            if (await opened.AllowsLinuxNodesAsync(cancellationToken))
+            {
+                console.Note(
+                    "Warning: the volume allows Linux kernel-module nodes. A reader there waits until an agent on that "
+                    + "node stages the file; scoutfs-archiver does not see it wait.");
+            }
+
             return 0;
         });
         return command;

@@ -49,6 +49,9 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
         return words is [AllowWord, _, ..] && TryParseAddresses(words[1..], out nodes);
     }
 
+    /// <summary>Whether a value of the xattr allows any node.</summary>
+    public static bool AllowsAny(ReadOnlySpan<byte> value) => TryParse(value, out var nodes) && !nodes.Allowed.IsEmpty;
+
     /// <summary>Reads addresses as people write them.</summary>
     /// <returns>False: one is none, or they are too many.</returns>
     public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes)

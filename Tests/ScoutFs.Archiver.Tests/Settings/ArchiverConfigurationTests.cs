@@ -33,6 +33,14 @@ internal sealed class ArchiverConfigurationTests
         Assert.That(settings.Release.MinSize, Is.EqualTo(1 << 20));
         Assert.That(settings.Archive.Exclude, Is.EqualTo(["*.tmp", "/scratch/*"]));
         Assert.That(settings.Release.StartPercent, Is.EqualTo(90), "What is not said is as shipped");
+        Assert.That(settings.Release.AreLinuxReadersServed, Is.False);
+    }
+
+    [Test]
+    public void LinuxReadersServed_Set_IsRead()
+    {
+        File.WriteAllText(_file, Good.Replace("\"minSize\"", "\"linuxReadersServed\": true, \"minSize\""));
+        Assert.That(ArchiverConfiguration.Read(_file).Release.AreLinuxReadersServed, Is.True);
     }
 
     [Test]

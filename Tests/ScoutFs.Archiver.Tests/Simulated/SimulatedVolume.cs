@@ -32,6 +32,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>It commits whenever somebody asks what it has committed, as if time had passed.</summary>
     public bool CommitsByItself { get; set; }
 
+    public bool AllowsLinuxNodes { get; set; }
+
     /// <summary>Inodes that were asked for.</summary>
     public int CountFound { get; private set; }
 
@@ -224,6 +226,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public IAsyncEnumerable<ChangedInode> ListUncommittedAsync(
         ulong committedSeq, CancellationToken cancellationToken) =>
         ListChangesAsync(committedSeq + 1, ulong.MaxValue, cancellationToken);
+
+    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => Task.FromResult(AllowsLinuxNodes);
 
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {

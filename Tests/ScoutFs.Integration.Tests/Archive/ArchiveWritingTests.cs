@@ -44,6 +44,21 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     }
 
     [Test]
+    public async Task Release_OnAVolumeThatAllowsLinuxNodes_Warns()
+    {
+        string file = Path.Combine(Directory.CreateDirectory(At("mixed")).FullName, "file");
+        await File.WriteAllTextAsync(file, "text");
+        string version = (await PrintAsync("stat", "-s", "data_version", file)).Trim();
+        _ = await CliRun.RunAsync("linux-nodes", Mount, "allow", "10.0.0.4");
+        var run = await CliRun.RunAsync("release", file, "-V", version);
+        _ = await CliRun.RunAsync("linux-nodes", Mount, "refuse");
+
+        Assert.That(run.Error, Does.StartWith("Warning: the volume allows Linux kernel-module nodes."));
+        Assert.That(await PrintAsync("stat", "-s", "offline_blocks", file), Is.EqualTo("1\n"));
+        Assert.That((await CliRun.RunAsync("release", file, "-V", version)).Error, Is.Empty);
+    }
+
+    [Test]
     public async Task Restore_AFileOfTheArchive_WaitsForItOrItsError()
     {
         string file = At("restored");

@@ -14,6 +14,9 @@ internal interface IArchiveFile : IDisposable
     /// <summary>Totals of the volume; free space may be missing.</summary>
     Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken);
 
+    /// <summary>Whether the volume allows kernel-module nodes; false if that cannot be read.</summary>
+    Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken);
+
     /// <summary>Whoever holds free blocks.</summary>
     Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken);
 

@@ -3,12 +3,16 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Driver;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
@@ -35,6 +39,22 @@ internal sealed class KernelArchiveFile : IArchiveFile
     /// <exception cref="ArchiveCallException">It cannot be opened.</exception>
     public static KernelArchiveFile Open(string path, bool isWriting) =>
         new(path, KernelCalls.Open(path, isWriting));
+
+    /// <inheritdoc/>
+    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) => RunAsync(
+        () =>
+        {
+            byte[] value = new byte[PieceBytes];
+            nint bytes = FindMountPoint() is { } root
+                ? ImportNative.GetLinkXattr(
+                    Encoding.UTF8.GetBytes(root + '\0'),
+                    Encoding.UTF8.GetBytes(LinuxNodes.XattrName + '\0'),
+                    value,
+                    value.Length)
+                : 0;
+            return bytes > 0 && LinuxNodes.AllowsAny(value.AsSpan(0, (int)bytes));
+        },
+        cancellationToken);
 
     /// <inheritdoc/>
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) => RunAsync(
@@ -558,6 +578,21 @@ internal sealed class KernelArchiveFile : IArchiveFile
 
     /// <inheritdoc/>
     public void Dispose() => _handle.Dispose();
+
+    private string? FindMountPoint()
+    {
+        try
+        {
+            string path = MountPointPath.Resolve(_path);
+            return File.ReadLines("/proc/self/mountinfo").Select(static line => MountLine.TryParse(line)?.Path)
+                .Where(mount => mount is not null && MountPointPath.Below(mount, path) is not null)
+                .MaxBy(static mount => mount!.Length);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
 
     private static Task<T> RunAsync<T>(Func<T> call, CancellationToken cancellationToken) =>
         Task.Run(call, cancellationToken).WaitAsync(cancellationToken);

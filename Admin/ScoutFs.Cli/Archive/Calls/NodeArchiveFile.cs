@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Archive.Calls;
@@ -46,6 +47,20 @@ internal sealed class NodeArchiveFile : IArchiveFile
         {
             node.Dispose();
             throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var value = await Archive.GetXattrAsync(FormatConstants.RootIno, LinuxNodes.XattrName, cancellationToken);
+            return LinuxNodes.AllowsAny(value.Span);
+        }
+        catch (NodeAdminException)
+        {
+            return false;
         }
     }
 
