@@ -36,8 +36,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      # The independent checker volcheck.py is not part of the repository.
-      - run: .ci/run --without-volcheck
+      - run: .ci/run
       - uses: actions/upload-artifact@v4
         if: always()
         with:

@@ -216,7 +216,6 @@ internal sealed partial class CliMkfsTests
         return bytes;
     }
 
-    // The independent checker lies beside the repository, not in it.
     private static async Task ExpectCleanForVolcheckAsync(CliImages images)
     {
         string? script = CrossCheckSession.FindScript();

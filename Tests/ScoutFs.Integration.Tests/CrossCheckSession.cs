@@ -102,18 +102,9 @@ internal sealed class CrossCheckSession : IAsyncDisposable
         _folder = folder;
     }
 
-    /// <summary>Finds volcheck.py beside or above the repository; null when it is not there.</summary>
-    public static string? FindScript()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            string path = Path.Combine(folder.FullName, "shared", "tools", "volcheck.py");
-            if (File.Exists(path))
-                return path;
-        }
-
-        return null;
-    }
+    /// <summary>The path of volcheck.py; null on Windows, where this driver does not run.</summary>
+    public static string? FindScript() =>
+        OperatingSystem.IsWindows() ? null : Path.Combine(AppContext.BaseDirectory, "volcheck.py");
 
     /// <summary>Starts it; null when there is no python3.</summary>
     public static CrossCheckSession? TryStart(string script)

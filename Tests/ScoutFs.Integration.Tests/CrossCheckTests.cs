@@ -11,7 +11,7 @@ using ScoutFs.Volume.Tests.Planting;
 namespace ScoutFs.Integration.Tests;
 
 /// <summary>Our checker beside an independent one, volcheck.py: both must say the same.</summary>
-/// <remarks>volcheck.py lies beside the repository, not in it; without it, or python3, these are skipped.</remarks>
+/// <remarks>These are skipped on Windows, and without python3.</remarks>
 [TestFixture]
 internal sealed class CrossCheckTests
 {
@@ -109,7 +109,7 @@ internal sealed class CrossCheckTests
     private CrossCheckSession Session()
     {
         if (_session is null)
-            Assert.Ignore("volcheck.py (in shared/tools beside the repository) or python3 is not there.");
+            Assert.Ignore("volcheck.py needs Linux and python3.");
         return _session;
     }
 }

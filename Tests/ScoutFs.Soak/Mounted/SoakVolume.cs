@@ -149,25 +149,11 @@ internal sealed class SoakVolume
         }
     }
 
-    /// <summary>Checks all invariants, also with the independent checker where there is one.</summary>
+    /// <summary>Checks all invariants, also with the independent checker.</summary>
     public void Check()
     {
         _ = _programs.Run(_scoutfs, "check", Meta, Data);
-        if (FindCrossCheck() is { } script)
-            _ = _programs.Run("python3", "-B", script, Meta, Data);
-    }
-
-    // Beside or above the repository.
-    private static string? FindCrossCheck()
-    {
-        for (var folder = new DirectoryInfo(AppContext.BaseDirectory); folder is not null; folder = folder.Parent)
-        {
-            string path = Path.Combine(folder.FullName, "shared", "tools", "volcheck.py");
-            if (File.Exists(path))
-                return path;
-        }
-
-        return null;
+        _ = _programs.Run("python3", "-B", Path.Combine(AppContext.BaseDirectory, "volcheck.py"), Meta, Data);
     }
 
     private static bool IsStopped(string task)
