@@ -41,13 +41,13 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
 
     /// <summary>This node has extended a file; returns when the other kernels know.</summary>
     public ValueTask OnExtendedAsync(ulong ino, ulong sizeBytes) =>
-        SendAsync(new ChangeNotice(ChangeKind.Extended, ino, sizeBytes));
+        SendAsync(new ChangeNotice(NoticeKind.Extended, ino, sizeBytes));
 
     /// <summary>This node has truncated a file; returns when the other kernels know.</summary>
     public async ValueTask OnTruncatedAsync(ulong ino, ulong sizeBytes)
     {
         // Recipients need the lock, which may need a writeback that the kernel holds back until SETATTR is answered.
-        var sent = SendAsync(new ChangeNotice(ChangeKind.Truncated, ino, sizeBytes)).AsTask();
+        var sent = SendAsync(new ChangeNotice(NoticeKind.Truncated, ino, sizeBytes)).AsTask();
         while (!sent.IsCompleted && await Task.WhenAny(sent, Task.Delay(PollMs)) != sent)
         {
             if (pages.Files.FindOpen(ino) is { DropStartedMs: not 0 and var startedMs }
@@ -62,14 +62,14 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
     public async ValueTask OnMovedAsync(ulong ino)
     {
         _ = Interlocked.Increment(ref _countMoves);
-        await SendAsync(new ChangeNotice(ChangeKind.Moved, ino));
+        await SendAsync(new ChangeNotice(NoticeKind.Moved, ino));
         _ = Interlocked.Decrement(ref _countMoves);
     }
 
     /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
     public async Task<bool> ReceiveAsync(ChangeNotice notice)
     {
-        if (notice.Kind == ChangeKind.Moved && fs.IsInUse(notice.Ino))
+        if (notice.Kind == NoticeKind.Moved && fs.IsInUse(notice.Ino))
         {
             // Two nodes that rename at the same time would each wait for a directory that the other has locked.
             var followed = Task.Run(() => FollowAsync(notice.Ino));
@@ -77,14 +77,14 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
                 _ = await Task.WhenAny(followed, Task.Delay(LookupRetryMs));
         }
 
-        if (notice.Kind is not (ChangeKind.Extended or ChangeKind.Truncated)
+        if (notice.Kind is not (NoticeKind.Extended or NoticeKind.Truncated)
             || pages.Files.FindOpen(notice.Ino) is not { CountReaders: > 0 })
         {
             return false;
         }
 
         await pages.Sizes.RaiseAsync(notice.Ino, notice.SizeBytes);
-        if (notice.Kind == ChangeKind.Truncated)
+        if (notice.Kind == NoticeKind.Truncated)
             await pages.CorrectSizeAsync(notice.Ino, isLocked: false);
         return true;
     }
@@ -99,7 +99,7 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
 
     private async ValueTask SendAsync(ChangeNotice notice)
     {
-        ulong grant = notice.Kind == ChangeKind.Moved ? 0 : fs.WriteGrantOf(notice.Ino);
+        ulong grant = notice.Kind == NoticeKind.Moved ? 0 : fs.WriteGrantOf(notice.Ino);
         if (fs.Notices is not { } notices || !_overdue.IsCompleted || IsUnwatched(notice.Ino, grant))
             return;
         var sent = notices.SendAsync(notice);

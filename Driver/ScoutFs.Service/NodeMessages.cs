@@ -37,7 +37,7 @@ internal static partial class NodeMessages
     [LoggerMessage(2030, LogLevel.Information, "{Message}")]
     public static partial void CheckingForWriters(this ILogger log, string message);
 
-    [LoggerMessage(2020, LogLevel.Information, "Mount {Rid:x16} is cut off from the volume: {Proof}")]
+    [LoggerMessage(2020, LogLevel.Information, "Mount {Rid:x16} is fenced: {Proof}")]
     public static partial void Fenced(this ILogger log, ulong rid, string proof);
 
     [LoggerMessage(2121, LogLevel.Error,

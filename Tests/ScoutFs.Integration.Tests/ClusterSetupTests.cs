@@ -50,7 +50,9 @@ internal sealed class ClusterSetupTests
     public async Task RemoveAsync()
     {
         // The last majority unmounts together.
-        await Task.WhenAll(_first.DisposeAsync().AsTask(), _second.DisposeAsync().AsTask());
+        var first = _first.DisposeAsync();
+        await _second.DisposeAsync();
+        await first;
         _images.Dispose();
     }
 

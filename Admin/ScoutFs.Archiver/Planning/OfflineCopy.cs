@@ -3,11 +3,11 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Decides which copy has the offline blocks of a file, whoever released them.</summary>
+/// <summary>Decides which copy has the offline blocks of a file, also after a manual release.</summary>
 /// <remarks>
 /// <para>Only fallocate changes the data_version of a file that has offline blocks: it grows the file, and changes
 /// neither data nor data_seq. Every other change needs the file online. A copy of an earlier version is therefore used
-/// only for a file that has merely grown; otherwise somebody rewrote the file and released it by hand.</para>
+/// only for a file that has merely grown; otherwise a user rewrote the file and released it by hand.</para>
 /// <para>Contract: pure, any thread.</para>
 /// </remarks>
 internal static class OfflineCopy

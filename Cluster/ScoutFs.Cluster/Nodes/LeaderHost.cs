@@ -147,8 +147,8 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
             await server.StopAsync();
 
         // Work may register more work before it ends.
-        while (FindRunningWork() is { } work)
-            await work;
+        while (ListRunningWork() is { Count: > 0 } work)
+            await Task.WhenAll(work);
     }
 
     /// <inheritdoc/>
@@ -158,10 +158,10 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
         _stop.Dispose();
     }
 
-    private Task? FindRunningWork()
+    private List<Task> ListRunningWork()
     {
         lock (_latch)
-            return _work.Find(static task => !task.IsCompleted);
+            return _work.FindAll(static task => !task.IsCompleted);
     }
 
     private void ReportDamage(Corruption fault)

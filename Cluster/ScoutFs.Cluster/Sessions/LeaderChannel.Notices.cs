@@ -46,7 +46,7 @@ public sealed partial class LeaderChannel : IChangeNotices
     private async Task AnswerNoticeAsync(ulong token, WireNotice notice)
     {
         bool isWatched = _recipient is { } recipient
-            && await recipient(new ChangeNotice((ChangeKind)notice.Kind, notice.Ino, notice.Size));
+            && await recipient(new ChangeNotice((NoticeKind)notice.Kind, notice.Ino, notice.Size));
         notice.IsWatched = isWatched ? (byte)1 : (byte)0;
         Respond(WireCommand.Notice, token, Disk.Bytes(in notice));
     }

@@ -217,8 +217,8 @@ public sealed class ReliableSession
         {
             if (frame.Header.Command != (byte)command)
                 continue;
-            if (frame.State is { } state)
-                withdrawn?.Add(state);
+            if (withdrawn is not null && frame.State is { } state)
+                withdrawn.Add(state);
             _requests.Remove(id);
             Retire(_asked, frame);
         }

@@ -25,19 +25,19 @@ internal sealed class ProgramFence : IFenceAgent
     private static readonly TimeSpan LastOutput = TimeSpan.FromSeconds(1);
 
     private readonly string _path;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
 
     /// <summary>Creates it for a program.</summary>
     /// <param name="path">Absolute path.</param>
-    /// <param name="patience">How long a run may take; then it is ended.</param>
+    /// <param name="timeout">How long a run may take; then it is ended.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Gets what the program prints.</param>
-    public ProgramFence(string path, TimeSpan patience, TimeProvider time, ILogger log)
+    public ProgramFence(string path, TimeSpan timeout, TimeProvider time, ILogger log)
     {
         _path = path;
-        _patience = patience;
+        _timeout = timeout;
         _time = time;
         _log = log;
     }
@@ -85,8 +85,8 @@ internal sealed class ProgramFence : IFenceAgent
         if (FindDistrust() is { } distrust)
             return new FenceAnswer(false, distrust);
         using var process = new Process { StartInfo = StartOf(request) };
-        using var patience = new CancellationTokenSource(_patience, _time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(_timeout, _time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             if (!process.Start())
@@ -109,14 +109,14 @@ internal sealed class ProgramFence : IFenceAgent
             Kill(process);
             return new FenceAnswer(
                 false,
-                string.Create(CultureInfo.InvariantCulture, $"{_path} did not end within {_patience.TotalSeconds} s."));
+                string.Create(CultureInfo.InvariantCulture, $"{_path} did not end within {_timeout.TotalSeconds} s."));
         }
 
         if (process.ExitCode == 0)
             return new FenceAnswer(true, $"{_path} has confirmed it.");
 
         // Something that it has started may go on, and keep its output open.
-        patience.CancelAfter(LastOutput);
+        timeout.CancelAfter(LastOutput);
         string said = await errors is { Length: > 0 } error ? error : await output;
         return new FenceAnswer(
             false,

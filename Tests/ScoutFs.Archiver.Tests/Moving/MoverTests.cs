@@ -257,7 +257,7 @@ internal sealed class MoverTests
     }
 
     [Test]
-    public async Task QuotaRulesAndAtime_AreRecorded()
+    public async Task Records_WithQuotaRulesAndAtime_KeepBoth()
     {
         var archive = await BeginAsync();
         archive.Volume.QuotaRules.Add("1 1 4096 0 2 1000 1 0 0 0 0 7 0");

@@ -11,7 +11,7 @@ namespace ScoutFs.Cluster.Tests.Clusters;
 /// <summary>Change notices in simulated clusters.</summary>
 internal sealed class ChangeNoticeTests
 {
-    private static readonly ChangeNotice Notice = new(ChangeKind.Extended, Ino: 7, SizeBytes: 1000);
+    private static readonly ChangeNotice Notice = new(NoticeKind.Extended, Ino: 7, SizeBytes: 1000);
 
     [Test]
     public void Notice_Sent_CompletesWhenAllOthersHandledIt([Values] bool isWatched) => Run(async (cluster, nodes) =>

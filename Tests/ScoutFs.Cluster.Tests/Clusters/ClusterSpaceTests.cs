@@ -165,7 +165,7 @@ internal sealed class ClusterSpaceTests
     });
 
     [Test]
-    public void FullVolume_RefusesPromptlyAndCommitsLittle() => Run(async (cluster, nodes) =>
+    public void Writes_OnAFullVolume_FailPromptlyWithFewCommits() => Run(async (cluster, nodes) =>
     {
         ulong[] inos = await Task.WhenAll(nodes.Select((node, i) => node.CreateAsync($"w{i}")).ToArray());
         _ = await FillAsync(nodes[0], "f");

@@ -22,7 +22,7 @@ internal sealed class EarlierLeaderTests
         Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock));
 
         // The earlier release gets no change notice, neither as a member nor as the leader.
-        var notice = new ChangeNotice(ChangeKind.Extended, 1, 1);
+        var notice = new ChangeNotice(NoticeKind.Extended, 1, 1);
         _ = await nodes[1].Node.Fs.Notices!.SendAsync(notice);
 
         // Requests are under way while the leader changes.

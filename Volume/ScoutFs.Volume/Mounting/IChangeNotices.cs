@@ -4,7 +4,7 @@ using System.Threading.Tasks;
 namespace ScoutFs.Volume.Mounting;
 
 /// <summary>What happened to an inode; on the wire, never renumber.</summary>
-public enum ChangeKind : byte
+public enum NoticeKind : byte
 {
     /// <summary>Not a change.</summary>
     None = 0,
@@ -23,7 +23,7 @@ public enum ChangeKind : byte
 /// <param name="Kind">What happened.</param>
 /// <param name="Ino">Inode number.</param>
 /// <param name="SizeBytes">New size of a file; 0 for a directory.</param>
-public readonly record struct ChangeNotice(ChangeKind Kind, ulong Ino, ulong SizeBytes = 0);
+public readonly record struct ChangeNotice(NoticeKind Kind, ulong Ino, ulong SizeBytes = 0);
 
 /// <summary>Delivers notices to the front ends of other mounts (DESIGN.md, "Change notices"). Implemented by Cluster.
 /// </summary>
