@@ -28,8 +28,10 @@ internal sealed class ClusterSetupTests
     private const string Slot1 = "--options=quorum_slot_nr=1";
 
     private CliImages _images = null!;
+#pragma warning disable NUnit1032 // The analyzer does not see that RemoveAsync disposes of both concurrently.
     private ClusterSetupHost _first = null!;
     private ClusterSetupHost _second = null!;
+#pragma warning restore NUnit1032
     private string _nodes = "";
 
     [SetUp]
@@ -50,9 +52,7 @@ internal sealed class ClusterSetupTests
     public async Task RemoveAsync()
     {
         // The last majority unmounts together.
-        var first = _first.DisposeAsync();
-        await _second.DisposeAsync();
-        await first;
+        await Task.WhenAll(_first.DisposeAsync().AsTask(), _second.DisposeAsync().AsTask());
         _images.Dispose();
     }
 
