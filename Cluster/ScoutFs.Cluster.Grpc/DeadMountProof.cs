@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
@@ -22,15 +23,41 @@ namespace ScoutFs.Cluster.Grpc;
 public sealed class DeadMountProof(
     MountRecords records, IBlockDevice meta, bool areLocalImages, TimeProvider time, Action<string> onWait)
 {
+    /// <summary>Environment variable. Its value 1 declares that the devices are a snapshot or copy, which the recorded
+    /// mounts cannot write to although they are alive.</summary>
+    public const string CopyVariable = "SCOUTFS_VOLUME_IS_COPY";
+
     /// <summary>Longer than the 10 seconds within which a mount commits its changes.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(15);
 
     private const int CountPolls = 5;
 
     private string? _activity;
+    private string? _liveNode;
 
     /// <summary>Why the last mount was not proven dead, as a sentence after a space; otherwise empty.</summary>
     public string Refusal { get; private set; } = "";
+
+    /// <summary>Why a take-over was refused, as a whole message; otherwise empty.</summary>
+    public string TakeOverRefusal { get; private set; } = "";
+
+    /// <summary>Judges a holder that an administrator declares dead: it is, unless it or its cluster shows life.
+    /// </summary>
+    /// <exception cref="OperationCanceledException">The check was cancelled.</exception>
+    public async ValueTask<MountVerdict> JudgeTakeOverAsync(ulong rid, CancellationToken cancellationToken)
+    {
+        if (records.IsDead(rid, areLocalImages))
+            return await JudgeAsync(rid, cancellationToken);
+        string sign = Environment.GetEnvironmentVariable(CopyVariable) == "1" ? ""
+            : records.IsRunning(rid) ? $"the process of mount {rid:x16} is still running on this host"
+            : _liveNode ??= await FindLiveNodeAsync(cancellationToken);
+        if (sign.Length == 0)
+            return new(true, "as --take-over says");
+        TakeOverRefusal = $"--take-over is refused: {sign}. Nothing was changed. Unmount the volume there, or mount "
+            + "with -o cluster to join a running cluster. If these devices are a snapshot or copy of the volume, set "
+            + $"{CopyVariable}=1.";
+        return new(false, sign);
+    }
 
     /// <summary>Judges one holder of the volume.</summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
@@ -57,6 +84,12 @@ public sealed class DeadMountProof(
             return [];
         return (await JudgeAsync(unproven[0].Rid, cancellationToken)).IsDead ? unproven : [];
     }
+
+    private async Task<string> FindLiveNodeAsync(CancellationToken cancellationToken) =>
+        await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use }
+        && await LiveNodeProbe.FindAsync(use.Quorum, cancellationToken) is { } slot
+            ? $"the cluster node in slot {slot.Nr} is running: {slot.AddressText}:{slot.Port} accepts connections"
+            : "";
 
     // Empty if the volume stayed unchanged.
     private async Task<string> FindActivityAsync(CancellationToken cancellationToken)

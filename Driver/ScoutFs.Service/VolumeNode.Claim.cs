@@ -55,7 +55,7 @@ internal sealed partial class VolumeNode
                 Rid = _rid,
                 Slot = _options.QuorumSlot,
                 Mount = _options.Engine,
-                Fencing = (holder, token) => IsDeadAsync(holder, proof, areLocalImages, token),
+                Fencing = (holder, token) => IsDeadAsync(holder, proof, token),
                 IsSlotHere = slot => addresses.Contains(slot.AddressText),
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
@@ -74,10 +74,14 @@ internal sealed partial class VolumeNode
                 _records.Forget(_rid);
             if (error == FsError.Cancelled)
                 throw new OperationCanceledException(cancellationToken);
+            if (proof.TakeOverRefusal.Length > 0)
+                throw new NodeException(proof.TakeOverRefusal);
+            string join = _options.IsCluster ? "" : " To join a running cluster, mount with -o cluster.";
             bool offersTakeOver = message.EndsWith("take it over.", StringComparison.Ordinal);
             throw new NodeException(
                 offersTakeOver ? message + " (--take-over; a holder that lives would destroy the volume "
-                    + "together with this node.)" + proof.Refusal : message + RawBlockDevice.ReasonOf(meta, data));
+                    + "together with this node.)" + join + proof.Refusal
+                    : message + RawBlockDevice.ReasonOf(meta, data));
         }
 
         Id = string.Create(
@@ -136,11 +140,10 @@ internal sealed partial class VolumeNode
     };
 
     private async ValueTask<bool> IsDeadAsync(
-        VolumeHolder holder, DeadMountProof proof, bool areLocalImages, CancellationToken cancellationToken)
+        VolumeHolder holder, DeadMountProof proof, CancellationToken cancellationToken)
     {
-        var verdict = _plan.IsTakeOver && !_records.IsDead(holder.Rid, areLocalImages)
-            && !_records.IsRunning(holder.Rid)
-            ? new MountVerdict(true, "as --take-over says")
+        var verdict = _plan.IsTakeOver
+            ? await proof.JudgeTakeOverAsync(holder.Rid, cancellationToken)
             : await proof.JudgeAsync(holder.Rid, cancellationToken);
         if (!verdict.IsDead)
             return false;

@@ -190,6 +190,18 @@ internal sealed class ClusterRestartTests
         Assert.That(refusal!.Message, Does.Contain("is alive and sending heartbeats"));
     }
 
+    [Test]
+    public async Task TakeOver_StandaloneBesideARunningCluster_IsRefusedUntilTheClusterIsDown()
+    {
+        await FormatAsync(2);
+        _ = await MountAsync(0);
+        var refusal = await Assert.ThrowsAsync<NodeException>(() => MountAsync(1, takesOverAlone: true));
+        Assert.That(refusal!.Message, Does.Contain("the cluster node in slot 0 is running").And.Contain("-o cluster"));
+        Assert.That((await VolumeClaim.InspectAsync(_meta, None)).Use!.Holders, Has.Count.EqualTo(1));
+        await CrashAllAsync();
+        Assert.That((await MountAsync(1, takesOverAlone: true)).Mount, Is.Not.Null);
+    }
+
     private static async Task UntilAsync(Func<bool> condition)
     {
         using var limit = new CancellationTokenSource(Limit);
@@ -230,16 +242,18 @@ internal sealed class ClusterRestartTests
     }
 
     // A host has the slot of its number, if the volume has that.
-    private async Task<VolumeNode> MountAsync(int host, string? identity = null)
+    private async Task<VolumeNode> MountAsync(int host, string? identity = null, bool takesOverAlone = false)
     {
         string slot = host < _slots.Count ? $",quorum_slot_nr={host}" : "";
+        string cluster = $"cluster,quorum_heartbeat_timeout_ms=2000,{_options}{slot}";
         var plan = new NodePlan
         {
             Name = "test",
             Meta = "meta",
             Data = "data",
             MountPoint = "/mnt/test",
-            Options = NodeOptionTable.Parse([$"cluster,quorum_heartbeat_timeout_ms=2000,{_options}{slot}"]),
+            Options = NodeOptionTable.Parse([takesOverAlone ? $"quorum_slot_nr={host}" : cluster]),
+            IsTakeOver = takesOverAlone,
             SocketPath = "unused",
         };
         var records = new MountRecords(

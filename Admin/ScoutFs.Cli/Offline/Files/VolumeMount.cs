@@ -61,6 +61,8 @@ internal sealed class VolumeMount : IPathNodes
                 record.Forget();
             if (error == FsError.Cancelled)
                 throw new OperationCanceledException(cancellationToken);
+            if (record.TakeOverRefusal.Length > 0)
+                throw new VolumeException(error, record.TakeOverRefusal);
             throw new VolumeException(
                 error, RefusalOf(error, message, operands) + record.Refusal + RawBlockDevice.ReasonOf(meta, data));
         }

@@ -41,23 +41,28 @@ internal sealed class VolumeMountRecord : IDisposable
     /// <summary>Why a holder was not proven dead, as a sentence after a space; otherwise empty.</summary>
     public string Refusal => _proof.Refusal;
 
+    /// <summary>Why --take-over was refused, as a whole message; otherwise empty.</summary>
+    public string TakeOverRefusal => _proof.TakeOverRefusal;
+
     /// <summary>Whether a holder of the volume can never write again.</summary>
     public async ValueTask<bool> IsDeadAsync(VolumeHolder holder, CancellationToken cancellationToken)
     {
         // It leaves several traces, as leader and as mount.
         if (_recovered.Contains(holder.Rid))
             return true;
-        string proof = "which is dead as --take-over says";
+        string proof;
         if (_records.IsDead(holder.Rid, _areLocalImages))
         {
             proof = "whose process on this machine has ended";
         }
-        else if (!_isTakeOver || _records.IsRunning(holder.Rid))
+        else
         {
-            var verdict = await _proof.JudgeAsync(holder.Rid, cancellationToken);
+            var verdict = _isTakeOver
+                ? await _proof.JudgeTakeOverAsync(holder.Rid, cancellationToken)
+                : await _proof.JudgeAsync(holder.Rid, cancellationToken);
             if (!verdict.IsDead)
                 return false;
-            proof = $"which is dead: {verdict.Reason}";
+            proof = _isTakeOver ? $"which is dead {verdict.Reason}" : $"which is dead: {verdict.Reason}";
         }
 
         _recovered.Add(holder.Rid);
