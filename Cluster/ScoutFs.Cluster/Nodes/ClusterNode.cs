@@ -59,7 +59,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
         if (slot is { } own)
-            _voter = new Voter(parts, _leadership, own);
+            _voter = new Voter(parts, _leadership, own) { MayStand = MayStandAsync };
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
         _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
@@ -402,6 +402,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
                 + " See to the metadata device and that no other node uses this slot, then mount again.");
         }
+    }
+
+    // A paused node that was confirmed dead would depose the leader when it resumes, and need a second confirmation.
+    private async ValueTask<bool> MayStandAsync()
+    {
+        // The volume records a mount from its first greeting until its farewell.
+        if (_channel.Term == 0 || _channel.IsLeaving
+            || await RecordedClients.HasAsync(_meta, _parts.Rid, CancellationToken.None) != false || _channel.IsLeaving)
+        {
+            return true;
+        }
+
+        Isolate("The volume does not know this mount any more: it was fenced.");
+        return false;
     }
 
     private void OnDamaged(string damage)

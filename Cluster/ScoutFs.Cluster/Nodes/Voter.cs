@@ -81,6 +81,9 @@ internal sealed class Voter : IDisposable
     /// <summary>Why the voter has ended before the node left; None: it has not.</summary>
     public FsError Fault { get; private set; }
 
+    /// <summary>Called before each candidacy; it may isolate the node, and then returns false.</summary>
+    public required Func<ValueTask<bool>> MayStand { get; init; }
+
     /// <summary>Votes and leads until the node leaves.</summary>
     public Task RunAsync() => _thread.RunAsync(VoteAsync);
 
@@ -161,7 +164,7 @@ internal sealed class Voter : IDisposable
             var message = TakeMessage();
             if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
             {
-                if (await LookAtRecordsAsync() is not null)
+                if (await LookAtRecordsAsync() is not null || !await MayStand())
                     _member.Yield(Now);
                 message = TakeMessage();
             }

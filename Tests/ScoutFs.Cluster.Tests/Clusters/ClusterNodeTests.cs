@@ -72,6 +72,26 @@ internal sealed class ClusterNodeTests
     }
 
     [Test]
+    public void Election_MountThatWasReclaimed_IsolatesItselfAndDeposesNoLeader()
+    {
+        var cluster = new SimCluster(1) { FencesDisks = false };
+        cluster.Run(async () =>
+        {
+            await cluster.FormatAsync();
+            var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1), cluster.MountAsync(2));
+            var leader = nodes.Single(member => member.Node.IsLeading);
+            var absent = nodes.First(member => member != leader);
+            cluster.Network.CutOff(absent.Network);
+            await Task.Delay(TimeSpan.FromMinutes(1), cluster.Time, None);
+            Assert.That(cluster.Fences.Select(fence => fence.Rid), Is.EqualTo(new[] { absent.Node.Rid }));
+            Assert.That(absent.Node.IsolationReason, Does.Contain("it was fenced"));
+            cluster.Network.Heal();
+            await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time, None);
+            Assert.That(leader.Events.Select(change => change.Kind), Has.No.Member(ClusterEventKind.SteppedDown));
+        });
+    }
+
+    [Test]
     public void Events_HandoverThenCrash_GiveTheirReasons()
     {
         var cluster = new SimCluster(1, slots: 2);

@@ -65,6 +65,9 @@ internal sealed class SimCluster : IFencing
     /// <summary>Mounts that an administrator has declared dead, and that have shown no sign of life since.</summary>
     public HashSet<ulong> Confirmed { get; } = [];
 
+    /// <summary>False: a fence succeeds without stopping the node, as a wrong confirmation does.</summary>
+    public bool FencesDisks { get; set; } = true;
+
     public void Run(Func<Task> main)
     {
         try
@@ -179,7 +182,7 @@ internal sealed class SimCluster : IFencing
     {
         await Task.Delay(FenceTime, _time, cancellationToken);
         Fences.Add(request);
-        if (_members.Find(member => member.Node?.Rid == request.Rid) is { IsDead: false } member)
+        if (FencesDisks && _members.Find(member => member.Node?.Rid == request.Rid) is { IsDead: false } member)
         {
             member.Meta.Fence();
             member.Data.Fence();
