@@ -46,7 +46,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     [Test]
     public async Task Release_OnAVolumeThatAllowsLinuxNodes_Warns()
     {
-        string file = Path.Combine(Directory.CreateDirectory(At("mixed")).FullName, "file");
+        string file = Path.Combine(Directory.CreateDirectory(At("linux-readers")).FullName, "file");
         await File.WriteAllTextAsync(file, "text");
         string version = (await PrintAsync("stat", "-s", "data_version", file)).Trim();
         _ = await CliRun.RunAsync("linux-nodes", Mount, "allow", "10.0.0.4");

@@ -331,7 +331,7 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Rid</maml:name>
         <maml:description>
-          <maml:para>Number of the mount whose machine is certainly off, as this command and Get-ScoutFsVolume show it.</maml:para>
+          <maml:para>IDs of mounts whose hosts are certainly off or have rebooted, as Get-ScoutFsVolume shows them.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
