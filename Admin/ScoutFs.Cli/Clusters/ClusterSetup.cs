@@ -104,6 +104,8 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         }
 
         TrustedPaths.RequireProgram(program, ProgramRole);
+        if (FenceScript.FindFault(program) is { } fault)
+            throw new VolumeException(FsError.Invalid, fault);
     }
 
     private static async Task<byte[]> ReadScriptAsync(string? program, CancellationToken cancellationToken)

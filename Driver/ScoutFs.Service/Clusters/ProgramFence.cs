@@ -60,8 +60,8 @@ internal sealed class ProgramFence : IFenceAgent
                 $"{_path}, which fence_program names, is no program: \"chmod +x {_path}\".", ExitCodes.Usage);
         }
 
-        return FindDistrust() is { } distrust
-            ? throw new NodeException(distrust, ExitCodes.Usage)
+        return (FindDistrust() ?? FenceScript.FindFault(_path)) is { } fault
+            ? throw new NodeException(fault, ExitCodes.Usage)
             : Task.CompletedTask;
     }
 

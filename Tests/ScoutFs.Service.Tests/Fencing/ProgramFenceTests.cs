@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using System.Runtime.Versioning;
+using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
@@ -77,6 +78,20 @@ internal sealed class ProgramFenceTests
             (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], cancellationToken)))!.Message,
             Does.Contain("There is no program"));
         Assert.That((await fence.TryAsync(Request, cancellationToken)).Text, Does.Contain("could not be started"));
+    }
+
+    [TestCase("utf-8", "#!/bin/sh\r\nexit 0\r\n", "CRLF")]
+    [TestCase("utf-8", "\ufeff#!/bin/sh\nexit 0\n", "byte order mark")]
+    [TestCase("utf-16", "\ufeff#!/bin/sh\nexit 0\n", "UTF-16")]
+    [TestCase("utf-8", "exit 0\n", "does not start with")]
+    public async Task Join_ScriptThatLinuxCannotExecute_NamesTheCause(string encoding, string text, string cause)
+    {
+        var fence = Create("exit 0");
+        await File.WriteAllBytesAsync(
+            Path.Combine(_folder.FullName, "fence"), Encoding.GetEncoding(encoding).GetBytes(text));
+        Assert.That((await fence.TryAsync(Request, CancellationToken.None)).Text, Does.Contain("could not be started"));
+        var refusal = await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], CancellationToken.None));
+        Assert.That(refusal!.Message, Does.Contain(cause));
     }
 
     [Test]
