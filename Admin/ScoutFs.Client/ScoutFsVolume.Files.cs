@@ -71,6 +71,16 @@ public sealed partial class ScoutFsVolume
             },
             cancellationToken);
 
+    /// <summary>Entries of a directory, without "." and "..".</summary>
+    /// <param name="ino">Inode number of the directory.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public IAsyncEnumerable<DirectoryEntry> ListDirectoryAsync(
+        ulong ino, CancellationToken cancellationToken = default) =>
+        ListAsync(
+            _node.Archive.ListDirectoryAsync(ino, cancellationToken),
+            static entry => new DirectoryEntry(entry),
+            cancellationToken);
+
     /// <summary>Inode numbers that are in use, of the 1024 that a number is among: which files of a list exist still.
     /// </summary>
     /// <param name="first">The least that is wanted.</param>

@@ -194,6 +194,13 @@ sealed class ArchiveClient
         return ListAsync(options => _calls.ListLinks(request, options), piece => piece.Links, cancellationToken);
     }
 
+    /// <summary>Entries of a directory.</summary>
+    public IAsyncEnumerable<DirectoryItem> ListDirectoryAsync(ulong ino, CancellationToken cancellationToken) =>
+        ListAsync(
+            options => _calls.ListDirectory(new FileRequest { Ino = ino }, options),
+            piece => piece.Entries,
+            cancellationToken);
+
     /// <summary>State, names and xattrs of many inodes, but for those that are gone.</summary>
     public IAsyncEnumerable<Description> DescribeFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken) =>

@@ -23,6 +23,11 @@ internal sealed record FileTag
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
+    /// <summary>The file was restored from another inode's copy, which <c>clean</c> may delete. It needs its
+    /// own.</summary>
+    [JsonPropertyName("borrowed")]
+    public bool IsBorrowed { get; init; }
+
     /// <summary>The file's data_seq when the copy was current; 0: unknown.</summary>
     [JsonPropertyName("data_seq")]
     public ulong DataSeq { get; init; }

@@ -125,6 +125,11 @@ internal sealed class ChangeArchiver
         return busy.Copied;
     }
 
+    /// <summary>Archives one batch of inodes out of turn, except those that changed after their given seq.</summary>
+    public Task ArchiveNowAsync(
+        ulong fsid, ChangePositions positions, IEnumerable<ChangedInode> changes, CancellationToken cancellation) =>
+        ArchiveBatchAsync(fsid, positions, [.. changes], null, cancellation);
+
     /// <summary>Records changes of the root directory and of quota rules, if the root is in one of some
     /// shares.</summary>
     /// <remarks>Each <see cref="LifeMark"/> puts it behind the changes that may be archived.</remarks>
@@ -352,6 +357,10 @@ internal sealed class ChangeArchiver
         ulong ino = inode.Ino;
         var old = InodeRecords.TagOf(file);
         var plan = await _excluded.PlanAsync(_volume, file, cancellationToken);
+
+        // A rebuild or "scoutfs release" can leave a pinned file offline.
+        if (plan.Step == FileStep.Record && file.IsPinned && inode.OfflineBlocks > 0)
+            _ = await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken);
         if (plan.Step == FileStep.RecallAndCopy)
         {
             if (await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken) is null)

@@ -81,6 +81,24 @@ internal sealed class SpaceReleaser
         return count;
     }
 
+    /// <summary>Releases files that have a copy, whatever their age and size and however full the volume is.</summary>
+    public async Task ReleaseNowAsync(IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        if (await IsRefusedAsync(cancellationToken))
+            return;
+        var indexed = files.Where(file => file.Tag?.Copy is not null).Select(file => new IndexedFile(
+            ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = CountParallel,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForEachAsync(
+            indexed.Chunk(FilesOfCall),
+            options,
+            async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, cancellation));
+    }
+
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
     public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
         ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);
@@ -150,7 +168,7 @@ internal sealed class SpaceReleaser
         {
             var found = await DescribeAsync(files, cancellationToken);
             var moves = new List<TagChange>();
-            foreach (var file in files)
+            foreach (var file in files.Where(file => found.GetValueOrDefault(file.Ino) is not { IsPinned: true }))
             {
                 var placed = file;
                 if (found.TryGetValue(file.Ino, out var now) && MoveOf(file, now) is { } move)
@@ -250,7 +268,7 @@ internal sealed class SpaceReleaser
     /// <summary>Releases files where that is safe and wanted.</summary>
     /// <returns>How many were released, and blocks that became free.</returns>
     private async Task<(int Count, ulong Blocks)> ReleaseAsync(
-        IReadOnlyCollection<IndexedFile> files, ReleaseSettings settings, CancellationToken cancellationToken)
+        IReadOnlyCollection<IndexedFile> files, ReleaseSettings? settings, CancellationToken cancellationToken)
     {
         var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
@@ -259,6 +277,13 @@ internal sealed class SpaceReleaser
             if (found.TryGetValue(file.Ino, out var now)
                 && await PlanAsync(file, now, settings, cancellationToken) is { } release)
                 releases[file.Ino] = release;
+        }
+
+        // Checked last: a file may have been pinned while its copy was being verified.
+        foreach (var file in await _volume.DescribeAsync(releases.Keys, cancellationToken))
+        {
+            if (file.IsPinned)
+                _ = releases.Remove(file.Inode.Ino);
         }
 
         foreach (var (ino, exception) in await _volume.ReleaseAsync(releases.Values, cancellationToken))
@@ -283,7 +308,7 @@ internal sealed class SpaceReleaser
     }
 
     private async Task<FileRelease?> PlanAsync(
-        IndexedFile file, InodeDescription found, ReleaseSettings settings, CancellationToken cancellationToken)
+        IndexedFile file, InodeDescription found, ReleaseSettings? settings, CancellationToken cancellationToken)
     {
         string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
         var (inode, tag) = (found.Inode, found.Tag);

@@ -12,6 +12,9 @@ namespace ScoutFs.Archiver.Planning;
 /// <remarks>Contract: pure, any thread.</remarks>
 internal sealed record FilePlan(FileStep Step, string Reason)
 {
+    /// <summary>Why a pinned file is not released.</summary>
+    public const string PinnedReason = "It is pinned. \"scoutfs-archiver unpin\" allows its release.";
+
     /// <summary>Decides what archiving does with an inode.</summary>
     /// <param name="inode">Its state.</param>
     /// <param name="tag">What was noted at it; null: nothing.</param>
@@ -22,6 +25,13 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return new FilePlan(FileStep.Record, "Only files have contents; the catalogue has everything else of it.");
         if (inode.Size == 0)
             return new FilePlan(FileStep.Record, "It is empty.");
+        if (tag is { IsBorrowed: true, Copy: not null })
+        {
+            return new FilePlan(
+                inode.OfflineBlocks > 0 ? FileStep.RecallAndCopy : FileStep.Copy,
+                "It was restored, and has no copy of its own yet.");
+        }
+
         if (tag?.Copy is { } copy && copy.Version == inode.DataVersion && copy.Size == inode.Size)
             return new FilePlan(FileStep.Record, "The archive has these contents.");
         if (inode.OfflineBlocks > 0)
@@ -45,22 +55,24 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <param name="inode">Its state.</param>
     /// <param name="tag">What was noted at it.</param>
     /// <param name="isExcluded">The configuration leaves its contents out.</param>
-    /// <param name="settings">What may be released.</param>
+    /// <param name="settings">What may be released; null: a manual release, which ignores age and size.</param>
     /// <param name="now">The time.</param>
     /// <returns>Null when it can.</returns>
     public static string? WhyNotRelease(
-        InodeState inode, FileTag? tag, bool isExcluded, ReleaseSettings settings, DateTimeOffset now)
+        InodeState inode, FileTag? tag, bool isExcluded, ReleaseSettings? settings, DateTimeOffset now)
     {
         if (!inode.IsFile)
             return "Only files have contents.";
         if (inode.OnlineBlocks == 0)
             return inode.OfflineBlocks == 0 ? "It takes no space." : "It is released already.";
-        if (tag?.Copy is not { } copy)
+        if (tag is not { Copy: { } copy, IsBorrowed: false })
             return "There is no copy of it.";
         if (copy.Version != inode.DataVersion || copy.Size != inode.Size)
             return "Its contents are newer than the copy.";
         if (isExcluded)
             return "The configuration excludes it (archive.exclude).";
+        if (settings is null)
+            return null;
         if (inode.Size < settings.MinSize)
             return string.Create(
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");

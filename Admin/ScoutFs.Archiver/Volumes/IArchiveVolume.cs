@@ -86,6 +86,15 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Sets an extended attribute.</summary>
     Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken);
 
+    /// <summary>Pins or unpins files, in one call.</summary>
+    /// <returns>Why it failed for some, by inode number.</returns>
+    Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
+        IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken);
+
+    /// <summary>Entries of a directory.</summary>
+    IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
+        ulong ino, CancellationToken cancellationToken);
+
     /// <summary>Names of an inode.</summary>
     Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken);
 

@@ -16,4 +16,11 @@ internal sealed record InodeDescription(
     IReadOnlyDictionary<string, byte[]> Xattrs,
     FileTag? Tag,
     CopyRecord? Released,
-    bool IsIndexed);
+    bool IsIndexed)
+{
+    /// <summary>The xattr of a pinned file. The catalogue records it like a user's, so a rebuild restores it.</summary>
+    public const string PinXattr = "scoutfs.hide.srch.archiver-pin";
+
+    /// <summary>The file is never released.</summary>
+    public bool IsPinned => Xattrs.ContainsKey(PinXattr);
+}

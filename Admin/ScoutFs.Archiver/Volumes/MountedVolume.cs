@@ -270,6 +270,22 @@ internal sealed class MountedVolume : IArchiveVolume
         RunAsync(_volume.SetXattrAsync(ino, name, value, cancellationToken));
 
     /// <inheritdoc/>
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
+        IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) => ChangeAsync(
+        [
+            .. inos.Select(ino => (ino, isPinned
+                ? FileEdit.SetXattr(ino, InodeDescription.PinXattr, [])
+                : FileEdit.RemoveXattr(ino, InodeDescription.PinXattr))),
+        ],
+        cancellationToken);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
+        ulong ino, CancellationToken cancellationToken) =>
+        ListAsync(_volume.ListDirectoryAsync(ino, cancellationToken), cancellationToken)
+            .Select(entry => (entry.Ino, entry.Name, entry.IsDirectory));
+
+    /// <inheritdoc/>
     public async Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken)
     {
         var links = new List<LinkRecord>();

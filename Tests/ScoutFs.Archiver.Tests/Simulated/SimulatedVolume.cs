@@ -324,7 +324,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
             found.Add(new InodeDescription(
                 inode,
                 await ListLinksAsync(ino, cancellationToken),
-                new Dictionary<string, byte[]>(),
+                _inodes[ino].IsPinned
+                    ? new Dictionary<string, byte[]> { [InodeDescription.PinXattr] = [] }
+                    : new Dictionary<string, byte[]>(),
                 await FindTagAsync(ino, cancellationToken),
                 await FindReleasedAsync(ino, inode.DataVersion, cancellationToken),
                 _inodes[ino].Index.Length > 0));
@@ -400,6 +402,26 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
+
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
+        IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(inos, ino => ino, ino =>
+        {
+            lock (_latch)
+                _inodes[ino] = Touch(Get(ino) with { IsPinned = isPinned });
+        }));
+
+    public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
+        ulong ino, CancellationToken cancellationToken)
+    {
+        lock (_latch)
+        {
+            return _inodes.Values.Where(inode => ino == RootIno && inode.Ino != RootIno)
+                .Select(inode => (inode.Ino, inode.Name, inode.ToState().IsDirectory))
+                .ToList()
+                .ToAsyncEnumerable();
+        }
+    }
 
     public Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken)
     {
@@ -598,6 +620,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         public HashSet<int> Offline { get; init; } = [];
 
         public byte[]? Tag { get; init; }
+
+        public bool IsPinned { get; init; }
 
         public LifeMark Mark { get; init; }
 
