@@ -2,7 +2,7 @@ using System;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -13,8 +13,8 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary>What most commands work with: configuration, volume and store.</summary>
 internal sealed class ArchiverSession : IDisposable
 {
-    private ArchiverSession(ArchiverSettings settings, MountedVolume volume, IObjectStore store) =>
-        (Settings, Volume, Store) = (settings, volume, store);
+    private ArchiverSession(ArchiverSettings settings, MountedVolume volume, StoreSet stores) =>
+        (Settings, Volume, Stores) = (settings, volume, stores);
 
     /// <summary>The configuration.</summary>
     public ArchiverSettings Settings { get; }
@@ -22,8 +22,11 @@ internal sealed class ArchiverSession : IDisposable
     /// <summary>The mounted volume.</summary>
     public MountedVolume Volume { get; }
 
-    /// <summary>The archive.</summary>
-    public IObjectStore Store { get; }
+    /// <summary>All stores of the archive. At least one was available when the session began.</summary>
+    public StoreSet Stores { get; }
+
+    /// <summary>The first store, which the archiver writes to.</summary>
+    public IObjectStore Store => Stores.First;
 
     /// <summary>The option that all commands have.</summary>
     public static Option<string?> ConfigOption() => new("--config")
@@ -42,16 +45,15 @@ internal sealed class ArchiverSession : IDisposable
         var settings = ArchiverConfiguration.Read(file);
         if (volume is not null)
             settings = settings with { Volume = volume };
-        var store = settings.Store.Open();
+        var stores = await StoreSet.OpenAsync(settings.Stores, TimeProvider.System, cancellationToken);
         try
         {
-            var mark = await StoreMark.ReadAsync(store, cancellationToken);
             return new ArchiverSession(
-                settings, await MountedVolume.OpenAsync(settings.Volume, mark.Id, cancellationToken), store);
+                settings, await MountedVolume.OpenAsync(settings.Volume, stores.ArchiveId, cancellationToken), stores);
         }
         catch
         {
-            store.Dispose();
+            stores.Dispose();
             throw;
         }
     }
@@ -75,6 +77,6 @@ internal sealed class ArchiverSession : IDisposable
     public void Dispose()
     {
         Volume.Dispose();
-        Store.Dispose();
+        Stores.Dispose();
     }
 }

@@ -1,7 +1,6 @@
 using System;
 using System.IO;
 using System.Linq;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
@@ -42,11 +41,13 @@ internal static class ArchiverConfiguration
         string volume = reader.Text("volume");
         if (volume.Length == 0)
             throw reader.Refusal("volume", "it must be the directory where the volume is mounted");
+        var stores = StoreConfiguration.Read(reader);
         return new ArchiverSettings
         {
             Volume = volume,
             Name = ReadName(reader, volume),
-            Store = ReadStore(reader),
+            Store = stores[0],
+            MoreStores = [.. stores.Skip(1)],
             Archive = ReadArchive(reader),
             Release = ReadRelease(reader),
             Recall = new RecallSettings(
@@ -128,37 +129,5 @@ internal static class ArchiverConfiguration
             EmergencyPercent = reader.Number("release:emergencyPercent", 0, 100),
             AreLinuxReadersServed = reader.Choice("release:linuxReadersServed", ("true", true), ("false", false)),
         };
-    }
-
-    private static StoreSettings ReadStore(SettingsReader reader)
-    {
-        string directory = reader.Text("store:directory");
-        string bucket = reader.Text("store:s3:bucket");
-        string prefix = reader.Text("store:s3:prefix").Trim('/');
-        string endpoint = reader.Text("store:s3:endpoint");
-        string region = reader.Text("store:s3:region");
-        string credentialsFile = reader.Text("store:s3:credentialsFile");
-        string profile = reader.Text("store:s3:profile");
-        if (directory.Length == 0 == (bucket.Length == 0))
-        {
-            throw reader.Refusal(
-                "store:directory", "one of store.directory and store.s3.bucket must say where the archive is");
-        }
-
-        if (directory.Length > 0)
-        {
-            return Path.IsPathFullyQualified(directory)
-                ? new StoreSettings(directory, null, "", "")
-                : throw reader.Refusal("store:directory", "it must be an absolute path");
-        }
-
-        Uri? address = null;
-        if (endpoint.Length > 0
-            && !(Uri.TryCreate(endpoint, UriKind.Absolute, out address) && address.Scheme is "http" or "https"))
-            throw reader.Refusal("store:s3:endpoint", "it must be an address as https://s3.example.org");
-        if (region.Length == 0)
-            throw reader.Refusal("store:s3:region", "it must be a region; services other than Amazon's take any");
-        var place = new S3Place(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
-        return new StoreSettings("", place, credentialsFile, profile);
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Generic;
+
 namespace ScoutFs.Archiver.Settings;
 
 /// <summary>The configuration, valid.</summary>
@@ -9,8 +11,14 @@ internal sealed record ArchiverSettings
     /// <summary>Name of this mover among those of the volume.</summary>
     public required string Name { get; init; }
 
-    /// <summary>Where the archive lies.</summary>
+    /// <summary>The first store, which the archiver writes to.</summary>
     public required StoreSettings Store { get; init; }
+
+    /// <summary>The stores that it is replicated to.</summary>
+    public IReadOnlyList<StoreSettings> MoreStores { get; init; } = [];
+
+    /// <summary>All stores, in their order.</summary>
+    public IReadOnlyList<StoreSettings> Stores => [Store, .. MoreStores];
 
     /// <summary>How files are copied.</summary>
     public required ArchiveSettings Archive { get; init; }

@@ -1,14 +1,29 @@
+using System.IO;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Settings;
 
-/// <summary>Where the archive lies: a directory or a bucket.</summary>
+/// <summary>A store of the archive: a directory or a bucket.</summary>
 /// <param name="Directory">Directory; empty: a bucket.</param>
 /// <param name="Bucket">Bucket; null: a directory.</param>
 /// <param name="CredentialsFile">File with its keys; empty: the environment, then ~/.aws/credentials.</param>
 /// <param name="Profile">Section of that file.</param>
 internal sealed record StoreSettings(string Directory, S3Place? Bucket, string CredentialsFile, string Profile)
 {
+    /// <summary>The name of the key "store" unless it has another one.</summary>
+    public const string DefaultName = "primary";
+
+    /// <summary>What policies, commands and messages call it.</summary>
+    public string Name { get; init; } = DefaultName;
+
+    /// <summary>Limit for file data that one process reads and writes; 0: none.</summary>
+    public ulong BytesPerSecond { get; init; }
+
+    /// <summary>Its path or URL.</summary>
+    public string Location => Bucket is null
+        ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(Directory))
+        : $"s3://{Bucket.Bucket}/{Bucket.Prefix}";
+
     /// <summary>Connects to it.</summary>
     /// <exception cref="StoreException">It is not there, or its keys are not.</exception>
     public IObjectStore Open() => Bucket is null

@@ -1,0 +1,122 @@
+using System;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>One store of a <see cref="StoreSet"/>, within its bandwidth limit. Thread-safe.</summary>
+internal sealed class ArchiveStore : ForwardingStore
+{
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly IObjectStore _store;
+    private readonly IObjectStore _background;
+    private readonly TimeProvider _time;
+    private readonly Lock _lock = new();
+    private volatile string? _fault;
+
+    // Guarded by _lock. One at a time: a hung file server blocks a thread for each.
+    private Task<string?>? _check;
+
+    /// <summary>Made by the set.</summary>
+    public ArchiveStore(StoreSet set, StoreLabel label, IObjectStore store, ulong bytesPerSecond, TimeProvider time)
+    {
+        (Set, Label, _store, _time) = (set, label, store, time);
+        var limit = bytesPerSecond == 0 ? null : new BandwidthLimit(bytesPerSecond, time);
+        _background = limit is null ? store : new ThrottledStore(store, limit, isUrgent: false);
+        ForRecall = limit is null ? store : new ThrottledStore(store, limit, isUrgent: true);
+    }
+
+    /// <summary>The stores that hold the same archive.</summary>
+    public StoreSet Set { get; }
+
+    /// <summary>Its name in the configuration, and the label that it must have.</summary>
+    public StoreLabel Label { get; }
+
+    /// <inheritdoc/>
+    public override string Name => _store.Name;
+
+    /// <summary>The same store for recalls, which take precedence within the bandwidth limit.</summary>
+    public IObjectStore ForRecall { get; }
+
+    /// <summary>Why it was unavailable when it was last checked or used for a recall; null: it was not.</summary>
+    public string? Fault
+    {
+        get => _fault;
+        set => _fault = value;
+    }
+
+    /// <summary>Whether it is the store that the archiver writes to.</summary>
+    public bool IsFirst => Set.First == this;
+
+    /// <summary>Checks that it responds, holds the archive and has its label, and updates <see cref="Fault"/>.</summary>
+    /// <returns>Null, or why it cannot be used.</returns>
+    public async Task<string?> CheckAsync(CancellationToken cancellationToken)
+    {
+        Task<string?> check;
+        lock (_lock)
+        {
+            if (_check is not { IsCompleted: false })
+                _check = Task.Run(FindFaultAsync, CancellationToken.None);
+            check = _check;
+        }
+
+        try
+        {
+            return Fault = await check.WaitAsync(CheckTimeout, _time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            return Fault = $"{Name} has not responded for {CheckTimeout.TotalSeconds:0} seconds.";
+        }
+    }
+
+    /// <summary>Says how its label contradicts the configuration; null when it does not.</summary>
+    /// <exception cref="StoreException">It is unavailable.</exception>
+    public async Task<string?> FindLabelFaultAsync(CancellationToken cancellationToken)
+    {
+        if (_store is not StoreConnection)
+            return null;
+        var found = await StoreLabel.ReadAsync(_store, cancellationToken);
+        if (found == Label || (found is null && IsFirst))
+            return null;
+        return found is null
+            ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
+            : $"{Name} is labelled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "
+                + $"\"{Label.Name}\" of ({Label.Stores}). All nodes need the same stores, with the same one first. "
+                + "After changing them run \"scoutfs-archiver init\".";
+    }
+
+    /// <summary>Deletes an object. The first store notes that for the others.</summary>
+    public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        // A replaced part must never look lost. Data may be written again under its key, so its tombstone must never
+        // be there while it still exists.
+        bool isNoted = IsFirst && Set.All.Count > 1;
+        if (isNoted && Tombstones.IsPart(key))
+            await Tombstones.WriteAsync(_store, key, cancellationToken);
+        await _store.DeleteAsync(key, cancellationToken);
+        if (isNoted && ArchiveKeys.IsOfContents(key))
+            await Tombstones.WriteAsync(_store, key, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(_background);
+
+    private async Task<string?> FindFaultAsync()
+    {
+        try
+        {
+            if (_store is StoreConnection connection)
+                _ = await connection.ReadMarkAsync(CancellationToken.None);
+            return await FindLabelFaultAsync(CancellationToken.None);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
+        {
+            return exception.Message;
+        }
+    }
+}

@@ -1,0 +1,119 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Cli.Shared;
+using ScoutFs.Service;
+
+namespace ScoutFs.Archiver.Settings;
+
+/// <summary>Reads the keys "store" and "stores".</summary>
+internal static class StoreConfiguration
+{
+    /// <summary>All stores in their order, "store" first. There is at least one.</summary>
+    public static IReadOnlyList<StoreSettings> Read(SettingsReader reader)
+    {
+        var keys = reader.Entries("stores");
+        var stores = new List<StoreSettings>();
+        if (TryRead(reader, "store", StoreSettings.DefaultName) is { } first)
+            stores.Add(first);
+        else if (keys.Count == 0 || reader.Text("store:name", "").Length + reader.Text("store:bandwidth", "").Length > 0)
+            throw NoLocation(reader, "store");
+        foreach (string key in keys)
+        {
+            var store = TryRead(reader, key, "") ?? throw NoLocation(reader, key);
+            if (stores.Exists(other => other.Name.Equals(store.Name, StringComparison.OrdinalIgnoreCase)))
+                throw reader.Refusal($"{key}:name", "another store has that name");
+            if (stores.Find(other => Overlap(other, store)) is { } same)
+            {
+                throw reader.Refusal(
+                    key, $"{store.Location} overlaps the store \"{same.Name}\". Each needs a location of its own");
+            }
+
+            stores.Add(store);
+        }
+
+        return stores;
+    }
+
+    /// <summary>The keys of the entries of a list of groups.</summary>
+    public static IReadOnlyList<string> Entries(this SettingsReader reader, string key)
+    {
+        var names = reader.Groups(key);
+        return names.All(name => name.All(char.IsAsciiDigit))
+            ? [.. names.Select(name => $"{key}:{name}")]
+            : throw reader.Refusal(key, "it must be a list, as [ { ... }, { ... } ]");
+    }
+
+    /// <summary>A number of bytes, as 64K; null when the key is absent.</summary>
+    public static ulong? Size(this SettingsReader reader, string key)
+    {
+        string text = reader.Text(key, "");
+        if (text.Length == 0)
+            return null;
+        return CliNumbers.TryParseSize(text, out ulong size) is { } fault
+            ? throw reader.Refusal(key, $"it must be a size as 64K or 1M ({fault})")
+            : size;
+    }
+
+    /// <summary>Bytes per second; 0: unlimited.</summary>
+    public static ulong Bandwidth(this SettingsReader reader, string key)
+    {
+        ulong rate = reader.Size(key) ?? 0;
+        return rate is > 0 and < 64 << 10
+            ? throw reader.Refusal(key, "it is in bytes per second, as 50M, and must be 64K or more; 0: no limit")
+            : rate;
+    }
+
+    private static NodeException NoLocation(SettingsReader reader, string key)
+    {
+        string name = key.Replace(':', '.');
+        return reader.Refusal(
+            $"{key}:directory", $"one of {name}.directory and {name}.s3.bucket must say where the archive is");
+    }
+
+    // Symbolic links and second addresses of a service are found by the labels of the stores.
+    private static bool Overlap(StoreSettings one, StoreSettings other)
+    {
+        if (one.Bucket is not null || other.Bucket is not null)
+            return one.Location == other.Location && one.Bucket?.Endpoint == other.Bucket?.Endpoint;
+        var (first, second) = (one.Location + Path.DirectorySeparatorChar, other.Location + Path.DirectorySeparatorChar);
+        return first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal);
+    }
+
+    // Null: it has no location.
+    private static StoreSettings? TryRead(SettingsReader reader, string key, string defaultName)
+    {
+        string name = reader.Text($"{key}:name", defaultName);
+        ulong bandwidth = reader.Bandwidth($"{key}:bandwidth");
+        string directory = reader.Text($"{key}:directory", "");
+        string bucket = reader.Text($"{key}:s3:bucket", "");
+        string prefix = reader.Text($"{key}:s3:prefix", "").Trim('/');
+        string endpoint = reader.Text($"{key}:s3:endpoint", "");
+        string region = reader.Text($"{key}:s3:region", "us-east-1");
+        string credentialsFile = reader.Text($"{key}:s3:credentialsFile", "");
+        string profile = reader.Text($"{key}:s3:profile", "default");
+        if (directory.Length == 0 && bucket.Length == 0)
+            return null;
+        if (directory.Length > 0 && bucket.Length > 0)
+            throw NoLocation(reader, key);
+        if (name.Length == 0 || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.'))
+            throw reader.Refusal($"{key}:name", "each store needs a name of letters, digits, -, _ and .");
+        if (directory.Length > 0)
+        {
+            return Path.IsPathFullyQualified(directory) && !directory.Contains('\0', StringComparison.Ordinal)
+                ? new StoreSettings(directory, null, "", "") { Name = name, BytesPerSecond = bandwidth }
+                : throw reader.Refusal($"{key}:directory", "it must be an absolute path");
+        }
+
+        Uri? address = null;
+        if (endpoint.Length > 0
+            && !(Uri.TryCreate(endpoint, UriKind.Absolute, out address) && address.Scheme is "http" or "https"))
+            throw reader.Refusal($"{key}:s3:endpoint", "it must be an address as https://s3.example.org");
+        if (region.Length == 0)
+            throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon's take any");
+        var place = new S3Place(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
+        return new StoreSettings("", place, credentialsFile, profile) { Name = name, BytesPerSecond = bandwidth };
+    }
+}

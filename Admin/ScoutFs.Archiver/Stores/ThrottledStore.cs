@@ -1,0 +1,91 @@
+using System;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>A store whose file data moves within a bandwidth limit.</summary>
+/// <remarks>Other objects are exempt: a delayed heartbeat would make this archiver look dead.</remarks>
+internal sealed class ThrottledStore(IObjectStore inner, BandwidthLimit limit, bool isUrgent) : ForwardingStore
+{
+    /// <inheritdoc/>
+    public override string Name => inner.Name;
+
+    /// <inheritdoc/>
+    public override async Task<Stream> OpenAsync(
+        string key, long offset, long? length, CancellationToken cancellationToken)
+    {
+        var stream = await inner.OpenAsync(key, offset, length, cancellationToken);
+        return ArchiveKeys.IsOfContents(key) ? new Reader(stream, limit, isUrgent) : stream;
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
+
+    /// <inheritdoc/>
+    protected override async ValueTask WriteAsync(
+        IObjectWriter writer, string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        bool isData = ArchiveKeys.IsOfContents(key);
+        while (!bytes.IsEmpty)
+        {
+            int count = Math.Min(bytes.Length, limit.StepBytes);
+            if (isData)
+                await limit.PayAsync(count, isUrgent, cancellationToken);
+            await writer.WriteAsync(bytes[..count], cancellationToken);
+            bytes = bytes[count..];
+        }
+    }
+
+    private sealed class Reader(Stream inner, BandwidthLimit limit, bool isUrgent) : Stream
+    {
+        public override bool CanRead => true;
+
+        public override bool CanSeek => false;
+
+        public override bool CanWrite => false;
+
+        public override long Length => throw new NotSupportedException();
+
+        public override long Position
+        {
+            get => throw new NotSupportedException();
+            set => throw new NotSupportedException();
+        }
+
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            int count = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, limit.StepBytes)], cancellationToken);
+            if (count > 0)
+                await limit.PayAsync(count, isUrgent, cancellationToken);
+            return count;
+        }
+
+        public override Task<int> ReadAsync(
+            byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+            ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        public override void Flush()
+        {
+            // Nothing is written.
+        }
+
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing)
+                inner.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+}
