@@ -2,11 +2,14 @@ using System;
 using System.Collections.Generic;
 using System.Diagnostics;
 using System.Globalization;
+using System.IO;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Driver.Tests.WinFsp.Crashes;
 using ScoutFs.Soak.Archive;
 using ScoutFs.Soak.Archiver;
+using ScoutFs.Soak.Archiver.Property;
+using ScoutFs.Soak.Archiver.Walkthrough;
 using ScoutFs.Soak.Faults;
 using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
@@ -98,6 +101,25 @@ internal static class Program
           --seeds      what the files have, and who is killed
           --dir        where volume and archive lie; default: the temporary directory
 
+        soak archiver-property [--seed S] [--seconds N] [--timeout S] [--without PART,...] [--dir DIR]
+                               [--program SCOUTFS] [--archiver PROGRAM]
+
+          Users and an administrator work on awkward files, most of them offline, through store faults and kills.
+          Every read and every rebuilt volume is compared with a model. Linux with FUSE, as root.
+
+          --seed       of the first scenario; default 1
+          --seconds    start no round later than this; a last rebuild follows; default 3600
+          --timeout    seconds after which a step counts as hung; default 180
+          --without    leave out holes, xattrs, times, kills, damage or exclusions
+          --dir        where volumes, stores and logs are kept; default: the temporary directory
+          --program    the scoutfs to test; default: the one built with this program
+          --archiver   the same for scoutfs-archiver
+
+        soak archiver-manual [--dir DIR]
+
+          Runs the commands of docs/ARCHIVER.md as written, from the first steps to the recovery of a lost volume, on
+          a private root directory. Linux with FUSE, as root.
+
         soak live [--minutes N] [--faults NAME,...] [--load 0|1] [--before PROGRAM] [--seeds SEED] [--dir DIR]
 
           Three nodes, each with a network of its own, unpack, rename, read and remove trees in one directory while
@@ -151,6 +173,11 @@ internal static class Program
             case ["archiver", .. var rest]
                 when OperatingSystem.IsLinux() && ArchiverSoakOptions.Parse(rest) is { } options:
                 return ArchiverSoak.Run(options);
+            case [PropertySoak.Verb, .. var rest]
+                when OperatingSystem.IsLinux() && PropertySoakOptions.Parse(rest) is { } options:
+                return PropertySoak.Run(options);
+            case [ManualWalkthrough.Verb, .. var rest] when OperatingSystem.IsLinux() && rest is [] or ["--dir", _]:
+                return ManualWalkthrough.Run(rest is [_, var directory] ? directory : Path.GetTempPath());
             case ["live", .. var rest] when OperatingSystem.IsLinux() && LiveSoakOptions.Parse(rest) is { } options:
                 return LiveSoak.Run(options);
             case ["upgrade", var release, .. var rest]

@@ -13,9 +13,14 @@ internal readonly struct Status
     [FieldOffset(28)] public readonly ushort Mode;
     [FieldOffset(32)] public readonly ulong Ino;
     [FieldOffset(40)] public readonly long Size;
+    [FieldOffset(64)] public readonly long AtimeSec;
+    [FieldOffset(72)] public readonly uint AtimeNsec;
     [FieldOffset(80)] public readonly long BirthSec;
     [FieldOffset(88)] public readonly uint BirthNsec;
     [FieldOffset(112)] public readonly long MtimeSec;
+    [FieldOffset(120)] public readonly uint MtimeNsec;
+    [FieldOffset(128)] public readonly uint RdevMajor;
+    [FieldOffset(132)] public readonly uint RdevMinor;
 
     /// <summary>Identifies a file of ext4, which reuses inode numbers.</summary>
     public (ulong Ino, long Sec, uint Nsec) Identity => (Ino, BirthSec, BirthNsec);

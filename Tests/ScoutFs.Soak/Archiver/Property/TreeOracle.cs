@@ -1,0 +1,113 @@
+using System.Collections.Generic;
+using System.Linq;
+using ScoutFs.Client;
+using ScoutFs.Soak.Mounted;
+
+namespace ScoutFs.Soak.Archiver.Property;
+
+/// <summary>Compares the current volume with the model. It allows what docs/ARCHIVER.md allows, and nothing else.
+/// </summary>
+internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
+{
+    private const string LostAndFound = "lost+found";
+
+    /// <summary>Takes the attributes that a user's change has left into the model.</summary>
+    public void Observe(ModelInode inode) => inode.Attributes = site.Tree.Describe(inode.Path);
+
+    public void CheckAttributes(ModelInode inode)
+    {
+        Require(inode, "attributes", inode.Attributes, site.Tree.Describe(inode.Path));
+        if (inode.Atime is not { } atime)
+            return;
+        var status = site.Tree.Stat(inode.Path);
+        Require(inode, "atime", atime, (status.AtimeSec, status.AtimeNsec));
+    }
+
+    /// <summary>Reads a file, which recalls it if it is offline.</summary>
+    public void CheckContents(ModelInode file, bool keepsAtime = true)
+    {
+        site.Tree.Compare(file.Path, file.Contents, file.Contents.ListRanges(), keepsAtime);
+        if (!keepsAtime)
+            file.Atime = null;
+    }
+
+    /// <summary>Compares all names and attributes of a rebuilt volume, without reading any file.</summary>
+    /// <remarks>Files that were deleted since the last cleaning may have come back. They are deleted again.</remarks>
+    public void CheckRebuilt()
+    {
+        site.Log.Note("compare names and attributes");
+        var extra = new List<(ModelInode Directory, string Name)>();
+        foreach (var directory in model.Directories)
+        {
+            var names = site.Tree.List(directory.Path);
+            if (directory.Entries.Keys.Except(names).FirstOrDefault() is { } missing)
+                throw new SoakFailure($"The rebuilt volume lacks {ByteStrings.Quote(directory.PathOf(missing))}.");
+            extra.AddRange(names.Except(directory.Entries.Keys).Select(name => (directory, name)));
+        }
+
+        foreach (var inode in model.Inodes)
+            CheckRebuilt(inode);
+        foreach (var (directory, name) in extra)
+        {
+            string path = directory.PathOf(name);
+            if (!(path == LostAndFound ? model.HasDeletions : model.WasDeleted(directory, name)))
+                throw new SoakFailure($"The rebuilt volume has {ByteStrings.Quote(path)}, which the model lacks.");
+            DeleteTree(path);
+            Observe(directory);
+        }
+    }
+
+    /// <summary>Checks the result of <c>run --once</c> with a policy that releases.</summary>
+    /// <param name="policy">The policy.</param>
+    /// <param name="before">The files before that run.</param>
+    public void CheckReleased(ArchivePolicy policy, Dictionary<ulong, FileState> before)
+    {
+        var after = site.Probe.GetAll(model.Files);
+        foreach (var file in model.Files)
+        {
+            var (old, now) = (before[file.Ino], after[file.Ino]);
+            if (file.Paths.All(policy.Excludes) || now.Size < policy.MinSize)
+            {
+                if (now.OfflineBytes > old.OfflineBytes)
+                    throw new SoakFailure($"{ByteStrings.Quote(file.Path)} was released against the policy.");
+            }
+            else if (policy.Archives(file) && now is { Size: > 0, OnlineBytes: > 0 })
+            {
+                throw new SoakFailure($"{ByteStrings.Quote(file.Path)} is still online: {now}");
+            }
+        }
+    }
+
+    private static void Require<T>(ModelInode inode, string what, T expected, T found)
+    {
+        if (!EqualityComparer<T>.Default.Equals(expected, found))
+            throw new SoakFailure($"Wrong {what} of {ByteStrings.Quote(inode.Path)}:\n  {found}, not\n  {expected}");
+    }
+
+    private void CheckRebuilt(ModelInode inode)
+    {
+        inode.Ino = site.Tree.Stat(inode.Path).Ino;
+        foreach (string path in inode.Paths.Skip(1))
+            Require(inode, "inode number of a hard link", inode.Ino, site.Tree.Stat(path).Ino);
+        CheckAttributes(inode);
+        var state = site.Probe.Get(inode.Ino);
+        Require(inode, "retention", inode.IsRetained, state.IsRetained);
+        Require(inode, "project ID", inode.ProjectId, state.ProjectId);
+    }
+
+    private void DeleteTree(string path)
+    {
+        var status = site.Tree.Stat(path);
+        if (status.IsDirectory)
+        {
+            foreach (string name in site.Tree.List(path))
+                DeleteTree($"{path}/{name}");
+        }
+        else if (site.Probe.Get(status.Ino).IsRetained)
+        {
+            site.Probe.Set(status.Ino, new FileChanges { IsRetained = false });
+        }
+
+        site.Tree.Remove(path, status.IsDirectory);
+    }
+}
