@@ -83,5 +83,6 @@ internal static class Program
         VerifyCommand.Create(),
         CleanCommand.Create(),
         RebuildCommand.Create(),
+        UpgradeCommand.Create(),
     };
 }

@@ -1,3 +1,4 @@
+using System.Collections.Generic;
 using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
@@ -5,7 +6,8 @@ namespace ScoutFs.Archiver.Catalogue;
 /// <summary>A copy of one state of a file's contents, which a store has.</summary>
 /// <remarks>
 /// The object at <see cref="Key"/> is the file's bytes. Of a file in several pieces, or with holes, it has the pieces
-/// one after the other, and the object <see cref="MapKey"/> says where in the file they belong.
+/// one after the other, and the object <see cref="MapKey"/> says where in the file they belong. From format 2 on
+/// a small file may be a member of a tar container, at <see cref="Offset"/>.
 /// </remarks>
 internal sealed record CopyRecord
 {
@@ -35,7 +37,20 @@ internal sealed record CopyRecord
     [JsonPropertyName("mapped")]
     public bool IsMapped { get; init; }
 
+    /// <summary>Where the data begins in its container; 0: the object is not a container.</summary>
+    /// <remarks>Of a member, <see cref="Bytes"/> and <see cref="Sha256"/> describe its data only.</remarks>
+    [JsonPropertyName("offset")]
+    public ulong Offset { get; init; }
+
+    /// <summary>It shares its object with other files, so only cleaning of containers may delete that.</summary>
+    [JsonIgnore]
+    public bool IsMember => Offset != 0;
+
     /// <summary>Name of the map.</summary>
     [JsonIgnore]
     public string MapKey => Key + ".map";
+
+    /// <summary>The objects that were written for it: data and map, or container and index.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> Keys => IsMember ? [Key, ContainerKey.IndexOf(Key)] : IsMapped ? [Key, MapKey] : [Key];
 }

@@ -15,8 +15,8 @@ internal sealed record StoreMark
     /// <summary>The object that says so.</summary>
     public const string Key = "scoutfs-archive.json";
 
-    // What this program writes and reads.
-    private const int CurrentFormat = 1;
+    /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
+    public const int CurrentFormat = 2;
 
     /// <summary>Version of the archive's format.</summary>
     [JsonPropertyName("format")]
@@ -25,6 +25,10 @@ internal sealed record StoreMark
     /// <summary>Names this archive, wherever it is moved to.</summary>
     [JsonPropertyName("id")]
     public required string Id { get; init; }
+
+    /// <summary>Small files may be stored in containers.</summary>
+    [JsonIgnore]
+    public bool AllowsContainers => Format >= 2;
 
     /// <summary>Reads that of a store.</summary>
     /// <exception cref="StoreException">Missing, when there is no archive; or it is of a later version, which may have
@@ -36,11 +40,11 @@ internal sealed record StoreMark
             await using var stream = await store.OpenAsync(Key, 0, null, cancellationToken);
             var mark = await JsonSerializer.DeserializeAsync(
                 stream, CatalogueJson.Default.StoreMark, cancellationToken);
-            return mark?.Format == CurrentFormat
+            return mark is { Format: >= 1 and <= CurrentFormat }
                 ? mark
                 : throw new StoreException(
-                    $"The archive {store.Name} has format {mark?.Format}, this program knows {CurrentFormat}. Use the "
-                    + "program that made it.");
+                    $"The archive {store.Name} has format {mark?.Format}, and this program knows 1 to "
+                    + $"{CurrentFormat}. Use the program that made it.");
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
@@ -68,12 +72,16 @@ internal sealed record StoreMark
         catch (StoreException exception) when (exception.IsMissing)
         {
             var mark = new StoreMark { Format = CurrentFormat, Id = Guid.NewGuid().ToString("n") };
-            await using var writer = store.Create(Key, 0);
-            byte[] bytes = JsonSerializer.SerializeToUtf8Bytes(mark, CatalogueJson.Default.StoreMark);
-            await writer.WriteAsync(bytes, cancellationToken);
-            await writer.CompleteAsync(cancellationToken);
-            await store.FlushAsync(cancellationToken);
+            await mark.WriteAsync(store, cancellationToken);
             return true;
         }
+    }
+
+    /// <summary>Makes it the mark of a store, durably.</summary>
+    public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        await store.WriteTextAsync(
+            Key, JsonSerializer.Serialize(this, CatalogueJson.Default.StoreMark), cancellationToken);
+        await store.FlushAsync(cancellationToken);
     }
 }

@@ -100,6 +100,39 @@ internal sealed class MoverGroup
         return (positions, movers);
     }
 
+    /// <summary>Names of the movers of some volumes that are running. It takes as long as it takes to presume a silent
+    /// one dead.</summary>
+    public static async Task<IReadOnlyList<string>> FindRunningAsync(
+        IObjectStore store, IReadOnlyCollection<ulong> fsids, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var first = await ReadBeatsAsync();
+        var last = first;
+        for (var waited = TimeSpan.Zero; last.Count > 0 && waited < Patience; waited += Interval)
+        {
+            await Task.Delay(Interval, time, cancellationToken);
+            last = await ReadBeatsAsync();
+            if (last.Except(first).Select(mover => mover.Name).ToList() is { Count: > 0 } running)
+                return running;
+        }
+
+        return [];
+
+        async Task<List<(string Name, ulong Beat)>> ReadBeatsAsync()
+        {
+            var beats = new List<(string, ulong)>();
+            foreach (string folder in fsids.Select(ArchiveKeys.Movers))
+            {
+                await foreach (var found in store.ListAsync(folder, cancellationToken))
+                {
+                    if (await ReadAsync(store, found.Key, cancellationToken) is { HasEnded: false } record)
+                        beats.Add((NameOf(found.Key, folder), record.Beat));
+                }
+            }
+
+            return beats;
+        }
+    }
+
     /// <summary>Leaves the work to others at once.</summary>
     public Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken) =>
         WriteAsync(positions, hasEnded: true, cancellationToken);

@@ -316,6 +316,10 @@ internal sealed class DirectoryStore : IObjectStore
                 DurableFiles.Rename(_unfinished, _path);
                 _file = null;
                 _store._written[Path.GetDirectoryName(_path)!] = true;
+
+                // An upgrade replaces the mark.
+                if (_path == _store.PathOf(StoreMark.Key))
+                    _store._mark = _store.ReadMark();
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

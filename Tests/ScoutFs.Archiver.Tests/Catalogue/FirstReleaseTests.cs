@@ -10,6 +10,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Catalogue;
@@ -29,10 +30,17 @@ internal sealed class FirstReleaseTests
     };
 
     [Test]
-    public async Task Archive_VerifiedAndCleaned_RecallsEveryFile()
+    public async Task Archive_VerifiedAndCleaned_RecallsEveryFile([Values] bool isUpgraded)
     {
         var archive = await LoadAsync();
-        Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(1));
+        var mark = await StoreMark.ReadAsync(archive.Store, None);
+        Assert.That(mark.Format, Is.EqualTo(1));
+        if (isUpgraded)
+        {
+            Assert.That(await FormatUpgrade.RunAsync(archive.Store, archive.Time, None));
+            Assert.That(await StoreMark.ReadAsync(archive.Store, None), Is.EqualTo(mark with { Format = 2 }));
+        }
+
         ulong fsid = Convert.ToUInt64((await VolumeRecord.ListAsync(archive.Store, None)).Single().Fsid, 16);
         Assert.That((await MoverGroup.ReadAllAsync(archive.Store, fsid, None)).Positions.IsDone(1, 1));
         var records = await ReadAsync(archive, fsid);
@@ -68,6 +76,20 @@ internal sealed class FirstReleaseTests
         }
     }
 
+    [Test]
+    public async Task Upgrade_BesideAnArchiver_IsRefusedUntilItIsSilent([Values] bool isRunning)
+    {
+        var archive = await LoadAsync();
+        ulong fsid = Convert.ToUInt64((await VolumeRecord.ListAsync(archive.Store, None)).Single().Fsid, 16);
+        var other = new MoverGroup(archive.Store, fsid, "other", archive.Time);
+        await other.BeatAsync(archive.Positions, None);
+        var time = new InstantTimers(() => isRunning ? other.BeatAsync(archive.Positions, None) : Task.CompletedTask);
+        Assert.That(
+            () => FormatUpgrade.RunAsync(archive.Store, time, None),
+            isRunning ? Throws.TypeOf<StoreException>().With.Message.Contain("other") : Throws.Nothing);
+        Assert.That((await StoreMark.ReadAsync(archive.Store, None)).Format, Is.EqualTo(isRunning ? 1 : 2));
+    }
+
     private static async Task<Dictionary<string, InodeRecord>> ReadAsync(SimulatedArchive archive, ulong fsid)
     {
         var parts = await CatalogueReader.ListAsync(archive.Store, fsid, None);
@@ -90,5 +112,15 @@ internal sealed class FirstReleaseTests
         }
 
         return archive;
+    }
+
+    // Each delay ends immediately, after a step that stands for what happens during it.
+    private sealed class InstantTimers(Func<Task> meanwhile) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            Assert.That(meanwhile().IsCompletedSuccessfully);
+            return base.CreateTimer(callback, state, TimeSpan.Zero, period);
+        }
     }
 }

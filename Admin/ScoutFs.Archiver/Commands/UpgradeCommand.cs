@@ -1,0 +1,39 @@
+using System;
+using System.CommandLine;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Service;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>upgrade</c>: converts the archive to the current format.</summary>
+internal static class UpgradeCommand
+{
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var config = ArchiverSession.ConfigOption();
+        var command = new Command(
+            "upgrade",
+            "Converts the archive to format 2, which stores small files in containers. Stop all archivers first. Older "
+            + "versions cannot use the archive afterwards.")
+        {
+            config,
+        };
+        command.SetAction((parse, cancellationToken) => RunAsync(parse.GetValue(config), cancellationToken));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(string? config, CancellationToken cancellationToken)
+    {
+        using var store = ArchiverConfiguration.Read(config).Store.Open();
+        await Console.Error.WriteLineAsync("Checking that no archiver is running. This can take 40 seconds.");
+        bool isUpgraded = await FormatUpgrade.RunAsync(store, TimeProvider.System, cancellationToken);
+        Console.WriteLine(
+            $"The archive {store.Name} has format {StoreMark.CurrentFormat} {(isUpgraded ? "now" : "already")}.");
+        return ExitCodes.Success;
+    }
+}

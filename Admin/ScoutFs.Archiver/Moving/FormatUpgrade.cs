@@ -1,0 +1,35 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>Converts an archive to the current format. Only its mark changes: all objects stay valid.</summary>
+internal static class FormatUpgrade
+{
+    /// <summary>Converts it.</summary>
+    /// <returns>False: it had that format already.</returns>
+    /// <exception cref="StoreException">An archiver is running. It has read the mark at its start, and an older one
+    /// would take a container for the copy of a single file.</exception>
+    public static async Task<bool> RunAsync(IObjectStore store, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var mark = await StoreMark.ReadAsync(store, cancellationToken);
+        if (mark.Format == StoreMark.CurrentFormat)
+            return false;
+        var volumes = await VolumeRecord.ListAsync(store, cancellationToken);
+        var running = await MoverGroup.FindRunningAsync(
+            store, [.. volumes.Select(volume => Convert.ToUInt64(volume.Fsid, 16))], time, cancellationToken);
+        if (running.Count > 0)
+        {
+            throw new StoreException(
+                $"The archive {store.Name} was not upgraded, because archivers are using it: "
+                + $"{string.Join(", ", running)}. Stop them, and repeat the command.");
+        }
+
+        await (mark with { Format = StoreMark.CurrentFormat }).WriteAsync(store, cancellationToken);
+        return true;
+    }
+}
