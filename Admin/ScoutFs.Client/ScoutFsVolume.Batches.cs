@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
@@ -28,6 +29,37 @@ public sealed partial class ScoutFsVolume
     public IAsyncEnumerable<FileDescription> GlanceAtFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
         ListAsync(_node.Archive.GlanceAtFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
+
+    /// <summary>All data of many small files, in the order of the list. Each is exactly that of its version.</summary>
+    /// <remarks>A file is left out if it is longer than 1 MiB or cannot be read in that version, and all are if the
+    /// node is older than this call. Read those with <see cref="OpenContents"/>, which says why it fails.</remarks>
+    /// <param name="versions">From <see cref="DescribeFilesAsync"/>, some hundreds.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public async IAsyncEnumerable<(FileVersion Version, ReadOnlyMemory<byte> Data)> ReadFilesAsync(
+        IEnumerable<FileVersion> versions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(versions);
+        var request = new ReadFilesRequest
+        {
+            Files = { versions.Select(file => new VersionedFile { Ino = file.Ino, DataVersion = file.DataVersion }) },
+        };
+        await using var files = _node.Archive.ReadFilesAsync(request, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        while (await MoveNextAsync())
+            yield return (new FileVersion(files.Current.Ino, files.Current.DataVersion), files.Current.Contents.Memory);
+
+        async ValueTask<bool> MoveNextAsync()
+        {
+            try
+            {
+                return await files.MoveNextAsync();
+            }
+            catch (NodeAdminException exception)
+            {
+                return exception.Code == StatusCode.Unimplemented ? false : throw Failure(exception);
+            }
+        }
+    }
 
     /// <summary>Makes many changes in their order. When one fails, the others are made all the same, but for later ones
     /// of the same file.</summary>

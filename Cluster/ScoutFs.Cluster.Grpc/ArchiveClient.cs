@@ -211,6 +211,11 @@ sealed class ArchiveClient
         IEnumerable<ulong> inos, CancellationToken cancellationToken) =>
         DescribeAsync(new DescribeFilesRequest { Inos = { inos }, IsGlance = true }, cancellationToken);
 
+    /// <summary>Data of many small files, but for those that cannot be read in their version.</summary>
+    public IAsyncEnumerable<VersionedFile> ReadFilesAsync(
+        ReadFilesRequest request, CancellationToken cancellationToken) =>
+        ListAsync(options => _calls.ReadFiles(request, options), piece => piece.Files, cancellationToken);
+
     /// <summary>Makes many changes.</summary>
     /// <returns>Those that failed.</returns>
     public async Task<IReadOnlyList<ChangeFailure>> ChangeFilesAsync(

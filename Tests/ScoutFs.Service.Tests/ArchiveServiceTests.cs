@@ -64,6 +64,27 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task ReadFiles_SomeStaleOfflineLongOrGone_ReturnsTheOthers(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var archive = service.Client.Archive;
+        var request = new ReadFilesRequest { Files = { new VersionedFile { Ino = 1 << 20 } } };
+        foreach (string name in new[] { "stale", "offline", "long", "good" })
+        {
+            byte[] contents = name == "long" ? new byte[(1 << 20) + 1] : [1, 2, 3];
+            ulong ino = await MakeFileAsync(service, name, contents, cancellationToken);
+            ulong version = (await archive.GetFileAsync(ino, cancellationToken)).DataVersion;
+            if (name == "offline")
+                await archive.ReleaseAsync(ino, version, 0, 4096, cancellationToken);
+            request.Files.Add(new VersionedFile { Ino = ino, DataVersion = name == "stale" ? version + 1 : version });
+        }
+
+        var files = await archive.ReadFilesAsync(request, cancellationToken).ToListAsync(cancellationToken);
+        Assert.That(
+            files, Is.EqualTo([new VersionedFile(request.Files[^1]) { Contents = ByteString.CopyFrom(1, 2, 3) }]));
+    }
+
+    [Test]
     public async Task ChangeFiles_ThatMakesNoSense_SaysWhatTheSingleCallSays(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

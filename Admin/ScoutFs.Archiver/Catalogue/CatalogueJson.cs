@@ -6,6 +6,7 @@ namespace ScoutFs.Archiver.Catalogue;
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(InodeRecord))]
 [JsonSerializable(typeof(FileTag))]
+[JsonSerializable(typeof(MemberRecord))]
 [JsonSerializable(typeof(MoverRecord))]
 [JsonSerializable(typeof(StoreMark))]
 [JsonSerializable(typeof(VolumeRecord))]

@@ -1,16 +1,53 @@
 using System;
+using System.Globalization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Names of containers and their indexes.</summary>
+/// <summary>Names of containers and their indexes: TIME.ID.GENERATION.</summary>
+/// <remarks>Records and tags always name generation 0. Repacking writes the live members to a later generation before
+/// it deletes the earlier ones, so a reader that tries the generations in ascending order finds its member, however
+/// old its tag is.</remarks>
 internal static class ContainerKey
 {
-    private const string TarFolder = "/contents/tar/";
-    private const string IndexFolder = "/indexes/";
+    /// <summary>A container of this generation is not repacked again.</summary>
+    public const int LastGeneration = 7;
+
+    private const string TarFolder = "contents/tar/";
+    private const string IndexFolder = "indexes/";
     private const string TarEnding = ".tar";
     private const string IndexEnding = ".jsonl.gz";
+    private const string TimeFormat = "yyyyMMddTHHmmss";
 
-    /// <summary>The index of a container. It is outside contents/, which may move to a cold storage class.</summary>
+    /// <summary>Folder of a volume's containers.</summary>
+    public static string Containers(ulong fsid) => ArchiveKeys.OfVolume(fsid) + TarFolder;
+
+    /// <summary>Folder of their indexes. It is outside contents/, which may move to a cold storage class.</summary>
+    public static string Indexes(ulong fsid) => ArchiveKeys.OfVolume(fsid) + IndexFolder;
+
+    /// <summary>A key that no other container has.</summary>
+    public static string New(ulong fsid, DateTimeOffset time) =>
+        $"{Containers(fsid)}{time.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)}.{Guid.NewGuid():n}.0"
+        + TarEnding;
+
+    /// <summary>The index of a container.</summary>
     public static string IndexOf(string container) =>
         container.Replace(TarFolder, IndexFolder, StringComparison.Ordinal)[..^TarEnding.Length] + IndexEnding;
+
+    /// <summary>Another generation of a container.</summary>
+    public static string WithGeneration(string container, int generation) =>
+        string.Create(CultureInfo.InvariantCulture, $"{container[..^(TarEnding.Length + 1)]}{generation}{TarEnding}");
+
+    /// <summary>Reads the key of a container or of an index.</summary>
+    /// <returns>Generation 0 of that container, and when it was written; null for any other key.</returns>
+    public static (string First, int Generation, DateTimeOffset Time)? TryParse(string key)
+    {
+        if (key.EndsWith(IndexEnding, StringComparison.Ordinal))
+            key = key.Replace(IndexFolder, TarFolder, StringComparison.Ordinal)[..^IndexEnding.Length] + TarEnding;
+        return ArchiveKeys.FsidOf(key) is { } fsid && key.StartsWith(Containers(fsid), StringComparison.Ordinal)
+            && key[Containers(fsid).Length..].Split('.') is [var text, _, [>= '0' and <= '9' and var digit], "tar"]
+            && DateTimeOffset.TryParseExact(
+                text, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+                ? (WithGeneration(key, 0), digit - '0', time)
+                : null;
+    }
 }

@@ -5,7 +5,7 @@ namespace ScoutFs.Archiver.Catalogue;
 
 /// <summary>What is kept of an inode's past.</summary>
 /// <param name="Kept">Records that stay.</param>
-/// <param name="Dropped">Copies that no record names any more.</param>
+/// <param name="Dropped">Copies with objects of their own that no record names any more.</param>
 internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyList<CopyRecord> Dropped)
 {
     // A merge that ran beside the last cleaning may have brought records back. That an inode is gone is remembered
@@ -24,7 +24,7 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
             kept.Clear();
         var keys = kept.Select(record => record.Copy?.Key).ToHashSet();
         var dropped = records.Select(record => record.Copy).OfType<CopyRecord>()
-            .Where(copy => !keys.Contains(copy.Key))
+            .Where(copy => !copy.IsMember && !keys.Contains(copy.Key))
             .DistinctBy(copy => copy.Key);
         return new InodeHistory(kept, [.. dropped]);
     }

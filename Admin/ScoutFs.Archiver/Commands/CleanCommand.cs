@@ -48,7 +48,10 @@ internal static class CleanCommand
             + string.Create(
                 CultureInfo.InvariantCulture,
                 $"{result.CountForgotten} old copies {(isDry ? "would be " : "")}deleted ")
-            + $"({ByteText.Of(result.BytesForgotten)})");
+            + $"({ByteText.Of(result.BytesForgotten)})"
+            + (result.CountRepacked == 0 ? "" : string.Create(
+                CultureInfo.InvariantCulture,
+                $", {result.CountRepacked} containers {(isDry ? "would be " : "")}repacked")));
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
         return cleaner.Damage.Any() ? ExitCodes.Failed : ExitCodes.Success;

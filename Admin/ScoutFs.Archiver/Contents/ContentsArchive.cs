@@ -1,5 +1,5 @@
 using System;
-using System.Buffers;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -19,16 +19,38 @@ internal sealed class ContentsArchive
 {
     private const ulong BlockBytes = 4096;
 
+    // A restore takes hours. It is requested again in case it has failed or expired.
+    private static readonly TimeSpan RestoreAgain = TimeSpan.FromMinutes(30);
+
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
     private readonly bool _readsBack;
+    private readonly ContainerStore _containers;
+    private readonly ContainerCache _cache;
+
+    // When the restore of a container was requested.
+    private readonly ConcurrentDictionary<string, long> _restores = new(StringComparer.Ordinal);
 
     /// <summary>Makes one.</summary>
     /// <param name="volume">Whose files.</param>
     /// <param name="store">Where to.</param>
     /// <param name="readsBack">Each copy is read once before it counts as one.</param>
-    public ContentsArchive(IArchiveVolume volume, IObjectStore store, bool readsBack) =>
+    public ContentsArchive(IArchiveVolume volume, IObjectStore store, bool readsBack)
+    {
         (_volume, _store, _readsBack) = (volume, store, readsBack);
+        _containers = new ContainerStore(store);
+        _cache = new ContainerCache(_containers);
+    }
+
+    /// <summary>The clock.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    // A check may use a container that this object has read before.
+    private bool CachesChecks { get; init; }
+
+    /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:
+    /// it does not see later damage.</summary>
+    public ContentsArchive ForOneRound() => new(_volume, _store, _readsBack) { Time = Time, CachesChecks = true };
 
     /// <summary>Copies a file, all of which is on the volume.</summary>
     /// <param name="fsid">The volume's number.</param>
@@ -63,31 +85,32 @@ internal sealed class ContentsArchive
         var pieces = new List<ContentsPiece>(places.Count);
         long expected = places.Sum(place => (long)place.Length);
         using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(ContentsPiece.MaxBytes, Math.Max(expected, 1)));
         ulong bytes = 0;
         try
         {
             await using var writer = _store.Create(key, expected);
-            foreach (var place in places)
-            {
-                var piece = buffer.AsMemory(0, (int)place.Length);
-                await _volume.ReadAsync(inode.Ino, version, place.Offset, piece, cancellationToken);
-                whole.AppendData(piece.Span);
-                pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, HashOf(piece.Span)));
-                await writer.WriteAsync(piece, cancellationToken);
-                bytes += place.Length;
-                copied?.Invoke(piece.Length);
-            }
-
+            await ReadAhead.RunAsync(
+                places,
+                (int)Math.Min(ContentsPiece.MaxBytes, expected),
+                (place, buffer, cancellation) => _volume.ReadAsync(
+                    inode.Ino, version, place.Offset, buffer[..(int)place.Length], cancellation),
+                async (place, buffer) =>
+                {
+                    var piece = buffer[..(int)place.Length];
+                    var hashing = Task.Run(() => Hash(piece.Span), CancellationToken.None);
+                    await Task.WhenAll(hashing, WritePieceAsync(piece));
+                    pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, await hashing));
+                    bytes += place.Length;
+                    copied?.Invoke(piece.Length);
+                },
+                cancellationToken);
             await writer.CompleteAsync(cancellationToken);
+
+            async Task WritePieceAsync(Memory<byte> piece) => await writer.WriteAsync(piece, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
             return null;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
         }
 
         var copy = new CopyRecord
@@ -101,9 +124,16 @@ internal sealed class ContentsArchive
         };
         if (copy.IsMapped)
             await WriteMapAsync(copy, pieces, cancellationToken);
-        if (_readsBack && await FindFaultAsync(copy, cancellationToken) is { } fault)
+        if (_readsBack && await FindFaultAsync(copy, pieces, cancellationToken) is { } fault)
             throw new StoreException($"{fault} It was written just now: the store is not to be trusted.");
         return copy;
+
+        // The checksum of an only piece is that of the whole.
+        string Hash(ReadOnlySpan<byte> piece)
+        {
+            whole.AppendData(piece);
+            return places.Count == 1 ? Convert.ToHexStringLower(whole.GetCurrentHash()) : ContentsPiece.HashOf(piece);
+        }
     }
 
     /// <summary>Replaces the bad copy of a file that is online.</summary>
@@ -128,16 +158,29 @@ internal sealed class ContentsArchive
 
     /// <summary>Compares a copy with what was noted of it.</summary>
     /// <returns>Null, or a sentence that says what is wrong.</returns>
-    public async Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
+    public Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken) =>
+        FindFaultAsync(copy, written: null, cancellationToken);
+
+    // The pieces that were just written vouch for the whole, so a read-back hashes the data only once.
+    private async Task<string?> FindFaultAsync(
+        CopyRecord copy, List<ContentsPiece>? written, CancellationToken cancellationToken)
     {
         try
         {
+            if (copy.IsMember)
+            {
+                _ = await (CachesChecks
+                    ? _cache.ReadAsync(copy, cancellationToken)
+                    : _containers.ReadMemberAsync(copy, cancellationToken));
+                return null;
+            }
+
             // Piece by piece, as a recall does: that checks the checksums of the map, too.
             var pieces = await ReadMapAsync(copy, cancellationToken);
-            await using var stream = await _store.OpenAsync(copy.Key, 0, null, cancellationToken);
-            return await IsIntactAsync(stream, copy, pieces, cancellationToken)
-                ? null
-                : $"{copy.Key} in {_store.Name} has other contents than were copied.";
+            if (written?.SequenceEqual(pieces) == false)
+                return $"{copy.MapKey} in {_store.Name} is damaged.";
+            await CompareAsync(copy, pieces, checksWhole: copy.IsMapped && written is null, cancellationToken);
+            return null;
         }
         catch (DamagedCopyException exception)
         {
@@ -160,15 +203,48 @@ internal sealed class ContentsArchive
     /// <summary>Requests the restore of a copy from a cold storage class.</summary>
     public async Task RequestRestoreAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
-        await _store.RequestRestoreAsync(copy.Key, cancellationToken);
-        if (copy.IsMapped)
-            await _store.RequestRestoreAsync(copy.MapKey, cancellationToken);
+        if (!copy.IsMember)
+        {
+            foreach (string key in copy.Keys)
+                await _store.RequestRestoreAsync(key, cancellationToken);
+            return;
+        }
+
+        foreach (var expired in _restores.Where(restore => Time.GetElapsedTime(restore.Value) > RestoreAgain))
+            _ = _restores.TryRemove(expired);
+        if (!_restores.TryAdd(copy.Key, Time.GetTimestamp()))
+            return;
+        try
+        {
+            var current = await _containers.FindCurrentAsync(copy.Key, cancellationToken);
+            await _store.RequestRestoreAsync(current?.Key ?? copy.Key, cancellationToken);
+        }
+        catch
+        {
+            _ = _restores.TryRemove(copy.Key, out _);
+            throw;
+        }
     }
 
     /// <summary>Whether a copy is there in its length: cheap, but no proof.</summary>
-    public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken) =>
-        await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
-        && (!copy.IsMapped || await _store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
+    public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (copy.IsMember)
+        {
+            return await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
+                && (found.Key != copy.Key || found.Bytes >= (long)(copy.Offset + copy.Bytes));
+        }
+
+        return await _store.FindLengthAsync(copy.Key, cancellationToken) == (long)copy.Bytes
+            && (!copy.IsMapped || await _store.FindLengthAsync(copy.MapKey, cancellationToken) is not null);
+    }
+
+    /// <summary>The objects that hold a copy now. They differ from <see cref="CopyRecord.Keys"/> after its container
+    /// was repacked.</summary>
+    public async Task<IReadOnlyList<string>> FindKeysAsync(CopyRecord copy, CancellationToken cancellationToken) =>
+        copy.IsMember && await _containers.FindCurrentAsync(copy.Key, cancellationToken) is { } found
+            ? (copy with { Key = found.Key }).Keys
+            : copy.Keys;
 
     /// <summary>The pieces of a copy, ascending.</summary>
     /// <exception cref="StoreException">Its map cannot be read.</exception>
@@ -207,6 +283,12 @@ internal sealed class ContentsArchive
         CopyRecord copy, ContentsPiece piece, Memory<byte> buffer, CancellationToken cancellationToken)
     {
         var contents = buffer[..(int)piece.Length];
+        if (copy.IsMember)
+        {
+            (await _cache.ReadAsync(copy, cancellationToken)).CopyTo(contents);
+            return;
+        }
+
         try
         {
             await using var stream = await _store.OpenAsync(
@@ -223,36 +305,38 @@ internal sealed class ContentsArchive
                 $"{copy.Key} in {_store.Name} cannot be read: {exception.Message}", inner: exception);
         }
 
-        if (HashOf(contents.Span) != piece.Sha256)
-            throw new DamagedCopyException($"{copy.Key} in {_store.Name} has other contents than were copied.");
+        if (ContentsPiece.HashOf(contents.Span) != piece.Sha256)
+            throw Differs(copy);
     }
 
-    private static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+    private DamagedCopyException Differs(CopyRecord copy) =>
+        new($"{copy.Key} in {_store.Name} has other contents than were copied.");
 
-    private static async Task<bool> IsIntactAsync(
-        Stream stream, CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, CancellationToken cancellationToken)
+    private async Task CompareAsync(
+        CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, bool checksWhole, CancellationToken cancellationToken)
     {
+        if (pieces.Any(piece => piece.Length > ContentsPiece.MaxBytes))
+            throw Differs(copy);
+        await using var stream = await _store.OpenAsync(copy.Key, 0, null, cancellationToken);
         using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Clamp(copy.Bytes, 1, ContentsPiece.MaxBytes));
-        try
-        {
-            foreach (var piece in pieces)
+        await ReadAhead.RunAsync(
+            pieces,
+            (int)Math.Min(Math.Max(copy.Bytes, copy.Size), ContentsPiece.MaxBytes),
+            async (piece, buffer, cancellation) =>
             {
-                var bytes = buffer.AsMemory(0, (int)Math.Min(piece.Length, (ulong)buffer.Length));
-                int count = await stream.ReadAtLeastAsync(
-                    bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
-                if (count < bytes.Length || (copy.IsMapped && HashOf(bytes.Span) != piece.Sha256))
-                    return false;
-                whole.AppendData(bytes.Span);
-            }
-
-            return await stream.ReadAsync(buffer.AsMemory(0, 1), cancellationToken) == 0
-                && Convert.ToHexStringLower(whole.GetHashAndReset()) == copy.Sha256;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+                var bytes = buffer[..(int)piece.Length];
+                if (await stream.ReadAtLeastAsync(bytes, bytes.Length, false, cancellation) < bytes.Length)
+                    throw Differs(copy);
+                if (checksWhole)
+                    whole.AppendData(bytes.Span);
+            },
+            (piece, buffer) => ContentsPiece.HashOf(buffer.Span[..(int)piece.Length]) == piece.Sha256
+                ? Task.CompletedTask
+                : throw Differs(copy),
+            cancellationToken);
+        if (await stream.ReadAsync(new byte[1], cancellationToken) > 0
+            || (checksWhole && Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256))
+            throw Differs(copy);
     }
 
     // Parts that have contents, cut at multiples of the greatest piece.

@@ -1,4 +1,6 @@
+using System;
 using System.Globalization;
+using System.Security.Cryptography;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -14,6 +16,9 @@ internal readonly record struct ContentsPiece(ulong Offset, ulong Length, ulong 
 
     /// <summary>First byte of the file behind it.</summary>
     public ulong End => Offset + Length;
+
+    /// <summary>The checksum of some bytes, as pieces and copies have it.</summary>
+    public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
 
     /// <summary>A line of a map.</summary>
     public string ToLine() => string.Create(CultureInfo.InvariantCulture, $"{Offset} {Length} {Sha256}");

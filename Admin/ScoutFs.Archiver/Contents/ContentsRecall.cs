@@ -1,5 +1,4 @@
 using System;
-using System.Buffers;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -19,6 +18,9 @@ internal sealed class ContentsRecall
     // A file that is written to all the time gets another version each time; then programs wait for themselves.
     private const int MaxTries = 100;
     private const ulong BlockBytes = 4096;
+
+    // Described together. Files of one container are usually neighbours in a tree.
+    private const int FilesOfBatch = 4000;
 
     private readonly IArchiveVolume _volume;
     private readonly ContentsArchive _archive;
@@ -79,6 +81,102 @@ internal sealed class ContentsRecall
         }
     }
 
+    /// <summary>Brings back whole files, a container at a time. One that fails does not stop the others.</summary>
+    /// <param name="inos">The files; those of a directory should be next to each other.</param>
+    /// <param name="countParallel">Containers and separate objects at a time.</param>
+    /// <param name="done">Called once for each file, on any thread.</param>
+    /// <param name="cancellationToken">Ends it; what was brought back stays.</param>
+    /// <exception cref="VolumeCallException">The mount has ended.</exception>
+    public async Task RecallManyAsync(
+        IEnumerable<ulong> inos, int countParallel, Action<RecallOutcome> done, CancellationToken cancellationToken)
+    {
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = countParallel,
+            CancellationToken = cancellationToken,
+        };
+        foreach (ulong[] batch in inos.Distinct().Chunk(FilesOfBatch))
+        {
+            // A file that is refused here fails again by itself, and is reported then.
+            var files = await _volume.DescribeEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
+            var online = files.Where(file => file.Inode.OfflineBlocks == 0).Select(file => file.Inode.Ino).ToList();
+            online.ForEach(ino => done(new RecallOutcome(ino, 0, null)));
+            var members = files.Where(file => file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) is { IsMember: true })
+                .ToList();
+            var others = batch.Except(online).Except(members.Select(file => file.Inode.Ino));
+            var jobs = members.GroupBy(file => OfflineCopy.Of(file)!.Key)
+                .Select(Func<CancellationToken, Task> (group) => end => RecallMembersAsync([.. group], done, end))
+                .Concat(others.Select(Func<CancellationToken, Task> (ino) => async end =>
+                    done(await TryRecallAsync(ino, end))));
+            await Parallel.ForEachAsync(jobs, options, async (job, end) => await job(end));
+        }
+    }
+
+    private async Task<RecallOutcome> TryRecallAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return new RecallOutcome(ino, await RecallAsync(ino, 0, long.MaxValue, cancellationToken), null);
+        }
+        catch (Exception exception) when (exception is StoreException or DamagedCopyException
+            or VolumeCallException { Fault: not VolumeFault.Lost })
+        {
+            return new RecallOutcome(ino, 0, exception);
+        }
+    }
+
+    // Files that are wholly offline are staged together. Whatever is unusual takes the way of a single file.
+    private async Task RecallMembersAsync(
+        List<InodeDescription> files, Action<RecallOutcome> done, CancellationToken cancellationToken)
+    {
+        var stages = new List<(InodeState Inode, ReadOnlyMemory<byte> Data)>();
+        Exception? ofContainer = null;
+        foreach (var file in files)
+        {
+            var (inode, copy) = (file.Inode, OfflineCopy.Of(file)!);
+            if (ofContainer is not null)
+            {
+                done(new RecallOutcome(inode.Ino, 0, ofContainer));
+            }
+            else if (IsAllOffline(inode) && inode.Size == copy.Size && await TryReadAsync(copy) is { } data)
+            {
+                stages.Add((inode, data));
+            }
+            else
+            {
+                var outcome = await TryRecallAsync(inode.Ino, cancellationToken);
+                ofContainer = outcome.Failure as StoreException;
+                done(outcome);
+            }
+        }
+
+        var failures = await _volume.StageFilesAsync(stages, cancellationToken);
+        foreach (var (inode, _) in stages)
+        {
+            done(failures.ContainsKey(inode.Ino)
+                ? await TryRecallAsync(inode.Ino, cancellationToken)
+                : new RecallOutcome(inode.Ino, inode.Size, null));
+        }
+
+        async Task<byte[]?> TryReadAsync(CopyRecord copy)
+        {
+            try
+            {
+                byte[] data = new byte[copy.Size];
+                var pieces = await _archive.ReadMapAsync(copy, cancellationToken);
+                await _archive.ReadPieceAsync(copy, pieces[0], data, cancellationToken);
+                return data;
+            }
+            catch (Exception exception) when (exception is StoreException or DamagedCopyException)
+            {
+                return null;
+            }
+        }
+    }
+
+    private static bool IsAllOffline(InodeState inode) =>
+        inode.OnlineBlocks == 0 && inode.OfflineBlocks == RoundUp(inode.Size) / BlockBytes;
+
     private async Task<IReadOnlyList<FileExtent>> ListMissingAsync(
         InodeState inode, ulong offset, ulong length, CancellationToken cancellationToken)
     {
@@ -87,7 +185,7 @@ internal sealed class ContentsRecall
             return [];
 
         // All of a small file, as most are.
-        if (inode.OnlineBlocks == 0 && inode.OfflineBlocks == (inode.Size + BlockBytes - 1) / BlockBytes)
+        if (IsAllOffline(inode))
             return [new FileExtent(offset, end - offset, true)];
         var extents = await _volume.ListExtentsAsync(inode.Ino, offset, end - offset, cancellationToken);
         return
@@ -106,62 +204,57 @@ internal sealed class ContentsRecall
     {
         var pieces = await _archive.ReadMapAsync(copy, cancellationToken);
         int next = FirstBehind(pieces, missing[0].Offset);
-        ulong staged = 0;
         int room = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
-        byte[] window = ArrayPool<byte>.Shared.Rent(room);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(room);
-        try
-        {
-            // Window by window: each is put together from its pieces, and between them are zeros.
-            var (start, end) = (0UL, 0UL);
-            foreach (var extent in missing)
-            {
-                for (ulong at = extent.Offset; at < extent.End;)
-                {
-                    if (at >= end)
-                    {
-                        start = at / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
-                        end = start + ContentsPiece.MaxBytes;
-                        await FillAsync(start, end);
-                    }
 
-                    ulong stop = Math.Min(extent.End, end);
-                    await _volume.StageAsync(
-                        inode.Ino,
-                        inode.DataVersion,
-                        at,
-                        window.AsMemory((int)(at - start), (int)(stop - at)),
-                        cancellationToken);
-                    staged += stop - at;
-                    at = stop;
-                }
-            }
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(window);
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        // Window by window: each is put together from its pieces, and between them are zeros.
+        var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset)).ToList();
+        await ReadAhead.RunAsync(windows, room, FillAsync, StageWindowAsync, cancellationToken);
+        return (ulong)missing.Sum(extent => (long)extent.Length);
 
-        return staged;
-
-        async Task FillAsync(ulong start, ulong end)
+        async Task FillAsync(IGrouping<ulong, FileExtent> parts, Memory<byte> window, CancellationToken cancellation)
         {
-            window.AsSpan(0, (int)Math.Min((ulong)window.Length, end - start)).Clear();
-            while (next < pieces.Count && pieces[next].Offset < end)
+            int filled = 0;
+            while (next < pieces.Count && pieces[next].Offset < parts.Key + ContentsPiece.MaxBytes)
             {
                 var piece = pieces[next++];
-                if (piece.End <= start)
+                if (piece.End <= parts.Key)
                     continue;
-                await _archive.ReadPieceAsync(copy, piece, buffer, cancellationToken);
-                buffer.AsSpan(0, (int)piece.Length).CopyTo(window.AsSpan((int)(piece.Offset - start)));
+                if (piece.Offset < parts.Key || piece.End > parts.Key + (ulong)room)
+                    throw new DamagedCopyException($"{copy.MapKey} is damaged.");
+                int start = (int)(piece.Offset - parts.Key);
+                window.Span[filled..start].Clear();
+                await _archive.ReadPieceAsync(copy, piece, window[start..], cancellation);
+                filled = start + (int)piece.Length;
+            }
+
+            window.Span[filled..room].Clear();
+        }
+
+        async Task StageWindowAsync(IGrouping<ulong, FileExtent> parts, Memory<byte> window)
+        {
+            foreach (var part in parts)
+            {
+                var data = window.Slice((int)(part.Offset - parts.Key), (int)part.Length);
+                await _volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
             }
         }
     }
 
+    private static IEnumerable<FileExtent> CutAtWindows(FileExtent extent)
+    {
+        for (ulong at = extent.Offset; at < extent.End;)
+        {
+            ulong stop = Math.Min(extent.End, WindowOf(at) + ContentsPiece.MaxBytes);
+            yield return extent with { Offset = at, Length = stop - at };
+            at = stop;
+        }
+    }
+
+    private static ulong WindowOf(ulong offset) => offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
+
     private static int FirstBehind(IReadOnlyList<ContentsPiece> pieces, ulong offset)
     {
-        ulong window = offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
+        ulong window = WindowOf(offset);
         int index = 0;
         while (index < pieces.Count && pieces[index].End <= window)
             index++;

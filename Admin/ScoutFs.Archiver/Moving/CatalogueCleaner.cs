@@ -36,14 +36,16 @@ internal sealed class CatalogueCleaner
 
     // Parts with unreadable records. They are never deleted: the fault may be in the reading.
     private readonly Dictionary<string, string> _damaged = new(StringComparer.Ordinal);
+    private IReadOnlyList<string> _damagedContainers = [];
 
     /// <summary>Makes one.</summary>
     public CatalogueCleaner(IArchiveVolume volume, IObjectStore store, CleanSettings settings, TimeProvider time) =>
         (_volume, _store, _settings, _time) = (volume, store, settings, time);
 
-    /// <summary>A message for each damaged part that was met.</summary>
+    /// <summary>A message for each damaged part or container index that was met.</summary>
     public IEnumerable<string> Damage =>
-        _damaged.Values.Select(message => $"{message} Run \"scoutfs-archiver verify\", then delete that part.");
+        _damaged.Values.Select(message => $"{message} Run \"scoutfs-archiver verify\", then delete that part.")
+            .Concat(_damagedContainers);
 
     /// <summary>Merges small parts, so that there are never many. Nothing is forgotten.</summary>
     /// <returns>Parts that became one.</returns>
@@ -92,6 +94,8 @@ internal sealed class CatalogueCleaner
         long since = now - (long)_settings.Keep.TotalSeconds;
         bool isShared = await VolumeRecord.HasHeirsAsync(_store, fsid, cancellationToken);
         var dropped = new List<(ulong Ino, CopyRecord Copy)>();
+        var containers = new ContainerCleaner(_volume, fsid, since, _time) { IsDry = isDry };
+        _damagedContainers = containers.Damage;
         var group = (Number: ulong.MaxValue, Inodes: (IReadOnlyCollection<ulong>)[]);
         string whole = ArchiveKeys.NewSegment(fsid, WholeLevel, _time.GetUtcNow());
         long count = 0;
@@ -117,6 +121,7 @@ internal sealed class CatalogueCleaner
                 }
 
                 var history = InodeHistory.Of(all, since);
+                containers.See(all, history.Kept);
                 foreach (var copy in history.Dropped)
                 {
                     if (!isShared && ArchiveKeys.FsidOf(copy.Key) == fsid && !await IsNeededAsync(last.Ino, copy))
@@ -133,7 +138,11 @@ internal sealed class CatalogueCleaner
             result.CountForgotten = dropped.Count;
             result.BytesForgotten = dropped.Sum(file => (long)file.Copy.Bytes);
             if (writer is null)
+            {
+                await containers.CleanAsync(_store, result, cancellationToken);
                 return result;
+            }
+
             await writer.CompleteAsync(cancellationToken);
         }
         finally
@@ -153,6 +162,7 @@ internal sealed class CatalogueCleaner
                 await _store.DeleteAsync(copy.MapKey, cancellationToken);
         }
 
+        await containers.CleanAsync(_store, result, cancellationToken);
         await _store.DropUnfinishedAsync(_time.GetUtcNow().UtcDateTime - Unfinished, cancellationToken);
         return result;
 

@@ -22,8 +22,12 @@ namespace ScoutFs.Archiver.Moving;
 /// </remarks>
 internal sealed class ChangeArchiver
 {
-    /// <summary>Inodes that are dealt with together: what a crash makes a mover do again.</summary>
+    /// <summary>Files with objects of their own that are recorded together: what a crash makes a mover copy
+    /// again.</summary>
     public const int BatchInodes = 200;
+
+    // Changes that are read together. Their small files share containers and one part of the catalogue.
+    private const int BatchChanges = 2000;
 
     // How old the place of such a directory in the catalogue may become.
     private static readonly TimeSpan DirectoriesAgain = TimeSpan.FromHours(1);
@@ -32,6 +36,7 @@ internal sealed class ChangeArchiver
     private readonly IObjectStore _store;
     private readonly ArchiveSettings _settings;
     private readonly ContentsArchive _contents;
+    private readonly ContainerPacker _packer;
     private readonly ContentsRecall _recall;
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
@@ -60,6 +65,7 @@ internal sealed class ChangeArchiver
         _store = store;
         _settings = settings;
         _contents = contents;
+        _packer = new ContainerPacker(volume, store, settings, time);
         _recall = new ContentsRecall(volume, contents);
         _report = report;
         _time = time;
@@ -79,7 +85,7 @@ internal sealed class ChangeArchiver
         if (first > lastSeq)
             return 0;
         int count = 0;
-        var batch = new List<ChangedInode>(BatchInodes);
+        var batch = new List<ChangedInode>(BatchChanges);
         await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
         {
             _report.See(1);
@@ -87,7 +93,7 @@ internal sealed class ChangeArchiver
                 continue;
 
             // A position is a whole seq, so the last one of a batch may come again.
-            if (batch.Count >= BatchInodes)
+            if (batch.Count >= BatchChanges)
                 await FinishAsync(change.Seq - 1);
             batch.Add(change);
         }
@@ -120,7 +126,7 @@ internal sealed class ChangeArchiver
         CancellationToken cancellationToken)
     {
         var busy = new BusyBatch(mark, []);
-        foreach (var batch in changes.Chunk(BatchInodes))
+        foreach (var batch in changes.Chunk(BatchChanges))
             _ = await ArchiveBatchAsync(fsid, positions, [.. batch], busy, cancellationToken);
         return busy.Copied;
     }
@@ -222,14 +228,6 @@ internal sealed class ChangeArchiver
     {
         if (batch.Count == 0)
             return 0;
-        var latch = new Lock();
-        var records = new List<InodeRecord>(batch.Count);
-        var tags = new List<TagChange>(batch.Count);
-        var options = new ParallelOptions
-        {
-            MaxDegreeOfParallelism = _settings.CountParallel,
-            CancellationToken = cancellation,
-        };
 
         // One that changes while the list is read may be in it twice.
         var seqs = new Dictionary<ulong, ulong>(batch.Count);
@@ -238,8 +236,69 @@ internal sealed class ChangeArchiver
         var files = await _volume.DescribeEachAsync(seqs.Keys, FailAsync, cancellation);
 
         // A later change has a place of its own. Two records of one seq could not be told apart.
-        var unchanged = files.Where(file => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino]);
-        await Parallel.ForEachAsync(unchanged, options, async (file, cancellationToken) =>
+        var unchanged = files.Where(file => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino]).ToList();
+        var packed = await PackAsync(fsid, unchanged, cancellation);
+
+        // All members of a container are in the first group, and so in one part: cleaning relies on that.
+        var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
+        var groups = isSlow[true].Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
+        groups[0] = [.. isSlow[false], .. groups[0]];
+        ulong durableAt = 0;
+        foreach (var group in groups)
+            durableAt = Math.Max(durableAt, await ArchiveGroupAsync(fsid, group, packed, busy, FailAsync, cancellation));
+        return durableAt;
+
+        // One file does not keep the others waiting.
+        async Task FailAsync(ulong ino, Exception exception)
+        {
+            positions.Fail(ino, seqs[ino]);
+            await ReportAsync(ino, exception, cancellation);
+        }
+    }
+
+    private static bool NeedsCopy(InodeDescription file) =>
+        FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false).Step
+            is FileStep.Copy or FileStep.RecallAndCopy;
+
+    // What is left out here is copied by itself, which also reports why it fails.
+    private async Task<IReadOnlyDictionary<ulong, CopyRecord>> PackAsync(
+        ulong fsid, IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var small = new List<InodeDescription>();
+        foreach (var file in files.Where(file => _packer.Takes(file.Inode)))
+        {
+            try
+            {
+                if ((await _excluded.PlanAsync(_volume, file, cancellationToken)).Step == FileStep.Copy)
+                    small.Add(file);
+            }
+            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+            {
+                // It is left out.
+            }
+        }
+
+        return await _packer.PackAsync(fsid, small, cancellationToken);
+    }
+
+    // Returns the seq with which its tags are durable.
+    private async Task<ulong> ArchiveGroupAsync(
+        ulong fsid,
+        InodeDescription[] files,
+        IReadOnlyDictionary<ulong, CopyRecord> packed,
+        BusyBatch? busy,
+        Func<ulong, Exception, Task> fail,
+        CancellationToken cancellation)
+    {
+        var latch = new Lock();
+        var records = new List<InodeRecord>(files.Length);
+        var tags = new List<TagChange>(files.Length);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = _settings.CountParallel,
+            CancellationToken = cancellation,
+        };
+        await Parallel.ForEachAsync(files, options, async (file, cancellationToken) =>
         {
             try
             {
@@ -260,13 +319,13 @@ internal sealed class ChangeArchiver
             catch (Exception exception) when (exception is DamagedCopyException
                 or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsMissing: true })
             {
-                await FailAsync(file.Inode.Ino, exception);
+                await fail(file.Inode.Ino, exception);
             }
             catch (StoreException exception)
             {
                 // A store that takes nothing ends the batch. One that refuses this object fails only its file.
                 await _store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
-                await FailAsync(file.Inode.Ino, exception);
+                await fail(file.Inode.Ino, exception);
             }
         });
         if (busy is not null && records.Count > 0)
@@ -281,7 +340,7 @@ internal sealed class ChangeArchiver
             if (exception.Fault == VolumeFault.Lost)
                 throw exception;
             if (exception.Fault == VolumeFault.Refused)
-                await FailAsync(ino, exception);
+                await fail(ino, exception);
         }
 
         // Its seq is that of the transaction which is open after all tags were written.
@@ -291,21 +350,15 @@ internal sealed class ChangeArchiver
         async Task<(InodeRecord? Record, TagChange? Tag)?> AttemptTwiceAsync(
             InodeDescription file, CancellationToken cancellationToken)
         {
+            var member = packed.GetValueOrDefault(file.Inode.Ino);
             try
             {
-                return await ArchiveInodeAsync(fsid, file, busy, cancellationToken);
+                return await ArchiveInodeAsync(fsid, file, member, busy, cancellationToken);
             }
             catch (StoreException exception) when (!exception.IsMissing && !exception.IsCold)
             {
-                return await ArchiveInodeAsync(fsid, file, busy, cancellationToken);
+                return await ArchiveInodeAsync(fsid, file, member, busy, cancellationToken);
             }
-        }
-
-        // One file does not keep the others waiting.
-        async Task FailAsync(ulong ino, Exception exception)
-        {
-            positions.Fail(ino, seqs[ino]);
-            await ReportAsync(ino, exception, cancellation);
         }
     }
 
@@ -351,12 +404,14 @@ internal sealed class ChangeArchiver
     private static bool IsDirectory(uint mode) => new InodeState { Ino = 0, Mode = mode }.IsDirectory;
 
     private async Task<(InodeRecord? Record, TagChange? Tag)?> ArchiveInodeAsync(
-        ulong fsid, InodeDescription file, BusyBatch? busy, CancellationToken cancellationToken)
+        ulong fsid, InodeDescription file, CopyRecord? member, BusyBatch? busy, CancellationToken cancellationToken)
     {
         var inode = file.Inode;
         ulong ino = inode.Ino;
         var old = InodeRecords.TagOf(file);
-        var plan = await _excluded.PlanAsync(_volume, file, cancellationToken);
+        var plan = member is null
+            ? await _excluded.PlanAsync(_volume, file, cancellationToken)
+            : FilePlan.ForArchiving(inode, old, isExcluded: false);
 
         // A rebuild or "scoutfs release" can leave a pinned file offline.
         if (plan.Step == FileStep.Record && file.IsPinned && inode.OfflineBlocks > 0)
@@ -385,7 +440,8 @@ internal sealed class ChangeArchiver
         switch (plan.Step)
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
-                copy = await _contents.CopyAsync(fsid, inode, _report.Copy, cancellationToken);
+                _report.Copy((int)(member?.Bytes ?? 0));
+                copy = member ?? await _contents.CopyAsync(fsid, inode, _report.Copy, cancellationToken);
                 isMixed = copy is null;
                 if (isMixed && busy is not null)
                     copy = await _contents.CopyBusyAsync(fsid, inode, _report.Copy, cancellationToken);

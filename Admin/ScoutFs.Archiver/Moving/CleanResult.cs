@@ -14,4 +14,7 @@ internal sealed record CleanResult
 
     /// <summary>Their bytes.</summary>
     public long BytesForgotten { get; set; }
+
+    /// <summary>Containers that were rewritten without their dead members.</summary>
+    public long CountRepacked { get; set; }
 }

@@ -12,6 +12,9 @@ namespace ScoutFs.Archiver.Settings;
 internal sealed record ArchiveSettings(
     TimeSpan Quiet, IReadOnlyList<string> Exclude, int CountParallel, bool ReadsBack)
 {
+    /// <summary>Files up to this length are stored in containers, if the archive has format 2; 0: none.</summary>
+    public ulong SmallFileSize { get; init; }
+
     /// <summary>As configured; zero: the default.</summary>
     public TimeSpan ConfiguredMaxDelay { get; init; }
 

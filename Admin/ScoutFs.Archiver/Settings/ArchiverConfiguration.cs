@@ -90,6 +90,9 @@ internal static class ArchiverConfiguration
                 throw reader.Refusal("archive:exclude", $"the pattern \"{pattern}\" can match no file: {fault}");
         }
 
+        if (CliNumbers.TryParseSize(reader.Text("archive:smallFileSize"), out ulong small) is not null
+            || small > 4 << 20)
+            throw reader.Refusal("archive:smallFileSize", "it must be a size from 0 to 4M, such as 512K");
         return new ArchiveSettings(
             TimeSpan.FromSeconds(quiet),
             patterns,
@@ -97,6 +100,7 @@ internal static class ArchiverConfiguration
             reader.Choice("archive:readBack", ("true", true), ("false", false)))
         {
             ConfiguredMaxDelay = TimeSpan.FromSeconds(maxDelay),
+            SmallFileSize = small,
         };
     }
 

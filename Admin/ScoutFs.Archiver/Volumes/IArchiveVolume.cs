@@ -116,6 +116,16 @@ internal interface IArchiveVolume : IDisposable
     /// has another one before or after.</exception>
     Task ReadAsync(ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
+    /// <summary>All data of small files that are online, by inode number. Those that have another version now, or
+    /// cannot be read, are left out.</summary>
+    Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
+        IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken);
+
+    /// <summary>Brings back all data of small files.</summary>
+    /// <returns>Why it failed for some, by inode number.</returns>
+    Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
+        IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files, CancellationToken cancellationToken);
+
     /// <summary>Frees all blocks of files, in one call: for each first the note as <see cref="SetReleasedAsync"/> makes
     /// it, then the release, then the file leaves the release index. What fails ends the work on its file.</summary>
     /// <returns>Why it failed for some, by inode number.</returns>

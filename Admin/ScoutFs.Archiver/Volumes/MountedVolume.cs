@@ -5,6 +5,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -18,6 +19,10 @@ namespace ScoutFs.Archiver.Volumes;
 internal sealed class MountedVolume : IArchiveVolume
 {
     private const long BlockBytes = 4096;
+
+    // Limits of the batch calls of archive.proto.
+    private const int MaxPieceBytes = 1 << 20;
+    private const int MaxChangesBytes = 2 << 20;
 
     private readonly ScoutFsVolume _anyMount;
 
@@ -139,7 +144,7 @@ internal sealed class MountedVolume : IArchiveVolume
     {
         var found = new List<InodeDescription>(inos.Count);
         var changed = new List<ulong>();
-        await foreach (var file in ListAsync(_volume.GlanceAtFilesAsync(inos, cancellationToken), cancellationToken))
+        foreach (var file in await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken)))
         {
             // A glance is enough for a version that has a copy: it was told before.
             var seen = ToDescription(file);
@@ -149,9 +154,7 @@ internal sealed class MountedVolume : IArchiveVolume
                 changed.Add(seen.Inode.Ino);
         }
 
-        if (changed.Count == 0)
-            return found;
-        await foreach (var file in ListAsync(_volume.DescribeFilesAsync(changed, cancellationToken), cancellationToken))
+        foreach (var file in await InParallelAsync(changed, few => _volume.DescribeFilesAsync(few, cancellationToken)))
             found.Add(ToDescription(file));
         return found;
     }
@@ -364,6 +367,63 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
+    public async Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
+        IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken)
+    {
+        var versions = files.Select(file => new FileVersion(file.Ino, file.DataVersion));
+        var read = await InParallelAsync(versions, some => _volume.ReadFilesAsync(some, cancellationToken));
+        var found = read.ToDictionary(file => file.Version.Ino, file => file.Data);
+
+        // Those above 1 MiB, and all if the node is older.
+        foreach (var file in files.Where(file => !found.TryGetValue(file.Ino, out var data)
+            || (ulong)data.Length != file.Size))
+        {
+            try
+            {
+                byte[] data = new byte[file.Size];
+                await ReadAsync(file.Ino, file.DataVersion, 0, data, cancellationToken);
+                found[file.Ino] = data;
+            }
+            catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+            {
+                _ = found.Remove(file.Ino);
+            }
+        }
+
+        return found;
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
+        IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files, CancellationToken cancellationToken)
+    {
+        var failures = new Dictionary<ulong, VolumeCallException>();
+        var edits = new List<(ulong, FileEdit)>();
+        int bytes = 0;
+        foreach (var (inode, data) in files)
+        {
+            for (int at = 0; at < data.Length; at += MaxPieceBytes)
+            {
+                var piece = data[at..Math.Min(data.Length, at + MaxPieceBytes)];
+                edits.Add((inode.Ino, FileEdit.Stage(new FileVersion(inode.Ino, inode.DataVersion), at, piece.Span)));
+                bytes += piece.Length;
+                if (bytes >= MaxChangesBytes)
+                    await SendAsync();
+            }
+        }
+
+        await SendAsync();
+        return failures;
+
+        async Task SendAsync()
+        {
+            foreach (var (ino, failure) in await ChangeAsync(edits, cancellationToken))
+                failures[ino] = failure;
+            (edits, bytes) = ([], 0);
+        }
+    }
+
+    /// <inheritdoc/>
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken)
     {
@@ -386,7 +446,8 @@ internal sealed class MountedVolume : IArchiveVolume
     public async Task StageAsync(
         ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken)
     {
-        using var stream = new MemoryStream(contents.ToArray(), writable: false);
+        var array = MemoryMarshal.TryGetArray(contents, out var segment) ? segment : contents.ToArray();
+        using var stream = new MemoryStream(array.Array!, array.Offset, array.Count, writable: false);
         _ = await RunAsync(_volume.StageAsync(
             new FileVersion(ino, version), stream, (long)offset, cancellationToken: cancellationToken));
     }
@@ -565,6 +626,18 @@ internal sealed class MountedVolume : IArchiveVolume
         {
             throw Failure(exception);
         }
+    }
+
+    // The node serves the files of one call in turn, and waits for the kernel or the device for each.
+    private static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
+        IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
+    {
+        const int CountCalls = 4;
+        const int MinFiles = 32;
+        var all = files.ToList();
+        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CountCalls) + 1))
+            .Select(some => RunAsync(call(some).ToListAsync().AsTask()));
+        return (await Task.WhenAll(calls)).SelectMany(results => results);
     }
 
     private static async IAsyncEnumerable<T> ListAsync<T>(

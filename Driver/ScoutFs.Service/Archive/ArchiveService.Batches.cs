@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -41,6 +42,36 @@ internal sealed partial class ArchiveService
                     continue;
                 await responseStream.WriteAsync(piece, volume.Cancelled);
                 (piece, bytes) = (new DescriptionsPiece(), 0);
+            }
+
+            await responseStream.WriteAsync(piece, volume.Cancelled);
+        });
+
+    /// <inheritdoc/>
+    public override Task ReadFiles(
+        ReadFilesRequest request, IServerStreamWriter<FilesPiece> responseStream, ServerCallContext context) =>
+        ListAsync(context, async volume =>
+        {
+            var buffer = BufferFor(ContentsPieceBytes);
+            var piece = new FilesPiece();
+            int bytes = 0;
+            foreach (var file in request.Files)
+            {
+                try
+                {
+                    int length = await volume.UseAsync(file.Ino, _ => ReadSmallFileAsync(volume, file, buffer));
+                    piece.Files.Add(new VersionedFile(file) { Contents = ByteString.CopyFrom(buffer.Span[..length]) });
+                    bytes += length;
+                }
+                catch (RpcException exception) when (exception.StatusCode != StatusCode.Cancelled)
+                {
+                    // ReadContents tells the caller why.
+                }
+
+                if (bytes < DescriptionsBytes)
+                    continue;
+                await responseStream.WriteAsync(piece, volume.Cancelled);
+                (piece, bytes) = (new FilesPiece(), 0);
             }
 
             await responseStream.WriteAsync(piece, volume.Cancelled);
@@ -98,6 +129,22 @@ internal sealed partial class ArchiveService
         }
 
         return file;
+    }
+
+    // The steps of ReadContents. Returns the length of the file.
+    private static async Task<int> ReadSmallFileAsync(MountedVolume volume, VersionedFile file, Memory<byte> buffer)
+    {
+        var request = new ReadRequest { DataVersion = file.DataVersion };
+        var before = await volume.Fs.ClaimAsync(file.Ino, volume.Cancelled);
+        ulong size = RequireVersion(before.Error, before.Item, request);
+        ArchiveFailure.Require(size <= (ulong)buffer.Length ? FsError.None : FsError.FileTooLarge);
+        var (error, read) = await volume.Fs.ReadAsync(
+            file.Ino, 0, buffer[..(int)size], waitsForStaging: false, volume.Cancelled);
+        ArchiveFailure.Require(error);
+        var after = await volume.Files.ClaimAsync(file.Ino, volume.Cancelled);
+        bool isWhole = RequireVersion(after.Error, after.Item, request) == (ulong)read;
+        ArchiveFailure.Require(isWhole ? FsError.None : FsError.Stale);
+        return read;
     }
 
     private static ulong InoOf(FileChange change) => change.ChangeCase switch

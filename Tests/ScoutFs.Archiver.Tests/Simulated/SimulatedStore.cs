@@ -23,6 +23,12 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Decides by its key whether a complete object is stored. It may throw.</summary>
     public Func<string, bool> Accepts { get; set; } = _ => true;
 
+    /// <summary>Called with the key of each object that is opened. It may throw.</summary>
+    public Action<string> Opening { get; set; } = _ => { };
+
+    /// <summary>Keys whose restore was requested, once for each request.</summary>
+    public List<string> Restores { get; } = [];
+
     public bool DeniesDeleting { get; set; }
 
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
@@ -34,10 +40,11 @@ internal sealed class SimulatedStore : IObjectStore
         lock (_latch)
         {
             Count();
+            Opening(key);
             if (!_objects.TryGetValue(key, out byte[]? bytes))
                 throw new StoreException($"There is no {key}.", isMissing: true);
             int end = length is { } limit ? (int)Math.Min(offset + limit, bytes.Length) : bytes.Length;
-            return Task.FromResult<Stream>(new MemoryStream(bytes[(int)offset..end], writable: false));
+            return Task.FromResult<Stream>(new MemoryStream(bytes[Math.Min((int)offset, end)..end], writable: false));
         }
     }
 
@@ -81,7 +88,12 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task RequireAvailableAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
+    {
+        lock (_latch)
+            Restores.Add(key);
+        return Task.CompletedTask;
+    }
 
     public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -481,6 +481,27 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
+    public Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
+        IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken)
+    {
+        var read = new Dictionary<ulong, ReadOnlyMemory<byte>>();
+        _ = Try(files, file => file.Ino, file =>
+        {
+            byte[] data = new byte[file.Size];
+            _ = ReadAsync(file.Ino, file.DataVersion, 0, data, cancellationToken);
+            read[file.Ino] = data;
+        });
+        return Task.FromResult<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>>(read);
+    }
+
+    public Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
+        IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files,
+        CancellationToken cancellationToken) =>
+        Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(
+            files,
+            file => file.Inode.Ino,
+            file => _ = StageAsync(file.Inode.Ino, file.Inode.DataVersion, 0, file.Data, cancellationToken)));
+
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(files, file => file.Inode.Ino, file =>

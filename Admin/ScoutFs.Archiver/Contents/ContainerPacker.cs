@@ -1,0 +1,164 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Volume.Offline;
+
+namespace ScoutFs.Archiver.Contents;
+
+/// <summary>Copies small files into containers. Thread-safe.</summary>
+internal sealed class ContainerPacker(
+    IArchiveVolume volume, IObjectStore store, ArchiveSettings settings, TimeProvider time)
+{
+    // A single file is cheaper as an object of its own: that needs no index.
+    private const int MinMembers = 2;
+    private const int MaxNameBytes = 4000;
+    private const ulong BlockBytes = 4096;
+
+    private readonly ContainerStore _containers = new(store);
+
+    /// <summary>Whether a file is small, online and without holes. Holes need the map of a separate object.</summary>
+    public bool Takes(InodeState inode) => inode.Size > 0 && inode.Size <= settings.SmallFileSize
+        && inode.OfflineBlocks == 0 && inode.OnlineBlocks * BlockBytes >= inode.Size;
+
+    /// <summary>Copies files that it <see cref="Takes"/>. The copies are durable after the store's next
+    /// flush.</summary>
+    /// <returns>The copies by inode number; none in an archive of format 1. Files that have changed or cannot be read
+    /// are left out, and so are those of a container that the store refuses while it accepts other objects.</returns>
+    public async Task<IReadOnlyDictionary<ulong, CopyRecord>> PackAsync(
+        ulong fsid, IReadOnlyCollection<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var copies = new ConcurrentDictionary<ulong, CopyRecord>();
+        if (files.Count < MinMembers || !(await StoreMark.ReadAsync(store, cancellationToken)).AllowsContainers)
+            return copies;
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = settings.CountParallel,
+            CancellationToken = cancellationToken,
+        };
+        var groups = Split(await NameAsync(files, cancellationToken)).Where(group => group.Count >= MinMembers);
+        await Parallel.ForEachAsync(groups, options, async (group, cancellation) =>
+        {
+            foreach (var (ino, copy) in await WriteAsync(fsid, group, cancellation))
+                copies[ino] = copy;
+        });
+        return copies;
+    }
+
+    private static IEnumerable<List<NamedFile>> Split(IEnumerable<NamedFile> files)
+    {
+        var group = new List<NamedFile>();
+        long bytes = ContainerImage.EndBytes;
+        foreach (var file in files)
+        {
+            long space = ContainerImage.SpaceOf(file.Name, file.Inode.Size);
+            if (bytes + space > ContainerImage.MaxBytes)
+            {
+                yield return group;
+                (group, bytes) = ([], ContainerImage.EndBytes);
+            }
+
+            group.Add(file);
+            bytes += space;
+        }
+
+        yield return group;
+    }
+
+    // Sorted by path: the files of a directory are usually recalled together.
+    private async Task<IEnumerable<NamedFile>> NameAsync(
+        IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var folders = new Dictionary<ulong, string?> { [InodeState.RootIno] = "" };
+        var named = new List<NamedFile>();
+        foreach (var file in files)
+        {
+            string? name = null;
+            if (file.Links is [var link, ..])
+            {
+                if (!folders.TryGetValue(link.Directory, out string? folder))
+                    folders[link.Directory] = folder = await FindFolderAsync(link.Directory, cancellationToken);
+                name = folder is null ? null : NameText.Escape(folder + RecordText.Decode(link.Name));
+            }
+
+            if (name is null || Encoding.UTF8.GetByteCount(name) > MaxNameBytes)
+                name = string.Create(CultureInfo.InvariantCulture, $"lost+found/{file.Inode.Ino}");
+            named.Add(new NamedFile(name, file.Inode));
+        }
+
+        return named.OrderBy(file => file.Name, StringComparer.Ordinal);
+    }
+
+    private async Task<string?> FindFolderAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await volume.ListPathsAsync(ino, cancellationToken) is [var path, ..] ? path.Trim('/') + "/" : null;
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return null;
+        }
+    }
+
+    private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> WriteAsync(
+        ulong fsid, List<NamedFile> group, CancellationToken cancellationToken)
+    {
+        var read = await volume.ReadFilesAsync([.. group.Select(file => file.Inode)], cancellationToken);
+        if (read.Count < MinMembers)
+            return [];
+        var (image, index) = ContainerImage.Build(
+        [
+            .. from file in @group
+               where read.ContainsKey(file.Inode.Ino)
+               let data = read[file.Inode.Ino]
+               select (MemberOf(file, data.Span), data),
+        ]);
+        string key = ContainerKey.New(fsid, time.GetUtcNow());
+        try
+        {
+            await _containers.WriteAsync(key, image, index, settings.ReadsBack, cancellationToken);
+        }
+        catch (StoreException)
+        {
+            // A store that takes nothing ends the batch here.
+            await store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
+            await store.DiscardAsync(key, cancellationToken);
+            await store.DiscardAsync(ContainerKey.IndexOf(key), cancellationToken);
+            return [];
+        }
+
+        return index.Select(member => (member.Ino, new CopyRecord
+        {
+            Key = key,
+            Version = member.Version,
+            Size = member.Bytes,
+            Bytes = member.Bytes,
+            Sha256 = member.Sha256,
+            Offset = member.Offset,
+        }));
+    }
+
+    private static MemberRecord MemberOf(NamedFile file, ReadOnlySpan<byte> data) => new()
+    {
+        Ino = file.Inode.Ino,
+        Version = file.Inode.DataVersion,
+        Bytes = (ulong)data.Length,
+        Sha256 = ContentsPiece.HashOf(data),
+        Name = file.Name,
+        Mode = file.Inode.Mode,
+        Uid = file.Inode.Uid,
+        Gid = file.Inode.Gid,
+        Mtime = file.Inode.Mtime.Seconds,
+    };
+
+    private sealed record NamedFile(string Name, InodeState Inode);
+}

@@ -1,0 +1,193 @@
+using System;
+using System.Buffers;
+using System.Collections.Generic;
+using System.IO;
+using System.IO.Compression;
+using System.Text.Json;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Contents;
+
+/// <summary>Writes and reads the containers of one store. Nothing is cached. Thread-safe.</summary>
+internal sealed class ContainerStore(IObjectStore store)
+{
+    /// <summary>Writes a container and its index. They are durable after the next flush.</summary>
+    /// <param name="key">A key that the store does not have.</param>
+    /// <param name="image">The container.</param>
+    /// <param name="index">Its members.</param>
+    /// <param name="readsBack">The container is read once and compared.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    public async Task WriteAsync(
+        string key,
+        ContainerImage image,
+        IReadOnlyList<MemberRecord> index,
+        bool readsBack,
+        CancellationToken cancellationToken)
+    {
+        // The index first: cleaning cannot judge a container without one.
+        byte[] lines = Compress(index);
+        await RetryOnceAsync(() => PutAsync(ContainerKey.IndexOf(key), lines, cancellationToken));
+        await RetryOnceAsync(() => PutAsync(key, image.Bytes, cancellationToken));
+        if (readsBack)
+            await RetryOnceAsync(CompareAsync);
+
+        async Task CompareAsync()
+        {
+            if (!(await ReadAsync(key, cancellationToken)).Bytes.Span.SequenceEqual(image.Bytes.Span))
+                throw new StoreException($"{key} in {store.Name} differs from what was just written. Check the store.");
+        }
+    }
+
+    /// <summary>Reads one generation of a container.</summary>
+    public async Task<ContainerImage> ReadAsync(string key, CancellationToken cancellationToken)
+    {
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(ContainerImage.MaxBytes);
+        try
+        {
+            int length = await FillAsync(key, 0, null, buffer, cancellationToken);
+            return new ContainerImage(buffer.AsSpan(0, length).ToArray());
+        }
+        finally
+        {
+            ArrayPool<byte>.Shared.Return(buffer);
+        }
+    }
+
+    /// <summary>Reads the container of a copy, whether or not it was repacked.</summary>
+    public async Task<ContainerImage> ReadCurrentAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        for (int generation = 0; ; generation++)
+        {
+            try
+            {
+                return await ReadAsync(ContainerKey.WithGeneration(copy.Key, generation), cancellationToken);
+            }
+            catch (StoreException exception) when (exception.IsMissing)
+            {
+                if (generation == ContainerKey.LastGeneration)
+                    throw new StoreException($"The container {copy.Key} is missing in {store.Name}.", true, exception);
+            }
+        }
+    }
+
+    /// <summary>Reads and verifies one member, with a range request unless its container was repacked.</summary>
+    /// <exception cref="DamagedCopyException">It is not what was copied.</exception>
+    public async Task<ReadOnlyMemory<byte>> ReadMemberAsync(CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (copy.Bytes > ContainerImage.MaxBytes || copy.Offset > ContainerImage.MaxBytes)
+            throw Damaged(copy);
+        byte[] data = new byte[copy.Bytes];
+        try
+        {
+            int length = await FillAsync(copy.Key, (long)copy.Offset, data.Length, data, cancellationToken);
+            return length == data.Length && ContentsPiece.HashOf(data) == copy.Sha256 ? data : throw Damaged(copy);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            return Extract(await ReadCurrentAsync(copy, cancellationToken), copy);
+        }
+        catch (StoreException exception) when (!exception.IsCold)
+        {
+            // S3 refuses a range behind the end of a truncated object.
+            if (await store.FindLengthAsync(copy.Key, cancellationToken) < (long)(copy.Offset + copy.Bytes))
+                throw Damaged(copy);
+            throw;
+        }
+    }
+
+    /// <summary>The verified data of a member.</summary>
+    /// <exception cref="DamagedCopyException">It is not what was copied.</exception>
+    public ReadOnlyMemory<byte> Extract(ContainerImage image, CopyRecord copy) =>
+        image.Find(copy.Offset, copy.Bytes, copy.Sha256) ?? throw Damaged(copy);
+
+    /// <summary>The generation of a container that readers get; null when there is none.</summary>
+    public async Task<StoredObject?> FindCurrentAsync(string container, CancellationToken cancellationToken)
+    {
+        for (int generation = 0; generation <= ContainerKey.LastGeneration; generation++)
+        {
+            string key = ContainerKey.WithGeneration(container, generation);
+            if (await store.FindLengthAsync(key, cancellationToken) is { } length)
+                return new StoredObject(key, length);
+        }
+
+        return null;
+    }
+
+    /// <summary>Reads the index of one generation of a container.</summary>
+    /// <exception cref="DamagedCopyException">It is not a complete index.</exception>
+    public async Task<IReadOnlyList<MemberRecord>> ReadIndexAsync(string container, CancellationToken cancellationToken)
+    {
+        string key = ContainerKey.IndexOf(container);
+        await using var stream = await store.OpenAsync(key, 0, null, cancellationToken);
+        using var lines = new StreamReader(new GZipStream(stream, CompressionMode.Decompress));
+        var index = new List<MemberRecord>();
+        try
+        {
+            while (await lines.ReadLineAsync(cancellationToken) is { } line)
+            {
+                index.Add(JsonSerializer.Deserialize(line, CatalogueJson.Default.MemberRecord)
+                    ?? throw new JsonException("The line is not a member."));
+            }
+        }
+        catch (Exception exception) when (exception is JsonException or InvalidDataException)
+        {
+            throw new DamagedCopyException($"{key} in {store.Name} is damaged: {exception.Message}");
+        }
+
+        return index;
+    }
+
+    private static byte[] Compress(IEnumerable<MemberRecord> index)
+    {
+        using var text = new MemoryStream();
+        foreach (var member in index)
+        {
+            JsonSerializer.Serialize(text, member, CatalogueJson.Default.MemberRecord);
+            text.WriteByte((byte)'\n');
+        }
+
+        using var compressed = new MemoryStream();
+        using (var gzip = new GZipStream(compressed, CompressionLevel.Fastest))
+            text.WriteTo(gzip);
+        return compressed.ToArray();
+    }
+
+    private static async Task RetryOnceAsync(Func<Task> request)
+    {
+        try
+        {
+            await request();
+        }
+        catch (StoreException)
+        {
+            await request();
+        }
+    }
+
+    private DamagedCopyException Damaged(CopyRecord copy) =>
+        new($"The member at offset {copy.Offset} of {copy.Key} in {store.Name} has other contents than were copied.");
+
+    private async Task PutAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        await using var writer = store.Create(key, bytes.Length);
+        await writer.WriteAsync(bytes, cancellationToken);
+        await writer.CompleteAsync(cancellationToken);
+    }
+
+    private async Task<int> FillAsync(
+        string key, long offset, long? length, Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var stream = await store.OpenAsync(key, offset, length, cancellationToken);
+            return await stream.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
+        }
+        catch (IOException exception)
+        {
+            throw new StoreException($"{key} in {store.Name} cannot be read: {exception.Message}", inner: exception);
+        }
+    }
+}
