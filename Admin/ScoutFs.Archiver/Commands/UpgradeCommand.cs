@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Service;
@@ -29,7 +30,9 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(string? config, CancellationToken cancellationToken)
     {
-        using var store = ArchiverConfiguration.Read(config).Store.Open();
+        using var stores = await StoreSet.OpenAsync(
+            ArchiverConfiguration.Read(config).Stores, TimeProvider.System, cancellationToken);
+        var store = stores.First;
         await Console.Error.WriteLineAsync("Checking that no archiver is running. This can take 40 seconds.");
         bool isUpgraded = await FormatUpgrade.RunAsync(store, TimeProvider.System, cancellationToken);
         Console.WriteLine(

@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Moving;
@@ -10,7 +11,7 @@ namespace ScoutFs.Archiver.Moving;
 /// <summary>Converts an archive to the current format. Only its mark changes: all objects stay valid.</summary>
 internal static class FormatUpgrade
 {
-    /// <summary>Converts it.</summary>
+    /// <summary>Converts it, in the first store and in all others of its set.</summary>
     /// <returns>False: it had that format already.</returns>
     /// <exception cref="StoreException">An archiver is running. It has read the mark at its start, and an older one
     /// would take a container for the copy of a single file.</exception>
@@ -29,7 +30,9 @@ internal static class FormatUpgrade
                 + $"{string.Join(", ", running)}. Stop them, and repeat the command.");
         }
 
-        await (mark with { Format = StoreMark.CurrentFormat }).WriteAsync(store, cancellationToken);
+        // The first store decides what archivers write, so it comes last.
+        foreach (var one in StoreSet.Of(store).All.Reverse())
+            await (mark with { Format = StoreMark.CurrentFormat }).WriteAsync(one, cancellationToken);
         return true;
     }
 }
