@@ -40,6 +40,9 @@ public enum ScoutFsError
 
     /// <summary>A device fails, or the volume is damaged.</summary>
     Damaged,
+
+    /// <summary>The node is older than this library and lacks the call.</summary>
+    NodeTooOld,
 }
 
 /// <summary>A call to a volume failed. The message is a full sentence for people.</summary>

@@ -33,8 +33,19 @@ public sealed partial class ScoutFsVolume
             Program = waiting.Program,
             RequestOffset = (long)waiting.RequestOffset,
             RequestLength = (long)waiting.RequestLength,
+            Reason = waiting.Reason,
         },
         cancellationToken);
+
+    /// <summary>Says why the waits for a file take long; "scoutfs recalls" shows it for 3 minutes.</summary>
+    /// <param name="ino">Inode number; 0: all files that have no reason of their own.</param>
+    /// <param name="reason">One line for the user; empty: the reason no longer applies.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(reason);
+        return RunAsync(_node.Archive.ExplainWaitingAsync(ino, reason, cancellationToken));
+    }
 
     /// <summary>Ends the waits for a file with an error, as when the archive cannot be read.</summary>
     /// <param name="ino">Inode number.</param>

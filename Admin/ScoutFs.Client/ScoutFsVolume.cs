@@ -174,6 +174,7 @@ public sealed partial class ScoutFsVolume : IDisposable
             StatusCode.FailedPrecondition when exception.Errno == noLink => ScoutFsError.NotMounted,
             StatusCode.FailedPrecondition => ScoutFsError.Unavailable,
             StatusCode.DataLoss => ScoutFsError.Damaged,
+            StatusCode.Unimplemented => ScoutFsError.NodeTooOld,
             _ => ScoutFsError.Other,
         };
         return new ScoutFsException(error, exception.Message, exception) { Errno = exception.Errno };

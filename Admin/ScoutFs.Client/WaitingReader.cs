@@ -50,4 +50,7 @@ public sealed class WaitingReader
 
     /// <summary>Bytes of all that he has asked for; 0: unknown.</summary>
     public required long RequestLength { get; init; }
+
+    /// <summary>Why it takes long, from <see cref="ScoutFsVolume.ExplainWaitingAsync"/>; empty: unknown.</summary>
+    public string Reason { get; init; } = "";
 }

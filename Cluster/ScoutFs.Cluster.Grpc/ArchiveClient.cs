@@ -310,6 +310,41 @@ sealed class ArchiveClient
     public async Task<int> FailWaitingAsync(FailWaitingRequest request, CancellationToken cancellationToken) =>
         (int)(await CallAsync(options => _calls.FailWaitingAsync(request, options), cancellationToken)).Count;
 
+    /// <summary>Says why the waits for a file take long.</summary>
+    public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken) => CallAsync(
+        options => _calls.ExplainWaitingAsync(new ExplainWaitingRequest { Ino = ino, Reason = reason }, options),
+        cancellationToken);
+
+    /// <summary>Creates an inode, or finds the one that an earlier call created.</summary>
+    public async Task<CreateInodeReply> CreateInodeAsync(
+        ulong directoryIno, string name, uint mode, string target, ulong device, CancellationToken cancellationToken)
+    {
+        var request = new CreateInodeRequest
+        {
+            DirectoryIno = directoryIno,
+            Name = ToBytes(name),
+            Mode = mode,
+            Target = ToBytes(target),
+            Device = device,
+        };
+        return await CallAsync(options => _calls.CreateInodeAsync(request, options), cancellationToken);
+    }
+
+    /// <summary>Adds a hard link, unless the inode already has it.</summary>
+    public async Task LinkInodeAsync(ulong ino, ulong directoryIno, string name, CancellationToken cancellationToken)
+    {
+        var request = new LinkInodeRequest { Ino = ino, DirectoryIno = directoryIno, Name = ToBytes(name) };
+        _ = await CallAsync(options => _calls.LinkInodeAsync(request, options), cancellationToken);
+    }
+
+    /// <summary>Sets owner, group, permissions, atime and mtime.</summary>
+    public Task SetPosixAttributesAsync(PosixAttributesRequest request, CancellationToken cancellationToken) =>
+        CallAsync(options => _calls.SetPosixAttributesAsync(request, options), cancellationToken);
+
+    /// <summary>The target of a symbolic link, or the number of a device.</summary>
+    public Task<SpecialFile> ReadSpecialFileAsync(ulong ino, CancellationToken cancellationToken) =>
+        CallAsync(options => _calls.ReadSpecialFileAsync(new FileRequest { Ino = ino }, options), cancellationToken);
+
 #if !SCOUTFS_CLIENT
     /// <summary>Asks the archive for all of a file's contents before a program needs them.</summary>
     /// <param name="ino">The file.</param>

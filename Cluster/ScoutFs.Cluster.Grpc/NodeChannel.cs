@@ -105,6 +105,9 @@ internal sealed class NodeChannel : IDisposable
             StatusCode.DeadlineExceeded =>
                 $"The node at {SocketPath} did not answer within {Patience.TotalSeconds:0} seconds. Its log says what "
                 + "it waits for.",
+            StatusCode.Unimplemented =>
+                $"The node at {SocketPath} is older than this program and lacks a call that it needs. Unmount the "
+                + "volume and mount it with the current scoutfsd.",
             _ => exception.Status.Detail,
         };
         _ = int.TryParse(

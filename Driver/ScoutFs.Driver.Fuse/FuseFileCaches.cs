@@ -59,6 +59,16 @@ internal sealed class FuseFileCaches : IFileCaches
     public void DropAttributes(ulong ino) => _ = _notifier.DropAttributes(ino);
 
     /// <inheritdoc/>
+    public async Task DropNameAsync(ulong directory, byte[] name)
+    {
+        // A directory that the kernel does not know has nothing cached.
+        if (!_notifier.DropAttributes(directory))
+            return;
+        await _notifier.DropEntriesAsync([(directory, name)]);
+        await _notifier.DropListingAsync(directory);
+    }
+
+    /// <inheritdoc/>
     public bool HasWaitingChanges(ulong ino) => _parked.Has(ino);
 
     /// <summary>Has the kernel hand over what programs have changed in a mapped file that a request keeps from being

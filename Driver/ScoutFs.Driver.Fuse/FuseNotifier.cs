@@ -80,6 +80,10 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
             Length = (long)(range.To - range.From),
         })));
 
+    /// <summary>Invalidates the cached listing of a directory.</summary>
+    public Task DropListingAsync(ulong directory) =>
+        _threads.RunAsync(() => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory }));
+
     /// <summary>Invalidates directory entries. The kernel forgets their inodes at the last close.</summary>
     /// <remarks>Each notification waits for the directory's inode lock, whose holder may be waiting for a cluster
     /// lock. No request and no lock handoff may wait for this call.</remarks>

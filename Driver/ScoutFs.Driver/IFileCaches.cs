@@ -19,6 +19,14 @@ public interface IFileCaches
     /// <summary>Attributes of an inode that is in use have changed.</summary>
     void DropAttributes(ulong ino);
 
+    /// <summary>An entry was added to a directory that is in use. Completes when the OS no longer has the name cached
+    /// as missing, nor a listing without it.</summary>
+    Task DropNameAsync(ulong directory, byte[] name)
+    {
+        DropAttributes(directory);
+        return Task.CompletedTask;
+    }
+
     /// <summary>Has the system hand over what programs have changed in mapped files, and then runs a step while no
     /// program writes to the file: whatever was answered has ended on the program's side, too, and nothing new
     /// begins.</summary>

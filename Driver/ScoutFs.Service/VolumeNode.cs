@@ -92,6 +92,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         _datagrams = new VoterDatagrams(log);
         _startedAt = time.GetUtcNow();
         Recalls = new RequestedRecalls(Calls);
+        WaitReasons = new WaitReasons(time);
     }
 
     /// <summary>Version of the program.</summary>
@@ -111,6 +112,9 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
     /// <summary>Contents that the archive was asked for ahead of programs.</summary>
     public RequestedRecalls Recalls { get; }
+
+    /// <summary>Why recalls take long, as archive agents have said.</summary>
+    public WaitReasons WaitReasons { get; }
 
     /// <summary>Where it is mounted.</summary>
     public string MountPoint => _plan.MountPoint;

@@ -167,12 +167,12 @@ internal sealed class ViewTests
         "Archive.DataWaiter",
         """
         MountPoint = 'S:'; Ino = 11264; Operation = 'Read'; Program = 'tail'; ProcessId = 17; Offset = 4096
-        Since = [datetime]'2026-01-02 03:04:05'
+        Since = [datetime]'2026-01-02 03:04:05'; Reason = 'Cold.'
         """,
         """
-          Ino Offset Operation Since               ProcessId Program
-          --- ------ --------- -----               --------- -------
-        11264   4096 Read      01/02/2026 03:04:05        17 tail
+          Ino Offset Operation Since               ProcessId Program Reason
+          --- ------ --------- -----               --------- ------- ------
+        11264   4096 Read      01/02/2026 03:04:05        17 tail    Cold.
         """)]
     [TestCase(
         "Archive.IndexedInode",

@@ -210,6 +210,67 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task CreateInode_Repeated_FindsTheSameAndRefusesOthers(CancellationToken cancellationToken)
+    {
+        const uint Device = 0x12345678;
+        await using var service = await TestService.StartAsync();
+        var archive = service.Client.Archive;
+        var link = await CreateAsync("a\udcff", FileMode.Symlink, "b\\c");
+        var device = await CreateAsync("device", FileMode.CharDevice, device: Device);
+        var again = await CreateAsync("a\udcff", FileMode.Symlink, "b\\c");
+        Assert.That((link.IsNew, again.IsNew, again.Ino), Is.EqualTo((true, false, link.Ino)));
+        var special = await archive.ReadSpecialFileAsync(link.Ino, cancellationToken);
+        Assert.That(special.Target.ToStringUtf8(), Is.EqualTo("b\\c"));
+        Assert.That((await archive.ReadSpecialFileAsync(device.Ino, cancellationToken)).Device, Is.EqualTo(Device));
+        await ExpectAsync(CreateAsync("a\udcff", FileMode.Symlink, "elsewhere"), StatusCode.AlreadyExists);
+        await ExpectAsync(CreateAsync("device", FileMode.Regular), StatusCode.AlreadyExists);
+        await ExpectAsync(CreateAsync("", FileMode.Regular), StatusCode.InvalidArgument);
+        await ExpectAsync(CreateAsync("../up", FileMode.Regular), StatusCode.InvalidArgument);
+        await ExpectAsync(CreateAsync("typeless", 0), StatusCode.InvalidArgument);
+
+        await archive.LinkInodeAsync(device.Ino, 1, "second", cancellationToken);
+        await archive.LinkInodeAsync(device.Ino, 1, "second", cancellationToken);
+        await ExpectAsync(archive.LinkInodeAsync(link.Ino, 1, "second", cancellationToken), StatusCode.AlreadyExists);
+        var mtime = new Time { Seconds = -5, Nanoseconds = 6 };
+        await archive.SetPosixAttributesAsync(
+            new PosixAttributesRequest { Ino = device.Ino, Uid = 7, Gid = 8, Mode = 0xded, Mtime = mtime },
+            cancellationToken);
+        var state = await archive.GetFileAsync(device.Ino, cancellationToken);
+        Assert.That(
+            (state.Nlink, state.Uid, state.Gid, state.Mode, state.Mtime),
+            Is.EqualTo((2U, 7U, 8U, FileMode.CharDevice | 0xded, mtime)));
+
+        Task<CreateInodeReply> CreateAsync(string name, uint mode, string target = "", ulong device = 0) =>
+            archive.CreateInodeAsync(1, name, mode, target, device, cancellationToken);
+
+        static async Task ExpectAsync(Task call, StatusCode code) => Assert.That(
+            (await Assert.ThrowsAsync<NodeAdminException>(() => call.WaitAsync(CancellationToken.None)))!.Code,
+            Is.EqualTo(code));
+    }
+
+    [Test]
+    public async Task ListWaiting_AfterAnExplanation_HasTheReason(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var archive = service.Client.Archive;
+        ulong ino = await MakeFileAsync(service, "a file", new byte[4096], cancellationToken);
+        ulong version = (await archive.GetFileAsync(ino, cancellationToken)).DataVersion;
+        await archive.ReleaseAsync(ino, version, 0, 4096, cancellationToken);
+        await archive.RecallAsync(ino, waits: false, cancellationToken);
+        Assert.That(await ExplainAsync(0, "Store away."), Is.EqualTo("Store away."));
+        Assert.That(await ExplainAsync(ino, "Cold."), Is.EqualTo("Cold."));
+        Assert.That(await ExplainAsync(0, ""), Is.EqualTo("Cold."));
+        Assert.That(await ExplainAsync(ino, ""), Is.Empty);
+
+        async Task<string> ExplainAsync(ulong file, string reason)
+        {
+            await archive.ExplainWaitingAsync(file, reason, cancellationToken);
+            var waits = archive.ListWaitingAsync(follows: true, cancellationToken);
+            return (await waits.FirstAsync(cancellationToken)).Reason;
+        }
+    }
+
+    [Test]
     public async Task Stage_FromAnArchiveThatFails_SaysWhatItSays(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

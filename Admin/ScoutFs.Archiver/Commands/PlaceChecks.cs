@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Linq;
 using System.Threading;
@@ -31,7 +32,10 @@ internal static class PlaceChecks
     public static async Task RequireRebuildTargetAsync(
         string mountPoint, IObjectStore store, ulong lost, ulong target, CancellationToken cancellationToken)
     {
-        if (Directory.EnumerateFileSystemEntries(mountPoint).Any()
+        // A drive alone would mean its current directory. Windows creates two folders on every drive.
+        if (Directory.EnumerateFileSystemEntries(mountPoint + Path.DirectorySeparatorChar).Any(entry =>
+                !OperatingSystem.IsWindows()
+                || Path.GetFileName(entry).ToUpperInvariant() is not ("SYSTEM VOLUME INFORMATION" or "$RECYCLE.BIN"))
             && !await VolumeRecord.IsHeirAsync(store, lost, target, cancellationToken))
         {
             throw new NodeException(

@@ -22,7 +22,7 @@ internal static class RebuildCommand
         var config = ArchiverSession.ConfigOption();
         var lost = new Option<string?>("--from")
         {
-            Description = "Number of the lost volume. [default: the only one that the archive has]",
+            Description = "FSID of the lost volume. [default: the only one that the archive has]",
             HelpName = "FSID",
         };
         var at = new Option<DateTimeOffset?>("--at")
@@ -32,8 +32,8 @@ internal static class RebuildCommand
         };
         var command = new Command(
             "rebuild",
-            "Makes all files of a lost volume anew, with their names and attributes. Contents stay in the archive "
-            + "until somebody reads them. Can be repeated until it is complete.")
+            "Restores all files of a lost volume into a new one, with their names and attributes. File data stays "
+            + "offline until it is read. An interrupted rebuild is completed by the next.")
         {
             into, config, lost, at,
         };
@@ -49,22 +49,32 @@ internal static class RebuildCommand
     private static async Task<int> RunAsync(
         string? config, string into, string? lost, DateTimeOffset? at, CancellationToken cancellationToken)
     {
-        if (!OperatingSystem.IsLinux())
-            throw new NodeException("Volumes are rebuilt on a Linux node: Windows cannot set owners of Linux.");
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
         ulong fsid = Choose(volumes, number, lost);
         await PlaceChecks.RequireRebuildTargetAsync(
             session.Volume.MountPoint, session.Store, fsid, number, cancellationToken);
-        await VolumeRecord.AddHeirAsync(session.Store, fsid, number, cancellationToken);
+        if (await RebuildMark.IsUsedSinceAsync(session.Volume, session.Store, number, cancellationToken))
+        {
+            throw new NodeException(
+                $"The volume at {session.Volume.MountPoint} was rebuilt and has been in use since. Nothing was "
+                + "changed. Rebuild into a new volume.");
+        }
+
+        var keep = session.Settings.Clean.Keep;
+        if (at < DateTimeOffset.UtcNow - keep)
+        {
+            await Console.Error.WriteLineAsync(
+                $"--at is more than clean.keepDays ({keep.Days}) ago. Files that changed since then may be missing.");
+        }
+
         VolumeRebuild? rebuild = null;
         await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async say =>
         {
-            rebuild = new VolumeRebuild(
-                session.Volume, session.Volume.MountPoint, session.Store, sentence => say(NameText.Escape(sentence)));
+            rebuild = new VolumeRebuild(session.Volume, session.Store, sentence => say(NameText.Escape(sentence)));
             long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
-            await rebuild.RunAsync(fsid, time, session.Settings.Archive.CountParallel, cancellationToken);
+            await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.CountParallel, cancellationToken);
         });
         Console.WriteLine(Describe(rebuild!.Result));
         return rebuild.Result.CountFaults == 0 ? ExitCodes.Success : ExitCodes.Failed;

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
@@ -18,6 +19,9 @@ internal sealed class RecallServer : IDisposable
     // Whoever reads a file from its beginning to its end waits once in so many pieces.
     private const int PiecesAhead = 4;
 
+    // In place of an inode number: recalls that are still queued.
+    private const ulong AllFiles = 0;
+
     // Who waits is told once. What could not be done for him then may be possible now.
     private static readonly TimeSpan ListAgain = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
@@ -28,6 +32,9 @@ internal sealed class RecallServer : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _latch = new();
     private readonly SemaphoreSlim _changed = new(0);
+
+    // Files for which the node shows a reason.
+    private readonly ConcurrentDictionary<ulong, bool> _explained = new();
 
     // Guarded by _latch.
     private readonly RecallQueue _queue;
@@ -160,12 +167,15 @@ internal sealed class RecallServer : IDisposable
                 _report.Say(
                     $"A program waits for inode {ino}, whose contents are not in this archive. Another one must bring "
                     + "them back, or \"scoutfs recalls --fail EIO\" ends the wait.");
+                await ExplainAsync(ino, "This archive does not have the file's data.", cancellationToken);
                 return true;
             }
 
             // That it takes space again is found among the changes, with many others.
             if (recalled > 0)
                 _report.Recall(recalled);
+            await ExplainAsync(ino, "", cancellationToken);
+            await ExplainAsync(AllFiles, "", cancellationToken);
             return true;
         }
         catch (DamagedCopyException exception)
@@ -184,18 +194,33 @@ internal sealed class RecallServer : IDisposable
         {
             // A restore takes hours, in which others need the slot. Waiting programs are listed again each minute.
             _report.Say($"Programs wait for inode {ino}: {exception.Message} Its restore was requested.");
+            await ExplainAsync(
+                ino, "The copy is being restored from cold storage, which can take hours.", cancellationToken);
             return attempt > 1;
         }
         catch (StoreException exception)
         {
             _report.Say($"Programs wait for inode {ino}: {exception.Message} It is tried until it works.");
+            await ExplainAsync(ino, $"The store is unavailable: {exception.Message}", cancellationToken);
+            await ExplainAsync(AllFiles, $"Earlier recalls are being retried: {exception.Message}", cancellationToken);
             return false;
         }
         catch (VolumeCallException exception)
         {
             _report.Say($"Programs wait for inode {ino}: {exception.Message} It is tried until it works.");
+            await ExplainAsync(ino, $"The recall is being retried: {exception.Message}", cancellationToken);
             return exception.Fault == VolumeFault.Gone;
         }
+    }
+
+    // An empty reason removes the last one, and costs no call when there was none.
+    private async Task ExplainAsync(ulong ino, string reason, CancellationToken cancellationToken)
+    {
+        if (reason.Length > 0)
+            _explained[ino] = true;
+        else if (!_explained.TryRemove(ino, out _))
+            return;
+        await _volume.ExplainWaitingAsync(ino, reason, cancellationToken);
     }
 
     private async Task FailAsync(ulong ino, CancellationToken cancellationToken)

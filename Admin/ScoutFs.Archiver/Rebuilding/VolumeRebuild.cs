@@ -24,32 +24,27 @@ internal sealed class VolumeRebuild
 {
     private const string Lost = "lost+found";
     private const ulong RootIno = InodeState.RootIno;
-    private const ulong BlockBytes = 4096;
     private const uint DirectoryMode = 0x41c0;
 
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
-    private readonly ContentsArchive _contents;
-    private readonly NewNodes _nodes;
+    private readonly InodeRestorer _restorer;
     private readonly Action<string> _say;
 
     // By number in the lost volume: what it was, and its number here.
     private readonly Dictionary<ulong, InodeRecord> _directories = [];
     private readonly Dictionary<ulong, ulong> _made = new() { [RootIno] = RootIno };
     private readonly NameClaims _names = new();
-    private ulong? _lost;
 
     /// <summary>Makes one.</summary>
     /// <param name="volume">The new volume.</param>
-    /// <param name="mountPoint">Where it is mounted.</param>
     /// <param name="store">The archive.</param>
     /// <param name="say">Shows a sentence.</param>
-    public VolumeRebuild(IArchiveVolume volume, string mountPoint, IObjectStore store, Action<string> say)
+    public VolumeRebuild(IArchiveVolume volume, IObjectStore store, Action<string> say)
     {
         _volume = volume;
         _store = store;
-        _contents = new ContentsArchive(volume, store, readsBack: false);
-        _nodes = new NewNodes(mountPoint);
+        _restorer = new InodeRestorer(volume, new ContentsArchive(volume, store, readsBack: false));
         _say = say;
     }
 
@@ -58,10 +53,12 @@ internal sealed class VolumeRebuild
 
     /// <summary>Makes all of a volume.</summary>
     /// <param name="fsid">The lost one.</param>
+    /// <param name="number">The new volume's number in the archive.</param>
     /// <param name="time">As it was then, in seconds since 1970.</param>
     /// <param name="countParallel">Files at a time.</param>
     /// <param name="cancellationToken">Ends it; the next run goes on.</param>
-    public async Task RunAsync(ulong fsid, long time, int countParallel, CancellationToken cancellationToken)
+    public async Task RunAsync(
+        ulong fsid, ulong number, long time, int countParallel, CancellationToken cancellationToken)
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
@@ -92,8 +89,10 @@ internal sealed class VolumeRebuild
             }
         }
 
+        await VolumeRecord.AddHeirAsync(_store, fsid, number, cancellationToken);
+        await RebuildMark.ClearAsync(_store, number, cancellationToken);
         foreach (var directory in _directories.Values.OrderBy(directory => directory.Ino))
-            _ = MakeDirectory(directory);
+            await MakeDirectoryAsync(directory, cancellationToken);
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = countParallel,
@@ -113,7 +112,7 @@ internal sealed class VolumeRebuild
         }
 
         await RestoreQuotaAsync(fsid, cancellationToken);
-        await _volume.SyncAsync(cancellationToken);
+        await RebuildMark.SetAsync(_volume, _store, number, cancellationToken);
 
         IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
             CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
@@ -151,7 +150,7 @@ internal sealed class VolumeRebuild
         new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
 
     // Its parents come first, however deep it lies.
-    private ulong MakeDirectory(InodeRecord directory)
+    private async Task MakeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
     {
         var way = new Stack<InodeRecord>();
         for (InodeRecord? next = directory; next is not null && !_made.ContainsKey(next.Ino) && !way.Contains(next);)
@@ -162,30 +161,39 @@ internal sealed class VolumeRebuild
 
         while (way.TryPop(out var next))
         {
-            var (parent, name) = PlaceOf(next, next.Links is [var link, ..] ? link : null);
-            var (ino, isNew) = _nodes.Make(parent, name, next);
+            var link = next.Links is [var first, ..] ? first : null;
+            var (parent, name) = await FindPlaceAsync(next, link, cancellationToken);
+            var (ino, isNew) = await CreateDirectoryAsync(parent, name, next, cancellationToken);
             _made[next.Ino] = ino;
             if (isNew)
                 Result.Make(0);
             else
                 Result.Find();
         }
-
-        return _made[directory.Ino];
     }
 
-    private (ulong Directory, string Name) PlaceOf(InodeRecord record, LinkRecord? link) =>
-        link is not null && _names.Holds(record, link) && _made.TryGetValue(link.Directory, out ulong directory)
-            ? (directory, RecordText.Decode(link.Name))
-            : (MakeLost(), record.Ino.ToString(CultureInfo.InvariantCulture));
-
-    private ulong MakeLost()
+    private async Task<(ulong Ino, bool IsNew)> CreateDirectoryAsync(
+        ulong parent, string name, InodeRecord record, CancellationToken cancellationToken)
     {
-        lock (_made)
+        try
         {
-            return _lost ??= _nodes.Make(
-                RootIno, Lost, new InodeRecord { Ino = 0, Seq = 0, Time = 0, Mode = DirectoryMode }).Ino;
+            return await _volume.CreateAsync(parent, name, record, cancellationToken);
         }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            throw new VolumeCallException(
+                exception.Fault, $"Cannot create the directory {name}: {exception.Message}", exception);
+        }
+    }
+
+    private async Task<(ulong Directory, string Name)> FindPlaceAsync(
+        InodeRecord record, LinkRecord? link, CancellationToken cancellationToken)
+    {
+        if (link is not null && _names.Holds(record, link) && _made.TryGetValue(link.Directory, out ulong directory))
+            return (directory, RecordText.Decode(link.Name));
+        var lost = new InodeRecord { Ino = 0, Time = 0, Mode = DirectoryMode };
+        (directory, _) = await CreateDirectoryAsync(RootIno, Lost, lost, cancellationToken);
+        return (directory, record.Ino.ToString(CultureInfo.InvariantCulture));
     }
 
     private async Task TryMakeAsync(InodeRecord record, CancellationToken cancellationToken)
@@ -206,8 +214,8 @@ internal sealed class VolumeRebuild
     {
         // If it has lost some of its names, it has the others.
         var held = record.Links.Where(link => _names.Holds(record, link)).ToList();
-        var (directory, name) = PlaceOf(record, held.FirstOrDefault());
-        var (ino, isNew) = _nodes.Make(directory, name, record);
+        var (directory, name) = await FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
+        var (ino, isNew) = await _volume.CreateAsync(directory, name, record, cancellationToken);
         bool isFile = new InodeState { Ino = ino, Mode = record.Mode }.IsFile;
         if (!isNew && isFile)
         {
@@ -233,88 +241,26 @@ internal sealed class VolumeRebuild
 
         if (record.Copy is null && record.Size > 0 && isFile)
             _say($"{name} has no copy: it comes back empty.");
-        if (record.Copy is not null)
-            await _volume.SetReleasedAsync(ino, record.Copy, cancellationToken);
-        if (isNew || !isFile)
-            await _volume.RestoreAsync(ino, record, cancellationToken);
-        if (record.Copy is { } copy)
-            await PunchHolesAsync(ino, name, copy, cancellationToken);
         foreach (var link in held.Skip(1))
         {
-            var (otherDirectory, otherName) = PlaceOf(record, link);
-            _nodes.Link(directory, name, otherDirectory, otherName);
+            var (otherDirectory, otherName) = await FindPlaceAsync(record, link, cancellationToken);
+            await _volume.LinkAsync(ino, otherDirectory, otherName, cancellationToken);
         }
 
-        // A new owner takes capabilities of a program away.
-        _nodes.Own(directory, name, record);
-        await SetXattrsAsync(ino, record, cancellationToken);
-        _nodes.Describe(directory, name, record);
-
-        // The tag marks the file as done, so only retention comes after it.
-        if (isFile)
-        {
-            var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds };
-            var faults = await _volume.SetTagsAsync([new TagChange(ino, tag, null, null)], cancellationToken);
-            if (faults.TryGetValue(ino, out var fault))
-                throw fault;
-        }
-
-        if (record.IsRetained)
-            await _volume.RetainAsync(ino, cancellationToken);
-        Result.Make(record.Copy?.Size ?? 0);
-    }
-
-    private async Task SetXattrsAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
-    {
-        foreach (var (name, value) in record.Xattrs ?? new Dictionary<string, byte[]>())
-            await _volume.SetXattrAsync(ino, RecordText.Decode(name), value, cancellationToken);
-    }
-
-    private async Task PunchHolesAsync(ulong ino, string name, CopyRecord copy, CancellationToken cancellationToken)
-    {
-        if (!copy.IsMapped)
-            return;
-        IReadOnlyList<ContentsPiece> pieces;
-        try
-        {
-            pieces = await _contents.ReadMapAsync(copy, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsCold)
-        {
-            // A recall fills the holes with zeros.
-            return;
-        }
-        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsMissing: true })
+        if (await _restorer.CompleteAsync(ino, record, hasSize: isFile && !isNew, cancellationToken) is { } damage)
         {
             Result.Fail();
-            _say($"{name} cannot be read until its map is restored from a backup: {exception.Message}");
-            return;
+            _say($"{name} cannot be read until its map is restored from a backup: {damage}");
         }
 
-        ulong end = 0;
-        foreach (var piece in pieces)
-        {
-            if (piece.Offset > end)
-                await _volume.PunchAsync(ino, copy.Version, end, piece.Offset - end, cancellationToken);
-            end = RoundUp(piece.End);
-        }
-
-        if (end < copy.Size)
-            await _volume.PunchAsync(ino, copy.Version, end, RoundUp(copy.Size) - end, cancellationToken);
+        Result.Make(record.Copy?.Size ?? 0);
     }
 
     private async Task DescribeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
     {
         try
         {
-            ulong ino = _made[directory.Ino];
-            var (parent, name) = ino == RootIno
-                ? (RootIno, ".")
-                : PlaceOf(directory, directory.Links is [var link, ..] ? link : null);
-            await _volume.RestoreAsync(ino, directory, cancellationToken);
-            _nodes.Own(parent, name, directory);
-            await SetXattrsAsync(ino, directory, cancellationToken);
-            _nodes.Describe(parent, name, directory);
+            _ = await _restorer.CompleteAsync(_made[directory.Ino], directory, hasSize: false, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
@@ -322,6 +268,4 @@ internal sealed class VolumeRebuild
             _say($"Directory {directory.Ino} of the lost volume: {exception.Message}");
         }
     }
-
-    private static ulong RoundUp(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
 }

@@ -136,6 +136,18 @@ internal interface IArchiveVolume : IDisposable
     Task StageAsync(
         ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken);
 
+    /// <summary>Creates an inode of a record's type that only root may use yet.</summary>
+    /// <returns>The inode. It is not new if one of the same type, target and device had the name.</returns>
+    /// <exception cref="VolumeCallException">Refused, when something else has the name.</exception>
+    Task<(ulong Ino, bool IsNew)> CreateAsync(
+        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken);
+
+    /// <summary>Adds a hard link, unless the inode already has it.</summary>
+    Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken);
+
+    /// <summary>Gives an inode the owner, group, permissions, atime and mtime of a record.</summary>
+    Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken);
+
     /// <summary>Gives a new inode what a lost one had: contents in the archive alone, time of creation,
     /// project.</summary>
     /// <param name="ino">The new one; a file has never had contents.</param>
@@ -158,6 +170,12 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Programs of this node that wait for contents, and then those that begin to, until it is
     /// cancelled.</summary>
     IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(CancellationToken cancellationToken);
+
+    /// <summary>Tells the node why the waits for a file take long. Failures are ignored.</summary>
+    /// <param name="ino">The file; 0: all files that have no reason of their own.</param>
+    /// <param name="reason">Empty: it no longer applies.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken);
 
     /// <summary>Ends waits for a file with an input/output error.</summary>
     Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken);

@@ -12,6 +12,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Volumes;
 
@@ -312,7 +313,12 @@ internal sealed class MountedVolume : IArchiveVolume
     {
         if (inode.IsFile || inode.IsDirectory)
             return (null, 0);
-        if (OperatingSystem.IsLinux())
+        try
+        {
+            return await RunAsync(_volume.ReadSpecialFileAsync(inode.Ino, cancellationToken));
+        }
+        catch (VolumeCallException exception) when (OperatingSystem.IsLinux()
+            && exception.InnerException is ScoutFsException { Error: ScoutFsError.NodeTooOld })
         {
             // Not by path, which may name something else by now.
             return await Task.Run<(string?, ulong)>(
@@ -323,10 +329,6 @@ internal sealed class MountedVolume : IArchiveVolume
                 },
                 cancellationToken);
         }
-
-        await foreach (var link in ListAsync(_volume.ListLinksAsync(inode.Ino, cancellationToken), cancellationToken))
-            return (new FileInfo(link.FullPath).LinkTarget, 0);
-        return (null, 0);
     }
 
     /// <inheritdoc/>
@@ -453,6 +455,43 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
+    public Task<(ulong Ino, bool IsNew)> CreateAsync(
+        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
+    {
+        const uint TypeMask = 0xf000;
+        const uint OwnerReadWrite = 0x180;
+        const uint OwnerAll = 0x1c0;
+        const uint All = 0x1ff;
+        uint permissions = new InodeState { Ino = 0, Mode = record.Mode } switch
+        {
+            { IsSymbolicLink: true } => All,
+            { IsDirectory: true } => OwnerAll,
+            _ => OwnerReadWrite,
+        };
+        string? target = record.Target is null ? null : RecordText.Decode(record.Target);
+        return RunAsync(_volume.CreateInodeAsync(
+            directory, name, (record.Mode & TypeMask) | permissions, target, record.Device, cancellationToken));
+    }
+
+    /// <inheritdoc/>
+    public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>
+        RunAsync(_volume.LinkInodeAsync(ino, directory, name, cancellationToken));
+
+    /// <inheritdoc/>
+    public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    {
+        var (atime, mtime) = (record.Atime ?? record.Mtime, record.Mtime);
+        return RunAsync(_volume.SetPosixAttributesAsync(
+            ino,
+            record.Uid,
+            record.Gid,
+            record.Mode,
+            new FileTime(atime.Seconds, atime.Nanoseconds),
+            new FileTime(mtime.Seconds, mtime.Nanoseconds),
+            cancellationToken));
+    }
+
+    /// <inheritdoc/>
     public Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken) =>
         RunAsync(_volume.SetFileAsync(
             ino,
@@ -501,6 +540,19 @@ internal sealed class MountedVolume : IArchiveVolume
         {
             yield return new WaitingProgram(
                 waiting.Ino, (ulong)waiting.Offset, waiting.Program, waiting.Since.ToUnixTimeMilliseconds());
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _volume.ExplainWaitingAsync(ino, NameText.Escape(reason), cancellationToken);
+        }
+        catch (ScoutFsException)
+        {
+            // The node is older or has gone. The log has the reason too.
         }
     }
 
@@ -594,7 +646,7 @@ internal sealed class MountedVolume : IArchiveVolume
 
             // Another mover has released it since it was looked at.
             ScoutFsError.ContentsChanged or ScoutFsError.Offline => VolumeFault.Changed,
-            ScoutFsError.NotMounted or ScoutFsError.Unavailable => VolumeFault.Lost,
+            ScoutFsError.NotMounted or ScoutFsError.Unavailable or ScoutFsError.NodeTooOld => VolumeFault.Lost,
             _ => VolumeFault.Refused,
         };
         return new VolumeCallException(fault, exception.Message, exception);

@@ -198,9 +198,10 @@ internal static class RecallsCommand
             _ => "changes the size of",
         };
         double seconds = Math.Max(0, (now - DateTimeOffset.FromUnixTimeMilliseconds(wait.SinceMs)).TotalSeconds);
+        string reason = wait.Reason.Length == 0 ? "" : $". {wait.Reason}";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{who} {what} {path}, and waits for what begins at byte {wait.Offset}, for {seconds:f0} s");
+            $"{who} {what} {path}, and waits for what begins at byte {wait.Offset}, for {seconds:f0} s{reason}");
     }
 
     private static void Write(System.Text.Json.Utf8JsonWriter writer, Waiting wait, string path)
@@ -215,6 +216,7 @@ internal static class RecallsCommand
         writer.WriteString("program", wait.Program);
         writer.WriteNumber("request_offset", wait.RequestOffset);
         writer.WriteNumber("request_length", wait.RequestLength);
+        writer.WriteString("reason", wait.Reason);
         writer.WriteEndObject();
     }
 }

@@ -25,6 +25,7 @@ public sealed class DataWaiter
         Program = waiting["program"].Text;
         RequestOffset = waiting["requestOffset"].Number;
         RequestLength = waiting["requestLength"].Number;
+        Reason = waiting["reason"].Text;
     }
 
     /// <summary>Where the volume is mounted.</summary>
@@ -56,4 +57,7 @@ public sealed class DataWaiter
 
     /// <summary>Bytes of all that it has asked for; 0: not known.</summary>
     public ulong RequestLength { get; }
+
+    /// <summary>Why the recall takes long, such as a restore from cold storage; empty: unknown.</summary>
+    public string Reason { get; }
 }

@@ -368,7 +368,7 @@ internal sealed partial class ArchiveService
         });
 
     // Takes the request of the program that waits out of those for its file: several may wait for the same.
-    private static Waiting ToWaiting(DataWait wait, List<ProgramRequest> requests)
+    private Waiting ToWaiting(DataWait wait, List<ProgramRequest> requests)
     {
         int index = requests.FindIndex(request => request.MayBe(wait));
         var request = index < 0 ? default : requests[index];
@@ -385,6 +385,7 @@ internal sealed partial class ArchiveService
             Program = request.Program ?? "",
             RequestOffset = request.Offset,
             RequestLength = request.Length,
+            Reason = node.WaitReasons.Find(wait.Ino),
         };
     }
 

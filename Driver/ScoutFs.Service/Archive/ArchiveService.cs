@@ -190,6 +190,16 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         });
 
     /// <inheritdoc/>
+    public override Task<ExplainWaitingReply> ExplainWaiting(
+        ExplainWaitingRequest request, ServerCallContext context) => RunAsync(
+        context,
+        _ =>
+        {
+            node.WaitReasons.Set(request.Ino, request.Reason);
+            return Task.FromResult(new ExplainWaitingReply());
+        });
+
+    /// <inheritdoc/>
     public override Task<RecallReply> Recall(RecallRequest request, ServerCallContext context) => RunAsync(
         context,
         volume => volume.UseAsync(request.Ino, async item =>

@@ -53,8 +53,9 @@ internal static class VolumePath
         if (error != FsError.None)
             return error;
         (error, _) = await fs.LinkAsync(ino, directory, name, isUnnamed: false, cancellationToken);
-        caches.DropAttributes(directory);
         caches.DropAttributes(ino);
+        if (error == FsError.None)
+            await caches.DropNameAsync(directory, name.ToArray()).WaitAsync(cancellationToken);
         return error;
     }
 }

@@ -273,9 +273,10 @@ internal sealed class MoverTests
     public async Task Rebuild_AtATimeBeforeTheArchive_IsRefused()
     {
         var archive = await BeginAsync();
-        var rebuild = new VolumeRebuild(archive.Volume, "/nowhere", archive.Store, archive.Said.Add);
-        var failure = await Assert.ThrowsAsync<StoreException>(() => rebuild.RunAsync(Fsid, 1, 1, None));
+        var rebuild = new VolumeRebuild(archive.Volume, archive.Store, archive.Said.Add);
+        var failure = await Assert.ThrowsAsync<StoreException>(() => rebuild.RunAsync(Fsid, 7, 1, 1, None));
         Assert.That(failure.Message, Does.Contain("--at"));
+        Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None), Is.False);
     }
 
     [Test]

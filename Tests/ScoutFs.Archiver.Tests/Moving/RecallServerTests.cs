@@ -36,6 +36,23 @@ internal sealed class RecallServerTests
         Assert.That(archive.Said, Has.Some.Contain("other contents than were copied"));
     }
 
+    [Test]
+    public async Task Waiting_ForAnUnavailableStore_HasAReasonUntilItIsBack()
+    {
+        var archive = await MakeReleasedAsync();
+        var explained = archive.Volume.Explained;
+        archive.Volume.Waiting.RemoveAt(1);
+        archive.Store.CallsLeft = 0;
+        await ServeAsync(archive, () =>
+        {
+            if (explained.Count >= 2)
+                archive.Store.CallsLeft = int.MaxValue;
+            return explained.Contains((0UL, ""));
+        });
+        Assert.That(explained.First().Reason, Does.StartWith("The store is unavailable: "));
+        Assert.That(explained.TakeLast(2), Is.EqualTo([(10UL, ""), (0UL, "")]));
+    }
+
     private static async Task<SimulatedArchive> MakeReleasedAsync()
     {
         var archive = new SimulatedArchive();

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
@@ -64,6 +65,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public List<string> QuotaRules { get; } = [];
 
     public List<ulong> FailedWaits { get; } = [];
+
+    public ConcurrentQueue<(ulong Ino, string Reason)> Explained { get; } = [];
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
 
@@ -543,6 +546,16 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
+    public Task<(ulong Ino, bool IsNew)> CreateAsync(
+        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
     public Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
@@ -567,6 +580,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
         foreach (var program in Waiting)
             yield return program;
         await Task.Delay(Timeout.Infinite, cancellationToken);
+    }
+
+    public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
+    {
+        Explained.Enqueue((ino, reason));
+        return Task.CompletedTask;
     }
 
     public Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken)

@@ -1,0 +1,88 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Rebuilding;
+
+/// <summary>Gives an inode from <see cref="IArchiveVolume.CreateAsync"/> everything that its record has. File data
+/// stays offline. Thread-safe.</summary>
+/// <param name="volume">The volume.</param>
+/// <param name="contents">The archive that has the record's copy.</param>
+internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive contents)
+{
+    private const ulong BlockBytes = 4096;
+
+    /// <summary>Completes an inode. It may be repeated until a file has its tag, which only retention follows.
+    /// </summary>
+    /// <remarks>Add hard links before, and complete a directory after its entries, which change its mtime.</remarks>
+    /// <param name="ino">The new inode.</param>
+    /// <param name="record">What it is to become.</param>
+    /// <param name="hasSize">An interrupted call has already given the file its size and data_version.</param>
+    /// <param name="cancellationToken">Cancels it.</param>
+    /// <returns>Why the file's data cannot be recalled; null when nothing is known against that.</returns>
+    /// <exception cref="VolumeCallException">The volume refused a step.</exception>
+    public async Task<string?> CompleteAsync(
+        ulong ino, InodeRecord record, bool hasSize, CancellationToken cancellationToken)
+    {
+        if (record.Copy is not null)
+            await volume.SetReleasedAsync(ino, record.Copy, cancellationToken);
+        if (!hasSize)
+            await volume.RestoreAsync(ino, record, cancellationToken);
+        string? damage = record.Copy is { } copy ? await PunchHolesAsync(ino, copy, cancellationToken) : null;
+        foreach (var (name, value) in record.Xattrs ?? new Dictionary<string, byte[]>())
+            await volume.SetXattrAsync(ino, RecordText.Decode(name), value, cancellationToken);
+
+        // After the xattrs, because an ACL changes the mode.
+        await volume.SetAttributesAsync(ino, record, cancellationToken);
+        if (new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
+        {
+            var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds };
+            var faults = await volume.SetTagsAsync([new TagChange(ino, tag, null, null)], cancellationToken);
+            if (faults.TryGetValue(ino, out var fault))
+                throw fault;
+        }
+
+        if (record.IsRetained)
+            await volume.RetainAsync(ino, cancellationToken);
+        return damage;
+    }
+
+    private async Task<string?> PunchHolesAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (!copy.IsMapped)
+            return null;
+        IReadOnlyList<ContentsPiece> pieces;
+        try
+        {
+            pieces = await contents.ReadMapAsync(copy, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            // A recall fills the holes with zeros.
+            return null;
+        }
+        catch (Exception exception) when (exception is DamagedCopyException or StoreException { IsMissing: true })
+        {
+            return exception.Message;
+        }
+
+        ulong end = 0;
+        foreach (var piece in pieces)
+        {
+            if (piece.Offset > end)
+                await volume.PunchAsync(ino, copy.Version, end, piece.Offset - end, cancellationToken);
+            end = RoundUp(piece.End);
+        }
+
+        if (end < copy.Size)
+            await volume.PunchAsync(ino, copy.Version, end, RoundUp(copy.Size) - end, cancellationToken);
+        return null;
+    }
+
+    private static ulong RoundUp(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;
+}
