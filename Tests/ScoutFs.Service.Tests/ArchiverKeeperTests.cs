@@ -23,7 +23,8 @@ public sealed class ArchiverKeeperTests
             string program = Path.Combine(folder.FullName, "archiver");
             await File.WriteAllTextAsync(
                 program,
-                "#!/bin/sh\nmkdir \"$0.ran\" 2>/dev/null && { echo No store. >&2; exit 1; }\necho \"$@\"\nexec cat\n",
+                "#!/bin/sh\nmkdir \"$0.ran\" 2>/dev/null && { echo No store. >&2; exit 1; }\n"
+                + "echo \"<4>Asked: $SCOUTFS_LOG_PRIORITIES\"\necho \"$@\"\nexec cat\n",
                 cancellationToken);
             File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
             var log = new ListLog();
@@ -34,6 +35,7 @@ public sealed class ArchiverKeeperTests
             await stop.CancelAsync();
             await running.WaitAsync(cancellationToken);
             Assert.That(log.Lines, Has.Exactly(1).Contains("It exited with status 1. No store."));
+            Assert.That(log.Lines, Has.Exactly(1).EndsWith("Warning: scoutfs-archiver: Asked: 1"));
         }
         finally
         {

@@ -18,4 +18,29 @@ internal sealed record MoverRecord
     /// <summary>It has ended, and asks nobody to wait for it.</summary>
     [JsonPropertyName("ended")]
     public bool HasEnded { get; init; }
+
+    /// <summary>When it was written, in seconds since 1970; 0: unknown. This and all that follows is for
+    /// <c>status</c>.</summary>
+    [JsonPropertyName("time")]
+    public long Time { get; init; }
+
+    /// <summary>The mover's host.</summary>
+    [JsonPropertyName("host")]
+    public string? Host { get; init; }
+
+    /// <summary>Its PID.</summary>
+    [JsonPropertyName("pid")]
+    public int ProcessId { get; init; }
+
+    /// <summary>Changes before this time are archived or failed, in seconds since 1970; 0: unknown.</summary>
+    [JsonPropertyName("archived_until")]
+    public long ArchivedUntil { get; init; }
+
+    /// <summary>How many files could not be archived.</summary>
+    [JsonPropertyName("failed_count")]
+    public int FailedCount { get; init; }
+
+    /// <summary>The first of them.</summary>
+    [JsonPropertyName("failed")]
+    public IReadOnlyList<FailedFile>? Failed { get; init; }
 }

@@ -5,6 +5,7 @@ using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Service;
@@ -32,8 +33,8 @@ internal static class RunCommand
         };
         var command = new Command(
             "run",
-            "Archives, releases and recalls until it is told to end (Ctrl-C, SIGTERM). Start one on each node that has "
-            + "the volume: they share the work, and each brings back what programs of its own node wait for.")
+            "Archives, releases and recalls until Ctrl-C or SIGTERM. It waits for a missing volume or store. Start one "
+            + "on each node that has the volume: they share the work, and each serves the recalls of its own node.")
         {
             config, once, dryRun, untilEof,
         };
@@ -69,15 +70,21 @@ internal static class RunCommand
 
     private static async Task<int> RunAsync(string? config, bool isOnce, CancellationToken cancellationToken)
     {
-        using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         MoverReport? report = null;
         Mover? mover = null;
-        await ProgressLine.RunAsync(() => Describe(report, mover), async say =>
+        await ProgressLine.RunAsync(() => Describe(report, mover), async write =>
         {
-            report = new MoverReport(TimeProvider.System, say);
+            using var log = new ArchiverLog(write, ArchiverLog.IsCaptured);
+            report = new MoverReport(TimeProvider.System, log.Warn, log.Inform);
+            await using var service = new ArchiverService(config, report, () => mover, TimeProvider.System);
+            using var session = isOnce
+                ? await ArchiverSession.OpenAsync(config, cancellationToken)
+                : await WaitForSessionAsync(service, cancellationToken);
+            if (session is null)
+                return;
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, TimeProvider.System);
             mover = own;
-            say($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
+            report.Inform($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
             foreach (string warning in ListPatternWarnings(session.Settings))
                 report.Say(warning);
             if (isOnce)
@@ -85,8 +92,24 @@ internal static class RunCommand
             else
                 await mover.RunAsync(cancellationToken);
         });
+        if (mover is null)
+            return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        return isOnce && mover!.CountFailed > 0 ? ExitCodes.Failed : ExitCodes.Success;
+        return isOnce && mover.CountFailed > 0 ? ExitCodes.Failed : ExitCodes.Success;
+    }
+
+    // A service that is stopped while it waits has not failed.
+    private static async Task<ArchiverSession?> WaitForSessionAsync(
+        ArchiverService service, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await service.OpenAsync(cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
     }
 
     // Not errors: such a pattern can match, and a user's new directory must not keep the archiver from starting.

@@ -1,28 +1,30 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
-using ScoutFs.Archiver.Planning;
-using ScoutFs.Archiver.Volumes;
 using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>status</c>: how far the archive is behind the volume.</summary>
+/// <summary><c>status</c>: how far the archive is behind the volume, and whether that is healthy.</summary>
 internal static class StatusCommand
 {
-    private const int MostCounted = 100_000;
-
     /// <summary>The command.</summary>
     public static Command Create()
     {
         var config = ArchiverSession.ConfigOption();
         var json = new Option<bool>("--json") { Description = "Print one JSON document." };
-        var command = new Command("status", "Shows how full the volume is, who archives it, and what is still to do.")
+        var command = new Command(
+            "status",
+            "Shows the running archivers, unarchived changes and failed files. Exits with status 1 if something needs "
+            + "attention.")
         {
             config, json,
         };
@@ -34,54 +36,83 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(string? config, bool isJson, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
-        var space = await session.Volume.GetSpaceAsync(cancellationToken);
-        ulong number = await session.FindNumberAsync(cancellationToken);
-        var (positions, movers) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
-        ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
-        int count = 0;
-        if (first <= space.CommittedSeq)
-        {
-            await foreach (var change in session.Volume.ListChangesAsync(first, space.CommittedSeq, cancellationToken))
-            {
-                // The root changes whenever an archiver notes how far it is.
-                count += change.Ino == InodeState.RootIno || positions.IsDone(change.Ino, change.Seq) ? 0 : 1;
-                if (count == MostCounted)
-                    break;
-            }
-        }
-
-        string? refusal = await LinuxReaders.WhyNotReleaseAsync(
-            session.Volume, session.Settings.Release, cancellationToken);
+        var life = await VolumeLife.FindAsync(session.Volume, session.Store, cancellationToken);
+        if (life.Notice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
+        var status = await new StatusReader(session.Volume, session.Store, TimeProvider.System)
+            .ReadAsync(life, session.Settings.Release, cancellationToken);
+        var problems = status.ListProblems(session.Settings).ToList();
         if (isJson)
         {
-            await using (var writer = new Utf8JsonWriter(Console.OpenStandardOutput()))
+            WriteJson(session, status, problems);
+        }
+        else
+        {
+            foreach (string line in ListLines(session, status, problems))
+                Console.WriteLine(NameText.Escape(line));
+        }
+
+        return problems.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    private static IEnumerable<string> ListLines(ArchiverSession session, ArchiveStatus status, List<string> problems)
+    {
+        var plain = CultureInfo.InvariantCulture;
+        string more = status.OpenChanges == ArchiveStatus.MaxCounted ? " or more" : "";
+        yield return string.Create(plain, $"Volume   {session.Settings.Volume}, {status.UsedPercent:0.#} % full");
+        yield return $"Archive  {session.Store.Name}";
+        yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
+        yield return string.Create(plain, $"To do    {status.OpenChanges}{more} changed files");
+        if (status.OldestChange is { } age)
+            yield return string.Create(plain, $"Oldest   {(long)age.TotalHours}:{age:mm\\:ss} (h:mm:ss) unarchived");
+        if (status.ReleaseRefusal is { } refusal)
+            yield return $"Release  {refusal}";
+        foreach (var (_, path, cause) in status.Failed)
+            yield return $"Failed   {path}: {cause}";
+        if (status.FailedCount - status.Failed.Count is > 0 and int others)
+            yield return string.Create(plain, $"Failed   {others} more files, which the log names");
+        foreach (string problem in problems.DefaultIfEmpty("healthy"))
+            yield return $"Health   {problem}";
+    }
+
+    private static void WriteJson(ArchiverSession session, ArchiveStatus status, List<string> problems)
+    {
+        using (var writer = new Utf8JsonWriter(Console.OpenStandardOutput()))
+        {
+            writer.WriteStartObject();
+            writer.WriteString("volume", session.Settings.Volume);
+            writer.WriteString("fsid", status.Fsid.ToString("x16", CultureInfo.InvariantCulture));
+            writer.WriteString("archive", session.Store.Name);
+            writer.WriteNumber("used_percent", Math.Round(status.UsedPercent, 1));
+            writer.WriteNumber("open_changes", status.OpenChanges);
+            writer.WriteString("release_refused", status.ReleaseRefusal);
+            WriteTexts(writer, "movers", status.Alive);
+            writer.WriteNumber("oldest_change_seconds", (long)(status.OldestChange?.TotalSeconds ?? 0));
+            writer.WriteNumber("failed_count", status.FailedCount);
+            writer.WriteStartArray("failed");
+            foreach (var (ino, path, cause) in status.Failed)
             {
                 writer.WriteStartObject();
-                writer.WriteString("volume", session.Settings.Volume);
-                writer.WriteString("fsid", space.Fsid.ToString("x16", CultureInfo.InvariantCulture));
-                writer.WriteString("archive", session.Store.Name);
-                writer.WriteNumber("used_percent", Math.Round(space.UsedPercent, 1));
-                writer.WriteNumber("open_changes", count);
-                writer.WriteString("release_refused", refusal);
-                writer.WriteStartArray("movers");
-                foreach (string mover in movers)
-                    writer.WriteStringValue(mover);
-                writer.WriteEndArray();
+                writer.WriteNumber("ino", ino);
+                writer.WriteString("path", NameText.Readable(path));
+                writer.WriteString("cause", cause);
                 writer.WriteEndObject();
             }
 
-            Console.WriteLine();
-            return ExitCodes.Success;
+            writer.WriteEndArray();
+            writer.WriteBoolean("healthy", problems.Count == 0);
+            WriteTexts(writer, "problems", problems);
+            writer.WriteEndObject();
         }
 
-        string more = count == MostCounted ? " or more" : "";
-        Console.WriteLine(string.Create(
-            CultureInfo.InvariantCulture, $"Volume   {session.Settings.Volume}, {space.UsedPercent:0.#} % full"));
-        Console.WriteLine($"Archive  {session.Store.Name}");
-        Console.WriteLine($"Movers   {(movers.Count == 0 ? "none" : string.Join(", ", movers))}");
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"To do    {count}{more} changed files"));
-        if (refusal is not null)
-            Console.WriteLine($"Release  {refusal}");
-        return ExitCodes.Success;
+        Console.WriteLine();
+    }
+
+    private static void WriteTexts(Utf8JsonWriter writer, string name, IEnumerable<string> texts)
+    {
+        writer.WriteStartArray(name);
+        foreach (string text in texts)
+            writer.WriteStringValue(text);
+        writer.WriteEndArray();
     }
 }

@@ -251,7 +251,7 @@ internal sealed class ChangeArchiver
         // One file does not keep the others waiting.
         async Task FailAsync(ulong ino, Exception exception)
         {
-            positions.Fail(ino, seqs[ino]);
+            positions.Fail(ino, seqs[ino], exception.Message);
             await ReportAsync(ino, exception, cancellation);
         }
     }

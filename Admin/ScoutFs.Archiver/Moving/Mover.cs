@@ -68,7 +68,11 @@ internal sealed class Mover : IDisposable
     public (int Waiting, int Running) Recalls => _recalls.Count;
 
     /// <summary>Files that could not be archived.</summary>
-    public int CountFailed => _positions.ListFailed().Count;
+    public int CountFailed => _positions.ListCauses().Count;
+
+    /// <summary>Changes before this time are archived or failed; null: unknown.</summary>
+    public DateTimeOffset? ArchivedUntil =>
+        _group?.ArchivedUntil is > 0 and long seconds ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
 
     /// <summary>Works until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -89,6 +93,7 @@ internal sealed class Mover : IDisposable
     /// <remarks>Failures are thrown.</remarks>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
+        var began = _time.GetUtcNow();
         await JoinAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         _ = await BeginReviewAsync(cancellationToken);
@@ -101,6 +106,7 @@ internal sealed class Mover : IDisposable
         await _volume.SyncAsync(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
             _ = await SettleAsync(archiver, cancellationToken);
+        _group!.ArchivedUntil = began.ToUnixTimeSeconds();
         await LeaveAsync();
     }
 
@@ -219,7 +225,7 @@ internal sealed class Mover : IDisposable
             await _group.BeatAsync(_positions, cancellationToken);
             _shares = _group.Shares;
             if (!_group.Alive.SequenceEqual(before))
-                _report.Say($"Movers at work: {string.Join(", ", _group.Alive)}.");
+                _report.Inform($"Archivers running: {string.Join(", ", _group.Alive)}.");
         }
     }
 
@@ -235,7 +241,11 @@ internal sealed class Mover : IDisposable
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
             ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
+            var until = _time.GetUtcNow() - _settings.Archive.Quiet - BetweenLooks;
             var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
+            if (limit > 0)
+                _group!.ArchivedUntil = until.ToUnixTimeSeconds();
+            await ForgetResolvedAsync(reached, cancellationToken);
             var now = _time.GetElapsedTime(start);
             if (limit > 0 && busy.IsPollDue(now))
             {
@@ -253,6 +263,24 @@ internal sealed class Mover : IDisposable
 
             if (count < ChangeArchiver.BatchInodes)
                 await Task.Delay(BetweenLooks, _time, cancellationToken);
+        }
+    }
+
+    // A failed file that was deleted, or changed and then archived, need not wait for the next retry to leave the list.
+    private async Task ForgetResolvedAsync(ulong reached, CancellationToken cancellationToken)
+    {
+        foreach (var file in _positions.ListCauses().Take(MoverGroup.MaxListedFailures))
+        {
+            try
+            {
+                var inode = await _volume.FindInodeAsync(file.Ino, cancellationToken);
+                if (inode is null || (inode.MetaSeq > file.Seq && inode.MetaSeq <= reached))
+                    _positions.Recover(file.Ino);
+            }
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+            {
+                // It is still unreadable.
+            }
         }
     }
 

@@ -17,8 +17,11 @@ internal sealed class MoverGroup
     /// <summary>Time between two signs of life.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
-    // Several times the interval, since a store may be slow.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(40);
+    /// <summary>A mover that is silent for so long is presumed dead. A store may be slow.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(40);
+
+    /// <summary>Failed files that a record names. It is rewritten at each beat.</summary>
+    public const int MaxListedFailures = 100;
 
     private readonly IObjectStore _store;
     private readonly string _folder;
@@ -26,6 +29,8 @@ internal sealed class MoverGroup
     private readonly TimeProvider _time;
     private readonly Dictionary<string, (ulong Beat, long Since)> _others = new(StringComparer.Ordinal);
     private ulong _beat;
+    private long _archivedUntil;
+    private bool _hasJoined;
 
     /// <summary>Makes one.</summary>
     /// <param name="store">Where the records are.</param>
@@ -47,29 +52,45 @@ internal sealed class MoverGroup
     /// <summary>Names of all movers that are alive.</summary>
     public IReadOnlyList<string> Alive { get; private set; } = [];
 
+    /// <summary>As in <see cref="MoverRecord"/>. Thread-safe.</summary>
+    public long ArchivedUntil
+    {
+        get => Volatile.Read(ref _archivedUntil);
+        set => Volatile.Write(ref _archivedUntil, value);
+    }
+
     /// <summary>Gives a sign of life, learns what others have done, and shares the work anew.</summary>
     public async Task BeatAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         var alive = new List<string> { _name };
         var dead = new List<string>();
-        await foreach (var found in _store.ListAsync(_folder, cancellationToken))
+        foreach (var (name, record) in await ListAsync(_store, _folder, cancellationToken))
         {
-            string name = NameOf(found.Key, _folder);
-            if (await ReadAsync(_store, found.Key, cancellationToken) is not { } record)
-                continue;
             positions.Learn(record.Positions);
+            if (!_hasJoined)
+                ArchivedUntil = Math.Max(ArchivedUntil, record.ArchivedUntil);
             if (name == _name)
+            {
+                if (!_hasJoined)
+                    positions.Inherit(record.Failed ?? []);
                 continue;
+            }
+
             long now = _time.GetTimestamp();
             bool isNew = !_others.TryGetValue(name, out var seen) || seen.Beat != record.Beat;
             if (isNew)
                 _others[name] = (record.Beat, now);
-            if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Patience))
+            if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
+            {
                 alive.Add(name);
-            else
-                dead.Add(found.Key);
+                continue;
+            }
+
+            positions.Inherit(record.Failed ?? []);
+            dead.Add(KeyOf(name));
         }
 
+        _hasJoined = true;
         await WriteAsync(positions, hasEnded: false, cancellationToken);
 
         // What they knew is in this mover's own record now.
@@ -81,22 +102,14 @@ internal sealed class MoverGroup
             .ToHashSet();
     }
 
-    /// <summary>What all movers of a volume have dealt with, and the names of those who have not ended.</summary>
-    public static async Task<(ChangePositions Positions, IReadOnlyList<string> Movers)> ReadAllAsync(
+    /// <summary>What all movers of a volume have dealt with, and their records by name.</summary>
+    public static async Task<(ChangePositions Positions, IReadOnlyDictionary<string, MoverRecord> Movers)> ReadAllAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
         var positions = new ChangePositions();
-        var movers = new List<string>();
-        string folder = ArchiveKeys.Movers(fsid);
-        await foreach (var found in store.ListAsync(folder, cancellationToken))
-        {
-            if (await ReadAsync(store, found.Key, cancellationToken) is not { } record)
-                continue;
+        var movers = await ListAsync(store, ArchiveKeys.Movers(fsid), cancellationToken);
+        foreach (var record in movers.Values)
             positions.Learn(record.Positions);
-            if (!record.HasEnded)
-                movers.Add(NameOf(found.Key, folder));
-        }
-
         return (positions, movers);
     }
 
@@ -137,8 +150,20 @@ internal sealed class MoverGroup
     public Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken) =>
         WriteAsync(positions, hasEnded: true, cancellationToken);
 
-    private static string NameOf(string key, string folder) =>
-        key[folder.Length..].Replace(".json", "", StringComparison.Ordinal);
+    private static async Task<SortedDictionary<string, MoverRecord>> ListAsync(
+        IObjectStore store, string folder, CancellationToken cancellationToken)
+    {
+        var records = new SortedDictionary<string, MoverRecord>(StringComparer.Ordinal);
+        await foreach (var found in store.ListAsync(folder, cancellationToken))
+        {
+            if (await ReadAsync(store, found.Key, cancellationToken) is { } record)
+                records[Path.GetFileNameWithoutExtension(found.Key[folder.Length..])] = record;
+        }
+
+        return records;
+    }
+
+    private string KeyOf(string name) => $"{_folder}{name}.json";
 
     private static async Task<MoverRecord?> ReadAsync(
         IObjectStore store, string key, CancellationToken cancellationToken)
@@ -161,8 +186,20 @@ internal sealed class MoverGroup
 
     private async Task WriteAsync(ChangePositions positions, bool hasEnded, CancellationToken cancellationToken)
     {
-        var record = new MoverRecord { Beat = ++_beat, Positions = positions.ToDurable(), HasEnded = hasEnded };
-        await using var writer = _store.Create($"{_folder}{_name}.json", 0);
+        var failed = positions.ListCauses();
+        var record = new MoverRecord
+        {
+            Beat = ++_beat,
+            Positions = positions.ToDurable(),
+            HasEnded = hasEnded,
+            Time = _time.GetUtcNow().ToUnixTimeSeconds(),
+            Host = Environment.MachineName,
+            ProcessId = Environment.ProcessId,
+            ArchivedUntil = ArchivedUntil,
+            FailedCount = failed.Count,
+            Failed = [.. failed.Take(MaxListedFailures)],
+        };
+        await using var writer = _store.Create(KeyOf(_name), 0);
         await writer.WriteAsync(
             JsonSerializer.SerializeToUtf8Bytes(record, CatalogueJson.Default.MoverRecord), cancellationToken);
         await writer.CompleteAsync(cancellationToken);

@@ -1,83 +1,113 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>What a mover has done, and what people should know. Any thread.</summary>
+/// <summary>A mover's metrics and log messages. Thread-safe.</summary>
 internal sealed class MoverReport
 {
     private static readonly TimeSpan Repeat = TimeSpan.FromMinutes(10);
 
     private readonly Lock _latch = new();
     private readonly TimeProvider _time;
-    private readonly Action<string> _say;
+    private readonly Action<string> _warn;
+    private readonly Action<string> _inform;
+    private readonly ConcurrentDictionary<string, Figure> _figures = new(StringComparer.Ordinal);
+    private readonly Figure _seen;
+    private readonly Figure _copied;
+    private readonly Figure _copiedBytes;
+    private readonly Figure _released;
+    private readonly Figure _releasedBytes;
+    private readonly Figure _recalled;
+    private readonly Figure _recalledBytes;
+    private readonly Figure _warnings;
 
     // Guarded by _latch.
     private readonly Dictionary<string, long> _said = new(StringComparer.Ordinal);
 
-    // Interlocked.
-    private long _countSeen;
-    private long _countCopied;
-    private long _bytesCopied;
-    private long _countReleased;
-    private long _bytesReleased;
-    private long _countRecalled;
-    private long _bytesRecalled;
+    /// <summary>Creates one.</summary>
+    /// <param name="time">Clock.</param>
+    /// <param name="warn">Logs a warning.</param>
+    /// <param name="inform">Logs an ordinary event; null: as a warning.</param>
+    public MoverReport(TimeProvider time, Action<string> warn, Action<string>? inform = null)
+    {
+        (_time, _warn, _inform) = (time, warn, inform ?? warn);
+        _seen = Counter("changes", "Changes read from the volume's index.");
+        _copied = Counter("copied_files", "Files whose data was copied to the archive.");
+        _copiedBytes = Counter("copied_bytes", "Bytes copied to the archive.");
+        _released = Counter("released_files", "Files released.");
+        _releasedBytes = Counter("released_bytes", "Bytes freed by releasing.");
+        _recalled = Counter("recalls", "Recalls served.");
+        _recalledBytes = Counter("recalled_bytes", "Bytes recalled.");
+        _warnings = Counter("warnings", "Warnings, including repetitions that were not logged.");
+    }
 
-    /// <summary>Makes one.</summary>
-    /// <param name="time">When something was said last.</param>
-    /// <param name="say">Shows a sentence.</param>
-    public MoverReport(TimeProvider time, Action<string> say) => (_time, _say) = (time, say);
+    /// <summary>All metrics, by name.</summary>
+    public IEnumerable<Figure> Figures => _figures.Values.OrderBy(figure => figure.Name, StringComparer.Ordinal);
 
     /// <summary>Changes that were read from the volume's index.</summary>
-    public long CountSeen => Volatile.Read(ref _countSeen);
+    public long CountSeen => _seen.Value;
 
     /// <summary>Files whose contents were copied.</summary>
-    public long CountCopied => Volatile.Read(ref _countCopied);
+    public long CountCopied => _copied.Value;
 
     /// <summary>Bytes that were copied.</summary>
-    public long BytesCopied => Volatile.Read(ref _bytesCopied);
+    public long BytesCopied => _copiedBytes.Value;
 
     /// <summary>Files that were released.</summary>
-    public long CountReleased => Volatile.Read(ref _countReleased);
+    public long CountReleased => _released.Value;
 
     /// <summary>Bytes that became free.</summary>
-    public long BytesReleased => Volatile.Read(ref _bytesReleased);
+    public long BytesReleased => _releasedBytes.Value;
 
     /// <summary>Recalls that were served.</summary>
-    public long CountRecalled => Volatile.Read(ref _countRecalled);
+    public long CountRecalled => _recalled.Value;
 
     /// <summary>Bytes that came back.</summary>
-    public long BytesRecalled => Volatile.Read(ref _bytesRecalled);
+    public long BytesRecalled => _recalledBytes.Value;
+
+    /// <summary>The counter of a name; the first call creates it.</summary>
+    public Figure Counter(string name, string description) =>
+        _figures.GetOrAdd(name, static (key, text) => new Figure(key, text, isCounter: true), description);
+
+    /// <summary>The gauge of a name; the first call creates it.</summary>
+    public Figure Gauge(string name, string description) =>
+        _figures.GetOrAdd(name, static (key, text) => new Figure(key, text, isCounter: false), description);
 
     /// <summary>Counts changes that were read.</summary>
-    public void See(int count) => Interlocked.Add(ref _countSeen, count);
+    public void See(int count) => _seen.Add(count);
 
     /// <summary>Counts bytes on their way.</summary>
-    public void Copy(int bytes) => Interlocked.Add(ref _bytesCopied, bytes);
+    public void Copy(int bytes) => _copiedBytes.Add(bytes);
 
     /// <summary>Counts a file that was copied.</summary>
-    public void FinishCopy() => Interlocked.Increment(ref _countCopied);
+    public void FinishCopy() => _copied.Add(1);
 
     /// <summary>Counts a file that was released.</summary>
     public void Release(ulong bytes)
     {
-        _ = Interlocked.Increment(ref _countReleased);
-        _ = Interlocked.Add(ref _bytesReleased, (long)bytes);
+        _released.Add(1);
+        _releasedBytes.Add((long)bytes);
     }
 
     /// <summary>Counts a recall.</summary>
     public void Recall(ulong bytes)
     {
-        _ = Interlocked.Increment(ref _countRecalled);
-        _ = Interlocked.Add(ref _bytesRecalled, (long)bytes);
+        _recalled.Add(1);
+        _recalledBytes.Add((long)bytes);
     }
 
-    /// <summary>Says something; the same sentence once in ten minutes.</summary>
+    /// <summary>Logs an ordinary event, with names escaped.</summary>
+    public void Inform(string sentence) => _inform(NameText.Escape(sentence));
+
+    /// <summary>Logs a warning, with names escaped; the same one once in ten minutes.</summary>
     public void Say(string sentence)
     {
+        _warnings.Add(1);
         lock (_latch)
         {
             long now = _time.GetTimestamp();
@@ -88,6 +118,6 @@ internal sealed class MoverReport
             _said[sentence] = now;
         }
 
-        _say(NameText.Escape(sentence));
+        _warn(NameText.Escape(sentence));
     }
 }

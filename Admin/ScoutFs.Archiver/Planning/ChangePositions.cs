@@ -2,6 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Planning;
 
@@ -16,6 +18,8 @@ namespace ScoutFs.Archiver.Planning;
 /// </remarks>
 internal sealed class ChangePositions
 {
+    private const int MaxCauseLength = 500;
+
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
@@ -23,6 +27,9 @@ internal sealed class ChangePositions
     private readonly ulong[] _committed = new ulong[WorkShares.Count];
     private readonly Queue<(ulong Position, IReadOnlyCollection<int> Shares, ulong DurableAt)> _waiting = new();
     private readonly Dictionary<ulong, ulong> _failed = [];
+
+    // Also of failures in an earlier run or mount, until their changes have been tried again.
+    private readonly Dictionary<ulong, FailedFile> _causes = [];
 
     /// <summary>Everything that was finished is durable.</summary>
     public bool IsSettled
@@ -83,10 +90,39 @@ internal sealed class ChangePositions
     }
 
     /// <summary>Notes that a file could not be copied.</summary>
-    public void Fail(ulong ino, ulong seq)
+    public void Fail(ulong ino, ulong seq, string cause)
+    {
+        var file = new FailedFile(ino, seq, NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]));
+        lock (_latch)
+        {
+            _ = _failed.TryAdd(ino, seq);
+            _causes[ino] = file;
+        }
+    }
+
+    /// <summary>Takes over the failures of a mover that has stopped.</summary>
+    public void Inherit(IEnumerable<FailedFile> files)
     {
         lock (_latch)
-            _ = _failed.TryAdd(ino, seq);
+        {
+            foreach (var file in files)
+                _ = _causes.TryAdd(file.Ino, file);
+        }
+    }
+
+    /// <summary>Files that have failed and not been archived since, oldest change first.</summary>
+    public IReadOnlyList<FailedFile> ListCauses()
+    {
+        lock (_latch)
+        {
+            foreach (var (ino, file) in _causes)
+            {
+                if (!_failed.ContainsKey(ino) && IsDone(ino, file.Seq))
+                    _ = _causes.Remove(ino);
+            }
+
+            return [.. _causes.Values.OrderBy(file => file.Seq)];
+        }
     }
 
     /// <summary>Files that could not be copied, with the seq of their change.</summary>
@@ -100,7 +136,10 @@ internal sealed class ChangePositions
     public void Recover(ulong ino)
     {
         lock (_latch)
+        {
             _ = _failed.Remove(ino);
+            _ = _causes.Remove(ino);
+        }
     }
 
     /// <summary>Notes what the volume has committed.</summary>

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using System.Net;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
@@ -39,7 +40,7 @@ internal static class ArchiverConfiguration
     private static ArchiverSettings Read(SettingsReader reader)
     {
         string volume = reader.Text("volume");
-        if (volume.Length == 0)
+        if (volume.Length == 0 || volume.Contains('\0', StringComparison.Ordinal))
             throw reader.Refusal("volume", "it must be the directory where the volume is mounted");
         var stores = StoreConfiguration.Read(reader);
         return new ArchiverSettings
@@ -48,6 +49,8 @@ internal static class ArchiverConfiguration
             Name = ReadName(reader, volume),
             Store = stores[0],
             MoreStores = [.. stores.Skip(1)],
+            MetricsAddress = ReadMetricsAddress(reader),
+            Overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000)),
             Archive = ReadArchive(reader),
             Release = ReadRelease(reader),
             Recall = new RecallSettings(
@@ -59,6 +62,16 @@ internal static class ArchiverConfiguration
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500))),
         };
+    }
+
+    private static IPEndPoint? ReadMetricsAddress(SettingsReader reader)
+    {
+        string text = reader.Text("metricsAddress");
+        if (text.Length == 0)
+            return null;
+        return IPEndPoint.TryParse(text, out var address) && IPAddress.IsLoopback(address.Address) && address.Port > 0
+            ? address
+            : throw reader.Refusal("metricsAddress", "it must be a loopback address with a port, as 127.0.0.1:9118");
     }
 
     // Two movers of one machine have different mounts.

@@ -1,4 +1,6 @@
+using System;
 using System.Collections.Generic;
+using System.Net;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -10,6 +12,15 @@ internal sealed record ArchiverSettings
 
     /// <summary>Name of this mover among those of the volume.</summary>
     public required string Name { get; init; }
+
+    /// <summary>Where <c>run</c> serves metrics; null: nowhere.</summary>
+    public IPEndPoint? MetricsAddress { get; init; }
+
+    /// <summary>How long a change may remain unarchived after its quiet time before that is unhealthy.</summary>
+    public TimeSpan Overdue { get; init; }
+
+    /// <summary>The age at which an unarchived change is unhealthy.</summary>
+    public TimeSpan OverdueAfter => Archive.Quiet + Overdue;
 
     /// <summary>The first store, which the archiver writes to.</summary>
     public required StoreSettings Store { get; init; }

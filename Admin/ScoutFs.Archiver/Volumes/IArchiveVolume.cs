@@ -171,6 +171,12 @@ internal interface IArchiveVolume : IDisposable
     /// cancelled.</summary>
     IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(CancellationToken cancellationToken);
 
+    /// <summary>How many operations of this node wait for a recall.</summary>
+    Task<int> CountWaitingAsync(CancellationToken cancellationToken);
+
+    /// <summary>An inode's ctime in seconds since 1970, without waiting for writers; null: unknown.</summary>
+    Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken);
+
     /// <summary>Tells the node why the waits for a file take long. Failures are ignored.</summary>
     /// <param name="ino">The file; 0: all files that have no reason of their own.</param>
     /// <param name="reason">Empty: it no longer applies.</param>

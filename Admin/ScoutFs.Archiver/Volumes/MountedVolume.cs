@@ -544,6 +544,26 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
+    public async Task<int> CountWaitingAsync(CancellationToken cancellationToken) =>
+        await ListAsync(_volume.ListWaitingAsync(follows: false, cancellationToken), cancellationToken)
+            .CountAsync(cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var file = await _volume.GlanceAtFilesAsync([ino], cancellationToken)
+                .FirstOrDefaultAsync(cancellationToken);
+            return file?.State.ChangeTime.Seconds;
+        }
+        catch (ScoutFsException)
+        {
+            return null;
+        }
+    }
+
+    /// <inheritdoc/>
     public async Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
     {
         try

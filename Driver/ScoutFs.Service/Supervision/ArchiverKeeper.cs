@@ -54,6 +54,9 @@ internal sealed class ArchiverKeeper(string program, string configuration, TimeP
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
             CreateNoWindow = true,
+
+            // Its lines then begin with a syslog priority in place of time and level.
+            Environment = { ["SCOUTFS_LOG_PRIORITIES"] = "1" },
         };
         string lastLine = "";
         process.OutputDataReceived += LogLine;
@@ -84,8 +87,11 @@ internal sealed class ArchiverKeeper(string program, string configuration, TimeP
         {
             if (line.Data is not { Length: > 0 } text)
                 return;
-            lastLine = text;
-            log.ArchiverOutput(text);
+            string plain = lastLine = text is ['<', _, '>', .. var message] ? message : text;
+            if (text is ['<', <= '4', '>', ..])
+                log.ArchiverWarning(plain);
+            else
+                log.ArchiverOutput(plain);
         }
     }
 

@@ -24,6 +24,9 @@ internal static partial class SupervisorMessages
     [LoggerMessage(2025, LogLevel.Information, "scoutfs-archiver: {Line}")]
     public static partial void ArchiverOutput(this ILogger log, string line);
 
+    [LoggerMessage(2135, LogLevel.Warning, "scoutfs-archiver: {Line}")]
+    public static partial void ArchiverWarning(this ILogger log, string line);
+
     [LoggerMessage(2133, LogLevel.Warning, "scoutfs-archiver is not running; restarting it in {Delay}. {Reason}")]
     public static partial void ArchiverFailed(this ILogger log, TimeSpan delay, string reason);
 

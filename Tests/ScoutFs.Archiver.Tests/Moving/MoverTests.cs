@@ -357,10 +357,4 @@ internal sealed class MoverTests
         from record in await ReadAsync(archive, number)
         where record.Copy is not null
         select $"{record.Links[0].Name} {Convert.ToHexString(archive.Store.Objects[record.Copy!.Key])}";
-
-    private sealed class ShortPauses : TimeProvider
-    {
-        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime / 1000, period);
-    }
 }

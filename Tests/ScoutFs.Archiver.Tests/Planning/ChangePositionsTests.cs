@@ -38,7 +38,7 @@ internal sealed class ChangePositionsTests
     {
         const ulong Ino = 5 * 1024;
         var positions = new ChangePositions();
-        positions.Fail(Ino, 70);
+        positions.Fail(Ino, 70, "Refused.");
         positions.Finish(100, All, 0);
         positions.Commit(100);
         ulong[] durable = positions.ToDurable();

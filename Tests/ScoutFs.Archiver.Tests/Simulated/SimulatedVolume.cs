@@ -582,6 +582,15 @@ internal sealed class SimulatedVolume : IArchiveVolume
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
+    public Task<int> CountWaitingAsync(CancellationToken cancellationToken) => Task.FromResult(Waiting.Count);
+
+    // The mtime stands in for it.
+    public Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        lock (_latch)
+            return Task.FromResult(_inodes.GetValueOrDefault(ino)?.Mtime);
+    }
+
     public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken)
     {
         Explained.Enqueue((ino, reason));

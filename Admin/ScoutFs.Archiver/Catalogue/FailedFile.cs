@@ -1,0 +1,12 @@
+using System.Text.Json.Serialization;
+
+namespace ScoutFs.Archiver.Catalogue;
+
+/// <summary>An inode that could not be archived.</summary>
+/// <param name="Ino">Its number.</param>
+/// <param name="Seq">The last of its changes that failed.</param>
+/// <param name="Cause">Why, with names escaped.</param>
+internal sealed record FailedFile(
+    [property: JsonPropertyName("ino")] ulong Ino,
+    [property: JsonPropertyName("seq")] ulong Seq,
+    [property: JsonPropertyName("cause")] string Cause);

@@ -1,0 +1,98 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Health;
+
+/// <summary>Collects an <see cref="ArchiveStatus"/> from the volume and the movers' records. It changes nothing.
+/// </summary>
+/// <param name="volume">The volume.</param>
+/// <param name="store">The archive.</param>
+/// <param name="time">Clock.</param>
+internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, TimeProvider time)
+{
+    /// <summary>Reads it.</summary>
+    public async Task<ArchiveStatus> ReadAsync(
+        VolumeLife life, ReleaseSettings release, CancellationToken cancellationToken)
+    {
+        var space = await volume.GetSpaceAsync(cancellationToken);
+        var (positions, movers) = await MoverGroup.ReadAllAsync(store, life.Number, cancellationToken);
+        var alive = await MoverLiveness.ListAliveAsync(store, life.Number, movers, time, cancellationToken);
+        var (count, firstIno) = await CountChangesAsync(positions, space.CommittedSeq, cancellationToken);
+
+        // A recall changes an inode but not its ctime, so the movers' progress bounds the age too.
+        var times = new List<long>();
+        if (count > 0)
+        {
+            long until = alive.Count > 0
+                ? alive.Min(name => movers[name].ArchivedUntil)
+                : movers.Values.Select(record => record.ArchivedUntil).DefaultIfEmpty().Max();
+            long? ctime = await volume.FindChangeTimeAsync(firstIno, cancellationToken);
+            times.Add(Math.Max(until, ctime ?? (until > 0 ? until : long.MaxValue)));
+        }
+
+        // A record that could not be deleted may name files that another mover has archived since.
+        var failed = new List<(ulong, string, string)>();
+        foreach (var file in movers.Values.SelectMany(record => record.Failed ?? [])
+            .Where(file => !positions.IsDone(file.Ino, file.Seq))
+            .DistinctBy(file => file.Ino))
+        {
+            if (await FindPathAsync(file.Ino, cancellationToken) is not { } path)
+                continue;
+            failed.Add((file.Ino, path, file.Cause));
+            times.Add(await volume.FindChangeTimeAsync(file.Ino, cancellationToken) ?? long.MaxValue);
+        }
+
+        long now = time.GetUtcNow().ToUnixTimeSeconds();
+        return new ArchiveStatus
+        {
+            Fsid = space.Fsid,
+            UsedPercent = space.UsedPercent,
+            Alive = alive,
+            Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded).Except(alive)],
+            OpenChanges = count,
+            OldestChange = times.Count == 0 ? null : TimeSpan.FromSeconds(now - Math.Clamp(times.Min(), 0, now)),
+            Failed = failed,
+            FailedCount = failed.Count + movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)),
+            WaitingCount = await volume.CountWaitingAsync(cancellationToken),
+            IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
+            ReleaseRefusal = await LinuxReaders.WhyNotReleaseAsync(volume, release, cancellationToken),
+        };
+    }
+
+    private async Task<(int Count, ulong FirstIno)> CountChangesAsync(
+        ChangePositions positions, ulong committedSeq, CancellationToken cancellationToken)
+    {
+        ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
+        if (first > committedSeq)
+            return default;
+
+        // The root changes whenever an archiver notes how far it is.
+        var open = await volume.ListChangesAsync(first, committedSeq, cancellationToken)
+            .Where(change => change.Ino != InodeState.RootIno && !positions.IsDone(change.Ino, change.Seq))
+            .Take(ArchiveStatus.MaxCounted)
+            .ToListAsync(cancellationToken);
+        return (open.Count, open.FirstOrDefault().Ino);
+    }
+
+    // Null when the file was deleted.
+    private async Task<string?> FindPathAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var paths = await volume.ListPathsAsync(ino, cancellationToken);
+            return paths is [var path, ..] ? "/" + path.TrimStart('/') : null;
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return exception.Fault == VolumeFault.Gone ? null : $"inode {ino}";
+        }
+    }
+}

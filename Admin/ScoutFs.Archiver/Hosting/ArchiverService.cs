@@ -1,0 +1,104 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Cluster.Grpc;
+
+namespace ScoutFs.Archiver.Hosting;
+
+/// <summary>What <c>run</c> has around its mover unless it runs once: the wait at the start, the lock on its name,
+/// and metrics.</summary>
+/// <param name="config">The configuration file; null: the default one.</param>
+/// <param name="report">Metrics and log.</param>
+/// <param name="findMover">The mover; null until it exists.</param>
+/// <param name="time">Clock.</param>
+internal sealed class ArchiverService(string? config, MoverReport report, Func<Mover?> findMover, TimeProvider time)
+    : IAsyncDisposable
+{
+    private readonly ArchiverSettings _settings = ArchiverConfiguration.Read(config);
+    private readonly DateTimeOffset _started = time.GetUtcNow();
+    private IAsyncDisposable? _metrics;
+    private IDisposable? _nameLock;
+
+    /// <summary>Waits until volume and store are there and no other archiver has the name.</summary>
+    public Task<ArchiverSession> OpenAsync(CancellationToken cancellationToken) =>
+        StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, time, cancellationToken);
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_metrics is not null)
+            await _metrics.DisposeAsync();
+        _nameLock?.Dispose();
+    }
+
+    private async Task<ArchiverSession> TryOpenAsync(CancellationToken cancellationToken)
+    {
+        await ServeMetricsAsync(cancellationToken);
+        ArchiverSession? session = null;
+        try
+        {
+            session = await ArchiverSession.OpenAsync(config, cancellationToken);
+            ulong fsid = (await session.Volume.GetSpaceAsync(cancellationToken)).Fsid;
+            _nameLock = NameLock.Take(
+                StateDirectory.Prepare("archivers"), session.Settings.Name, fsid, session.Store.Name);
+            await session.Volume.ExplainWaitingAsync(0, "", cancellationToken);
+            return session;
+        }
+        catch (StoreException exception) when (session is null)
+        {
+            // This fails, and says so, if the volume is missing too.
+            using var volume = await MountedVolume.OpenAsync(_settings.Volume, "", cancellationToken);
+            await volume.ExplainWaitingAsync(0, $"The store is unavailable: {exception.Message}", cancellationToken);
+            throw;
+        }
+        catch
+        {
+            session?.Dispose();
+            throw;
+        }
+    }
+
+    // Readers need the archiver more than anybody needs its metrics.
+    private async Task ServeMetricsAsync(CancellationToken cancellationToken)
+    {
+        if (_settings.MetricsAddress is not { } address)
+            return;
+        try
+        {
+            _metrics ??= await MetricsServer.StartAsync(address, ReadFigures, FindProblem, cancellationToken);
+        }
+        catch (IOException exception)
+        {
+            report.Say($"{exception.Message} Change metricsAddress.");
+        }
+    }
+
+    private TimeSpan Lag => time.GetUtcNow() - (findMover()?.ArchivedUntil ?? _started);
+
+    private IEnumerable<Figure> ReadFigures()
+    {
+        var mover = findMover();
+        var (waiting, running) = mover?.Recalls ?? default;
+        report.Gauge("healthy", "1 while /healthz answers 200.").Set(FindProblem() is null ? 1 : 0);
+        report.Gauge("failed_files", "Files that could not be archived.").Set(mover?.CountFailed ?? 0);
+        report.Gauge("lag_seconds", "Changes older than this are archived or failed.").Set((long)Lag.TotalSeconds);
+        report.Gauge("recalls_queued", "Recalls that wait for their turn.").Set(waiting);
+        report.Gauge("recalls_running", "Recalls in progress.").Set(running);
+        return report.Figures;
+    }
+
+    private string? FindProblem() => findMover() switch
+    {
+        null => "Waiting to start. The log says for what.",
+        { CountFailed: > 0 } => "Files could not be archived. \"scoutfs-archiver status\" lists them.",
+        _ when Lag > _settings.OverdueAfter => "Changes are overdue. \"scoutfs-archiver status\" says more.",
+        _ => null,
+    };
+}
