@@ -26,6 +26,7 @@ internal sealed partial class DebianPackage
         PlainMode | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     private const string Main = "scoutfs";
+    private const string Archiver = "scoutfs-archiver";
 
     // Names the form of the file copyright. In pieces, or Tests/Tidy would take it for a registry of packages.
     private const string CopyrightForm =
@@ -101,7 +102,12 @@ internal sealed partial class DebianPackage
         foreach (var (name, _) in Helpers)
             _ = File.CreateSymbolicLink(Place($"usr/sbin/{name}"), $"../lib/scoutfs/{Main}");
         foreach (var (shell, file) in Completions)
-            Write(file, Ask(Main, "completion", shell));
+        {
+            // The script only passes the command line to the program, so it fits both.
+            string script = Ask(Main, "completion", shell);
+            Write(file, script);
+            Write(file.Replace(Main, Archiver), script.Replace(Main, Archiver));
+        }
     }
 
     private void AddManual()
@@ -130,12 +136,15 @@ internal sealed partial class DebianPackage
         Write($"{Documents}/copyright", CopyrightForm + Read("copyright"));
         Write($"{Documents}/changelog", Read("changelog"));
         Compress([Path.Combine(_root, Documents, "changelog")]);
+        foreach (string page in Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "docs")))
+            File.Copy(page, Place($"{Documents}/{Path.GetFileName(page)}"));
         Write("usr/share/lintian/overrides/scoutfs", Read("lintian-overrides"));
     }
 
     private void AddSettings()
     {
         Write("lib/systemd/system/scoutfs@.service", Read("scoutfs@.service"));
+        Write($"lib/systemd/system/{Archiver}.service", Read($"{Archiver}.service"));
         Write("etc/scoutfs/scoutfs.json", Read("scoutfs.json"));
     }
 

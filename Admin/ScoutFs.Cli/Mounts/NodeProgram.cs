@@ -47,8 +47,14 @@ internal static class NodeProgram
             AppContext.BaseDirectory,
             Environment.GetEnvironmentVariable(Variable),
             Environment.GetEnvironmentVariable("PATH"));
-        if (!OperatingSystem.IsWindows())
-            MakeExecutable(program);
+        if (OperatingSystem.IsWindows())
+            return program;
+        MakeExecutable(program);
+
+        // The node starts it when its configuration says so.
+        string archiver = Path.Combine(Path.GetDirectoryName(program)!, "scoutfs-archiver");
+        if (File.Exists(archiver))
+            MakeExecutable(archiver);
         return program;
     }
 
