@@ -29,7 +29,7 @@ internal static class Program
         if (parse.Errors.Count > 0)
         {
             foreach (string message in parse.Errors.Select(error => error.Message).Distinct())
-                await Console.Error.WriteLineAsync($"scoutfs-archiver: {message}");
+                await Console.Error.WriteLineAsync(NameText.Escape($"scoutfs-archiver: {message}"));
             await Console.Error.WriteLineAsync("Try `scoutfs-archiver --help' for more information.");
             return ExitCodes.Usage;
         }
@@ -67,7 +67,7 @@ internal static class Program
         // Only messages about usage and configuration have several lines; they have no names from the volume.
         bool isOwn = exception is NodeException or UntrustedPathException;
         await Console.Error.WriteLineAsync(
-            isOwn ? NameText.Readable(exception.Message) : NameText.Escape(exception.Message));
+            isOwn ? NameText.EscapeLines(exception.Message) : NameText.Escape(exception.Message));
         return exitCode;
     }
 

@@ -4,11 +4,13 @@ using Microsoft.Extensions.Logging;
 using NLog;
 using NLog.Config;
 using NLog.Extensions.Logging;
+using NLog.Layouts;
 using NLog.Targets;
 using NLog.Targets.Wrappers;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service.Windows;
+using ScoutFs.Volume.Offline;
 using ILogger = Microsoft.Extensions.Logging.ILogger;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
@@ -24,7 +26,7 @@ internal sealed class NodeLog : IDisposable
 
     // The volume's id is known when it is mounted; before, the name says which it is.
     private const string Layout =
-        "${longdate} ${pad:padding=-5:inner=${level:uppercase=true}} ${gdc:item=scoutfs-volume} ${message}"
+        "${longdate} ${pad:padding=-5:inner=${level:uppercase=true}} ${gdc:item=scoutfs-volume} ${escaped-message}"
         + "${onexception:${newline}${exception:format=tostring}}";
 
     private readonly LogFactory _factory = new();
@@ -59,6 +61,11 @@ internal sealed class NodeLog : IDisposable
                 exception);
         }
 
+        // Messages name files and processes, whose names any user can choose.
+        _ = _factory.Setup().SetupExtensions(extensions => extensions.RegisterLayoutRenderer(
+            "escaped-message",
+            static line => NameText.EscapeLines(line.FormattedMessage),
+            LayoutRenderOptions.ThreadAgnostic));
         var configuration = new LoggingConfiguration(_factory);
         var level = LevelOf(settings.Level);
         configuration.AddRule(level, NLog.LogLevel.Fatal, InBackground(new FileTarget("file")

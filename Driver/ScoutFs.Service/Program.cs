@@ -15,6 +15,7 @@ using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Service;
 
@@ -71,7 +72,7 @@ internal static class Program
             if (reporter.IsAwaited)
                 reporter.Fail(message);
             else
-                Console.Error.WriteLine(message);
+                Console.Error.WriteLine(NameText.EscapeLines(message));
             return exitCode;
         }
 

@@ -34,6 +34,16 @@ internal sealed class NodeLogTests
     }
 
     [Test]
+    public void Line_WithControlCharacters_IsEscaped()
+    {
+        using (var log = new NodeLog("escaped", new LogSettings(LogLevel.Information, _directory, 1, 1), false))
+            log.CreateLogger().Log(LogLevel.Warning, default, "a\e[2J\r\u202e\r\n\tb", null, static (text, _) => text);
+        Assert.That(
+            File.ReadAllText(Path.Combine(_directory, "escaped.log")),
+            Does.Contain(" a\\x1b[2J\\x0d\\xe2\\x80\\xae\r\n\tb"));
+    }
+
+    [Test]
     public void Lines_MoreThanCanWait_LeaveTheFirst()
     {
         using var factory = new LogFactory();

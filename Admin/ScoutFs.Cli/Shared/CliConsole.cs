@@ -94,7 +94,7 @@ internal sealed class CliConsole : InvocationConfiguration
     }
 
     /// <summary>Writes a line of the result to standard output.</summary>
-    public void Print(string line) => Output.WriteLine(NameText.Readable(line));
+    public void Print(string line) => Output.WriteLine(NameText.EscapeLines(line));
 
     /// <summary>Says on standard error why the command fails.</summary>
     /// <param name="error">What kind of failure it is; null: only the message says.</param>
@@ -107,5 +107,5 @@ internal sealed class CliConsole : InvocationConfiguration
     }
 
     /// <summary>Writes a note, warning or diagnostic to standard error, as a line of its own.</summary>
-    public void Note(string sentence) => Error.WriteLine(NameText.Readable(sentence));
+    public void Note(string sentence) => Error.WriteLine(NameText.EscapeLines(sentence));
 }

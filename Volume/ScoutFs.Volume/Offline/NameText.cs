@@ -111,6 +111,23 @@ static class NameText
     public static string Escape(string text) =>
         Printable(TryEncode(text, out byte[] bytes) ? bytes : Encoding.UTF8.GetBytes(text));
 
+    /// <summary>A message of several lines, escaped as by <see cref="Escape"/> except for line ends and tabs.</summary>
+    public static string EscapeLines(string text)
+    {
+        var escaped = new StringBuilder(text.Length);
+        for (int start = 0, i = 0; i <= text.Length; i++)
+        {
+            if (i < text.Length && text.AsSpan(i) is not (['\n' or '\t', ..] or ['\r', '\n', ..]))
+                continue;
+            var part = text.AsSpan(start, i - start);
+            _ = escaped.Append(part.ContainsAnyExceptInRange(' ', '~') ? Escape(part.ToString()) : part)
+                .Append(text, i, Math.Min(1, text.Length - i));
+            start = i + 1;
+        }
+
+        return escaped.ToString();
+    }
+
     /// <summary>Bytes for people: UTF-8 as it is, control characters and other bytes as <c>\xNN</c>.</summary>
     public static string Printable(ReadOnlySpan<byte> name)
     {
