@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
+using System.Text.Json;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Json;
 using ScoutFs.Volume.Offline;
@@ -40,10 +41,13 @@ internal sealed class SettingsReader
             or UnauthorizedAccessException or FormatException)
         {
             // The first names the file, the last the place in it.
-            string place = exception.InnerException is null ? "" : " " + exception.GetBaseException().Message;
+            string place = exception.InnerException is null ? "" : " " + Describe(exception.GetBaseException());
             throw new NodeException(exception.Message + place, ExitCodes.Usage, exception);
         }
     }
+
+    /// <summary>Whether the last file has a key.</summary>
+    public bool IsInLastFile(string key) => _configuration.Providers.Last().TryGet(key, out _);
 
     /// <summary>A text; the fallback when the key is missing.</summary>
     public string Text(string key, string? fallback = null)
@@ -54,9 +58,16 @@ internal sealed class SettingsReader
         return _configuration[key] ?? fallback ?? throw Missing(key);
     }
 
+    // The parser counts lines from 0.
+    private static string Describe(Exception fault) => fault is JsonException { LineNumber: { } line }
+        ? string.Create(CultureInfo.InvariantCulture, $"Line {line + 1}: {fault.Message.Split(" LineNumber:")[0]}")
+        : fault.Message;
+
     // It may be there under a name that was mistyped.
     private NodeException Missing(string key)
     {
+        if (IsInLastFile(key))
+            return Refusal(key, "it must not be null. Give it a value, or remove it");
         int end = key.LastIndexOf(':');
         var (group, name) = (key[..Math.Max(end, 0)], key[(end + 1)..]);
         var others = _configuration.GetSection(group).GetChildren().Where(child => !_known.Contains(child.Path));
@@ -72,7 +83,7 @@ internal sealed class SettingsReader
         int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number >= min && number <= max
             ? number
-            : throw Refusal(key, string.Create(CultureInfo.InvariantCulture, $"it must be {min}..{max}"));
+            : throw Refusal(key, string.Create(CultureInfo.InvariantCulture, $"it must be a whole number, {min}..{max}"));
 
     /// <summary>One of several words.</summary>
     public T Choice<T>(string key, params ReadOnlySpan<(string Word, T Value)> choices)

@@ -122,6 +122,8 @@ internal static class RunCommand
                 yield return $"archive.exclude: \"{pattern}\" has the mount point. Paths begin at the volume's root.";
             else if (Directory.Exists(Path.Join(root, pattern)))
                 yield return $"archive.exclude: \"{pattern}\" is a directory. Its files need \"{pattern}/*\".";
+            else if (pattern.Contains(", ", StringComparison.Ordinal))
+                yield return $"archive.exclude: \"{pattern}\" is one pattern. Several need a list: [\"a\", \"b\"].";
         }
     }
 

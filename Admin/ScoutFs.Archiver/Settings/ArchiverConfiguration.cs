@@ -132,6 +132,8 @@ internal static class ArchiverConfiguration
     {
         int start = reader.Number("release:startPercent", 0, 100);
         int stop = reader.Number("release:stopPercent", 0, 100);
+        if (stop > start && !reader.IsInLastFile("release:stopPercent"))
+            throw reader.Refusal("release:startPercent", $"it must not be below stopPercent, {stop}. Set that too");
         if (stop > start)
             throw reader.Refusal("release:stopPercent", $"it must not be above startPercent, {start}");
         if (CliNumbers.TryParseSize(reader.Text("release:minSize"), out ulong minSize) is { } fault)

@@ -76,7 +76,12 @@ internal sealed class ArchiverConfigurationTests
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"release\": { \"minSize\": \"1X\" }", "64K")]
     [TestCase("\"volume\": \"/v\", \"store\": { \"directory\": \"/b\" }, \"archive\": { \"parallel\": 0 }", "1..64")]
     [TestCase("\"store\": { \"directory\": \"/b\" }", "volume")]
-    [TestCase("\"volume\"", "line")]
+    [TestCase("\"volume\"", "line 1:")]
+    [TestCase("\"volume\": \"/v\\u0000\"", "where the volume is mounted")]
+    [TestCase("\"volume\": \"/v\", \"name\": null", "must not be null")]
+    [TestCase("\"volume\": \"/v\", \"metricsAddress\": \"0.0.0.0:9118\"", "loopback")]
+    [TestCase("\"volume\": \"/v\", \"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
+    [TestCase("\"volume\": \"/v\", \"store\": {\"directory\": \"/b\"}, \"release\": {\"startPercent\": 70}", "\"70\"")]
     public void Mistake_IsNamed_WithWhatIsPossible(string contents, string hint)
     {
         File.WriteAllText(_file, $"{{ {contents} }}");
