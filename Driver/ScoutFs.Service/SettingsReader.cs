@@ -83,7 +83,7 @@ internal sealed class SettingsReader
         int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number >= min && number <= max
             ? number
-            : throw Refusal(key, string.Create(CultureInfo.InvariantCulture, $"it must be a whole number, {min}..{max}"));
+            : throw Refusal(key, FormattableString.Invariant($"it must be a whole number, {min}..{max}"));
 
     /// <summary>One of several words.</summary>
     public T Choice<T>(string key, params ReadOnlySpan<(string Word, T Value)> choices)

@@ -76,8 +76,9 @@ internal static class RunCommand
         {
             using var log = new ArchiverLog(write, ArchiverLog.IsCaptured);
             report = new MoverReport(TimeProvider.System, log.Warn, log.Inform);
-            await using var service = new ArchiverService(config, report, () => mover, TimeProvider.System);
-            using var session = isOnce
+            await using var service =
+                isOnce ? null : new ArchiverService(config, report, () => mover, TimeProvider.System);
+            using var session = service is null
                 ? await ArchiverSession.OpenAsync(config, cancellationToken)
                 : await WaitForSessionAsync(service, cancellationToken);
             if (session is null)
