@@ -120,7 +120,7 @@ internal sealed class MoverGroup
     {
         var first = await ReadBeatsAsync();
         var last = first;
-        for (var waited = TimeSpan.Zero; last.Count > 0 && waited < Patience; waited += Interval)
+        for (var waited = TimeSpan.Zero; last.Count > 0 && waited < Timeout; waited += Interval)
         {
             await Task.Delay(Interval, time, cancellationToken);
             last = await ReadBeatsAsync();
@@ -135,11 +135,9 @@ internal sealed class MoverGroup
             var beats = new List<(string, ulong)>();
             foreach (string folder in fsids.Select(ArchiveKeys.Movers))
             {
-                await foreach (var found in store.ListAsync(folder, cancellationToken))
-                {
-                    if (await ReadAsync(store, found.Key, cancellationToken) is { HasEnded: false } record)
-                        beats.Add((NameOf(found.Key, folder), record.Beat));
-                }
+                var records = await ListAsync(store, folder, cancellationToken);
+                beats.AddRange(
+                    records.Where(mover => !mover.Value.HasEnded).Select(mover => (mover.Key, mover.Value.Beat)));
             }
 
             return beats;
