@@ -14,6 +14,9 @@ internal readonly record struct LifeMark(ulong Life, ulong Seq)
     /// <summary>Whether an attribute is such a mark, for whichever archive.</summary>
     public static bool IsAttribute(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>The archive that an attribute is the mark of; null: it is no mark.</summary>
+    public static string? ArchiveOf(string name) => IsAttribute(name) ? name[Prefix.Length..].Split('.')[0] : null;
+
     /// <summary>Reads the name of an attribute; null: it is no mark for this archive.</summary>
     public static LifeMark? TryParse(string name, string archive) =>
         IsAttribute(name) && name[Prefix.Length..].Split('.') is [var id, var first, var second] && id == archive

@@ -2,11 +2,13 @@ using System;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -14,7 +16,7 @@ namespace ScoutFs.Archiver.Commands;
 internal sealed class ArchiverSession : IDisposable
 {
     private ArchiverSession(ArchiverSettings settings, MountedVolume volume, StoreSet stores) =>
-        (Settings, Volume, Stores) = (settings, volume, stores);
+        (Settings, Volume, Stores, Store) = (settings, volume, stores, stores.First);
 
     /// <summary>The configuration.</summary>
     public ArchiverSettings Settings { get; }
@@ -25,8 +27,8 @@ internal sealed class ArchiverSession : IDisposable
     /// <summary>All stores of the archive. At least one was available when the session began.</summary>
     public StoreSet Stores { get; }
 
-    /// <summary>The first store, which the archiver writes to.</summary>
-    public IObjectStore Store => Stores.First;
+    /// <summary>The first store, which the archiver writes to; or see <see cref="CombineStoresAsync"/>.</summary>
+    public IObjectStore Store { get; private set; }
 
     /// <summary>The option that all commands have.</summary>
     public static Option<string?> ConfigOption() => new("--config")
@@ -73,10 +75,52 @@ internal sealed class ArchiverSession : IDisposable
         return life.Number;
     }
 
+    /// <summary>Makes <see cref="Store"/> the union of all available stores.</summary>
+    public async Task CombineStoresAsync(CancellationToken cancellationToken) =>
+        Store = await UnionStore.OfAvailableAsync(Stores, Warn, cancellationToken);
+
+    /// <summary>Fails unless this configuration may change the archive and the tags on the volume.</summary>
+    public Task RequireAccessAsync(CancellationToken cancellationToken) =>
+        ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
+
+    /// <summary>Makes a replicator for the volume's number in the archive.</summary>
+    public Replicator MakeReplicator(ulong number, Action<string> say) => new(
+        Volume,
+        number,
+        new ContentsArchive(Volume, Store, Settings.Archive.ReadsBack),
+        Settings.Archive,
+        say,
+        TimeProvider.System);
+
+    /// <summary>Copies back what the first store has lost. Until then that data would look unused.</summary>
+    /// <exception cref="StoreException">An available store still has records that the first one lacks.</exception>
+    public async Task FillFirstAsync(ulong number, CancellationToken cancellationToken)
+    {
+        using var replicator = MakeReplicator(number, Warn);
+        foreach (var (store, fault) in await replicator.FillFirstAsync(cancellationToken))
+        {
+            if (store.Fault is null)
+                throw new StoreException($"The first store cannot be filled from \"{store.Label.Name}\": {fault}");
+        }
+    }
+
+    /// <summary>Brings all stores up to date, and reports those for which that fails.</summary>
+    /// <returns>Whether all are complete.</returns>
+    public async Task<bool> ReplicateAsync(ulong number, CancellationToken cancellationToken)
+    {
+        using var replicator = MakeReplicator(number, Warn);
+        var faults = await replicator.SyncAsync(cancellationToken);
+        foreach (var (store, fault) in faults)
+            Warn(Replicator.Describe(store, fault));
+        return faults.Count == 0 && replicator.LostCount == 0;
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
         Volume.Dispose();
         Stores.Dispose();
     }
+
+    private static void Warn(string message) => Console.Error.WriteLine(NameText.Escape(message));
 }

@@ -33,7 +33,10 @@ internal static class CleanCommand
     private static async Task<int> RunAsync(string? config, bool isDry, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        await session.RequireAccessAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
+        if (!isDry)
+            await session.FillFirstAsync(number, cancellationToken);
         var cleaner = new CatalogueCleaner(
             session.Volume, session.Store, session.Settings.Clean, TimeProvider.System);
         long looked = 0;
@@ -54,6 +57,7 @@ internal static class CleanCommand
                 $", {result.CountRepacked} containers {(isDry ? "would be " : "")}repacked")));
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
-        return cleaner.Damage.Any() ? ExitCodes.Failed : ExitCodes.Success;
+        bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);
+        return cleaner.Damage.Any() || !isComplete ? ExitCodes.Failed : ExitCodes.Success;
     }
 }

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Service;
@@ -18,6 +19,7 @@ internal static class DryRun
     public static async Task<int> RunAsync(string? config, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        await session.RequireAccessAsync(cancellationToken);
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
         var contents = new ContentsArchive(volume, store, readsBack: false);
         var report = new MoverReport(TimeProvider.System, Console.Error.WriteLine);
@@ -61,8 +63,10 @@ internal static class DryRun
                 if (used <= target)
                     break;
                 var now = DateTimeOffset.UtcNow;
-                if (await archiver.PlanAsync(file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded)
-                    || FilePlan.WhyNotRelease(inode, tag, isExcluded, settings.Release, now) is not null)
+                if (await archiver.PlanAsync(file.Ino, cancellationToken) is not var (inode, tag, _, isExcluded))
+                    continue;
+                var policy = await settings.Release.ForFileAsync(volume, file.Ino, cancellationToken);
+                if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null)
                     continue;
                 used -= Math.Min(used, inode.OnlineBlocks);
                 countReleases++;

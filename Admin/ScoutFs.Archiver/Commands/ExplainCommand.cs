@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Service;
@@ -58,16 +59,17 @@ internal static class ExplainCommand
                 + string.Create(
                     CultureInfo.InvariantCulture,
                     $"{inode.OnlineBlocks} blocks online, {inode.OfflineBlocks} offline"));
+            var policy = await session.Settings.Release.ForFileAsync(session.Volume, ino, cancellationToken);
             if (tag?.Copy is { } copy)
             {
-                bool isThere = await contents.IsThereAsync(copy, cancellationToken);
-                Console.WriteLine($"  copy     {copy.Key}{(isThere ? "" : " IS MISSING: run verify")}");
+                foreach (string line in await CopyText.DescribeAsync(contents, copy, policy, cancellationToken))
+                    Console.WriteLine($"  {NameText.Escape(line)}");
                 Console.WriteLine($"  sha256   {copy.Sha256}");
             }
 
             Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
             string? held = FilePlan.WhyNotRelease(
-                inode, tag, isExcluded, session.Settings.Release, DateTimeOffset.UtcNow)
+                inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null
                 ? string.Create(

@@ -1,15 +1,17 @@
 using System;
 using System.CommandLine;
 using System.IO;
+using System.Linq;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 
@@ -38,13 +40,22 @@ internal static class InitCommand
             HelpName = "URL",
         };
         var region = new Option<string?>("--region") { Description = "Region of an S3 service.", HelpName = "REGION" };
+        var replace = new Option<string[]>("--replace")
+        {
+            Description = "Set up a store again that is empty because it was replaced. It is filled from the others.",
+            HelpName = "STORE",
+        };
+        var takeOver = new Option<bool>("--take-over")
+        {
+            Description = "Archive a volume that belongs to another archive. Its offline files still need that one.",
+        };
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
             "init",
-            "Writes a configuration and begins an archive. Without VOLUME and ARCHIVE the configuration is there "
-            + "already, and the archive that it names is begun.")
+            "Writes a configuration and initializes an archive. Without VOLUME and ARCHIVE it sets up the stores of "
+            + "the existing configuration: run it whenever you have added, removed or reordered them.")
         {
-            volume, store, endpoint, region, config,
+            volume, store, endpoint, region, replace, takeOver, config,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
             Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile),
@@ -52,6 +63,8 @@ internal static class InitCommand
             parse.GetValue(store),
             parse.GetValue(endpoint),
             parse.GetValue(region),
+            parse.GetValue(replace) ?? [],
+            parse.GetValue(takeOver),
             cancellationToken));
         return command;
     }
@@ -62,6 +75,8 @@ internal static class InitCommand
         string? store,
         string? endpoint,
         string? region,
+        string[] replaced,
+        bool takesOver,
         CancellationToken cancellationToken)
     {
         bool isNew = volume is not null;
@@ -78,20 +93,53 @@ internal static class InitCommand
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
-            var settings = ArchiverConfiguration.Read(file);
-            if (settings.Store.Bucket is null)
-                await PlaceChecks.RequireOffVolumeAsync(settings.Store.Directory, settings.Volume, cancellationToken);
-            using var opened = settings.Store.Open();
-            (opened as DirectoryStore)?.Protect();
-            bool isBegun = await StoreMark.MakeAsync(opened, cancellationToken);
-            string what = isBegun ? "Began an archive in" : "There is an archive in";
-            Console.WriteLine($"{what} {opened.Name}; the configuration is {file}. \"scoutfs-archiver run\" archives.");
-            return ExitCodes.Success;
+            return await SetUpAsync(file, replaced, takesOver, cancellationToken);
         }
         catch when (isNew)
         {
             File.Delete(file);
             throw;
+        }
+    }
+
+    private static async Task<int> SetUpAsync(
+        string file, string[] replaced, bool takesOver, CancellationToken cancellationToken)
+    {
+        var settings = ArchiverConfiguration.Read(file);
+        foreach (var store in settings.Stores.Where(store => store.Bucket is null))
+            await PlaceChecks.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
+        using var setup = new StoreSetup(settings.Stores, store => store.Open());
+        await setup.InspectAsync(replaced, cancellationToken);
+        using var volume = await FindVolumeAsync(settings.Volume, setup.Mark.Id, takesOver, cancellationToken);
+        string? owner = volume is null ? null : await ArchiveAccess.FindOwnerAsync(volume, cancellationToken);
+        if (owner is not null && !takesOver)
+            throw new NodeException(ArchiveAccess.DescribeOwner(owner, settings.Store.Location));
+        foreach (var (location, isNew) in await setup.ApplyAsync(cancellationToken))
+            Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
+        if (owner is not null)
+        {
+            using var first = settings.Store.Open();
+            await ArchiveAccess.TakeOverAsync(volume!, first, cancellationToken);
+            Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
+        }
+
+        foreach (string fault in setup.Unavailable)
+            await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
+        Console.WriteLine($"The configuration is {file}. \"scoutfs-archiver run\" archives.");
+        return setup.Unavailable.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    // Stores can be set up before the volume is mounted. Then "run" checks whose it is.
+    private static async Task<MountedVolume?> FindVolumeAsync(
+        string mountPoint, string archiveId, bool isNeeded, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await MountedVolume.OpenAsync(mountPoint, archiveId, cancellationToken);
+        }
+        catch (VolumeCallException) when (!isNeeded)
+        {
+            return null;
         }
     }
 

@@ -50,6 +50,7 @@ internal static class RebuildCommand
         string? config, string into, string? lost, DateTimeOffset? at, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken, volume: into);
+        await session.CombineStoresAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
         ulong fsid = Choose(volumes, number, lost);

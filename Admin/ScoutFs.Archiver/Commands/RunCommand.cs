@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Hosting;
@@ -96,7 +97,7 @@ internal static class RunCommand
         if (mover is null)
             return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        return isOnce && mover.CountFailed > 0 ? ExitCodes.Failed : ExitCodes.Success;
+        return isOnce && (mover.CountFailed > 0 || mover.Copies.IsIncomplete) ? ExitCodes.Failed : ExitCodes.Success;
     }
 
     // A service that is stopped while it waits has not failed.
@@ -117,6 +118,8 @@ internal static class RunCommand
     private static IEnumerable<string> ListPatternWarnings(ArchiverSettings settings)
     {
         string root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(settings.Volume));
+        foreach (var policy in settings.Release.Policies.Where(policy => !Directory.Exists(root + policy.Path)))
+            yield return $"policies: the volume has no directory {policy.Path}. Paths begin at the volume's root.";
         foreach (string pattern in settings.Archive.Exclude)
         {
             if (pattern.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal))

@@ -6,6 +6,7 @@ using System.Linq;
 using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Service;
@@ -61,6 +62,23 @@ internal static class StatusCommand
         string more = status.OpenChanges == ArchiveStatus.MaxCounted ? " or more" : "";
         yield return string.Create(plain, $"Volume   {session.Settings.Volume}, {status.UsedPercent:0.#} % full");
         yield return $"Archive  {session.Store.Name}";
+        foreach (var store in status.Stores.Where(_ => status.Stores.Count > 1))
+        {
+            string state = store.Fault is not null ? "unavailable"
+                : store.PendingParts > 0 ? string.Create(plain, $"{store.PendingParts} catalogue parts behind")
+                : "up to date";
+            yield return $"Store    {store.Name} ({store.Location}): {state}";
+        }
+
+        if (status.Scrub is { Started: > 0 } scrub)
+        {
+            string state = scrub.NextIno > 0
+                ? string.Create(plain, $"at inode {scrub.NextIno}")
+                : string.Create(plain, $"finished {DateTimeOffset.FromUnixTimeSeconds(scrub.Finished):u}");
+            yield return string.Create(plain, $"Scrub    {state}: {scrub.Copies} copies ({ByteText.Of(scrub.Bytes)}), ")
+                + string.Create(plain, $"{scrub.Repaired} faults repaired, {scrub.Unrepaired} not");
+        }
+
         yield return $"Movers   {(status.Alive.Count == 0 ? "none" : string.Join(", ", status.Alive))}";
         yield return string.Create(plain, $"To do    {status.OpenChanges}{more} changed files");
         if (status.OldestChange is { } age)
@@ -100,6 +118,21 @@ internal static class StatusCommand
             }
 
             writer.WriteEndArray();
+            writer.WriteStartArray("stores");
+            foreach (var store in status.Stores)
+            {
+                writer.WriteStartObject();
+                writer.WriteString("name", store.Name);
+                writer.WriteString("location", store.Location);
+                writer.WriteString("fault", store.Fault);
+                writer.WriteNumber("pending_parts", store.PendingParts);
+                writer.WriteNumber("lag_seconds", (long)store.Lag.TotalSeconds);
+                writer.WriteEndObject();
+            }
+
+            writer.WriteEndArray();
+            writer.WritePropertyName("scrub");
+            JsonSerializer.Serialize(writer, status.Scrub, ScrubJson.Default.ScrubState);
             writer.WriteBoolean("healthy", problems.Count == 0);
             WriteTexts(writer, "problems", problems);
             writer.WriteEndObject();

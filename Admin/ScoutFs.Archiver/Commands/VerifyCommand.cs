@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Service;
 using ScoutFs.Volume.Offline;
@@ -19,8 +20,8 @@ internal static class VerifyCommand
         var quick = new Option<bool>("--quick") { Description = "Only look whether each copy is there in its length." };
         var command = new Command(
             "verify",
-            "Compares the volume with the catalogue, and each file's newest copy with its checksum. Repairs the "
-            + "archive from the volume where it can. Exits with status 1 when it found a fault.")
+            "Compares the volume with the catalogue, and each file's newest copy in every store with its checksum. "
+            + "Repairs from another store or the volume where it can. Exits with status 1 when it found a fault.")
         {
             config, quick,
         };
@@ -32,11 +33,13 @@ internal static class VerifyCommand
     private static async Task<int> RunAsync(string? config, bool isQuick, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        await session.RequireAccessAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ArchiveCheck? check = null;
         await ProgressLine.RunAsync(() => Describe(check), async say =>
         {
+            using var replicator = session.MakeReplicator(number, sentence => say(NameText.Escape(sentence)));
             check = new ArchiveCheck(
                 session.Volume,
                 session.Store,
@@ -46,9 +49,17 @@ internal static class VerifyCommand
                 TimeProvider.System)
             {
                 IsQuick = isQuick,
+                Replicator = replicator,
             };
             await check.RunAsync(positions, cancellationToken);
+            if (replicator.ObjectCount > 0)
+                say($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
         });
+
+        // What the scrub could not repair has been repaired since, or is of an earlier version.
+        var scrub = await ScrubState.ReadAsync(session.Store, number, cancellationToken);
+        if (!isQuick && check!.CountFaults == check.CountRepaired && scrub.Unrepaired > 0)
+            await (scrub with { Unrepaired = 0 }).WriteAsync(session.Store, number, cancellationToken);
         Console.WriteLine(Describe(check));
         return check!.CountFaults == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }

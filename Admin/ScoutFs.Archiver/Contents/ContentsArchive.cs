@@ -48,6 +48,12 @@ internal sealed class ContentsArchive
     // A check may use a container that this object has read before.
     private bool CachesChecks { get; init; }
 
+    /// <summary>The store that it works on.</summary>
+    public IObjectStore Store => _store;
+
+    /// <summary>The same archive in another of its stores.</summary>
+    public ContentsArchive ForStore(IObjectStore store) => new(_volume, store, _readsBack) { Time = Time };
+
     /// <summary>The same archive for one round of checks, in which each container is read once. It must not be kept:
     /// it does not see later damage.</summary>
     public ContentsArchive ForOneRound() => new(_volume, _store, _readsBack) { Time = Time, CachesChecks = true };

@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -23,10 +24,11 @@ internal sealed class ContentsRecall
     private const int FilesOfBatch = 4000;
 
     private readonly IArchiveVolume _volume;
-    private readonly ContentsArchive _archive;
+    private readonly RecallSources _sources;
 
     /// <summary>Makes one.</summary>
-    public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) => (_volume, _archive) = (volume, archive);
+    public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) =>
+        (_volume, _sources) = (volume, new RecallSources(archive));
 
     /// <summary>Brings back what is in the archive alone of a range.</summary>
     /// <param name="ino">The file.</param>
@@ -39,36 +41,20 @@ internal sealed class ContentsRecall
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
         ulong recalled = 0;
-        bool wasDamaged = false;
         for (int tries = 1; ; tries++)
         {
-            CopyRecord? copy = null;
             try
             {
                 if (await _volume.DescribeAsync([ino], cancellationToken)
                     is not [{ Inode: { OfflineBlocks: > 0 } inode } found])
                     return recalled;
-                copy = OfflineCopy.Of(found);
-                if (copy is null)
+                if (OfflineCopy.Of(found) is not { } copy)
                     return null;
                 var missing = await ListMissingAsync(inode, offset, length, cancellationToken);
                 if (missing.Count == 0)
                     return recalled;
                 recalled += await StageAsync(inode, copy, missing, cancellationToken);
                 return recalled;
-            }
-            catch (StoreException exception) when (exception.IsCold && copy is not null)
-            {
-                await _archive.RequestRestoreAsync(copy, cancellationToken);
-                throw;
-            }
-            catch (DamagedCopyException)
-            {
-                // A gateway's web page has the wrong checksum, too. Only a second read of a working store is proof.
-                await _archive.RequireStoreAsync(cancellationToken);
-                if (wasDamaged)
-                    throw;
-                wasDamaged = true;
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Gone)
             {
@@ -138,7 +124,7 @@ internal sealed class ContentsRecall
             {
                 done(new RecallOutcome(inode.Ino, 0, ofContainer));
             }
-            else if (IsAllOffline(inode) && inode.Size == copy.Size && await TryReadAsync(copy) is { } data)
+            else if (IsAllOffline(inode) && inode.Size == copy.Size && await TryReadAsync(inode.Ino, copy) is { } data)
             {
                 stages.Add((inode, data));
             }
@@ -158,13 +144,17 @@ internal sealed class ContentsRecall
                 : new RecallOutcome(inode.Ino, inode.Size, null));
         }
 
-        async Task<byte[]?> TryReadAsync(CopyRecord copy)
+        async Task<byte[]?> TryReadAsync(ulong ino, CopyRecord copy)
         {
             try
             {
                 byte[] data = new byte[copy.Size];
-                var pieces = await _archive.ReadMapAsync(copy, cancellationToken);
-                await _archive.ReadPieceAsync(copy, pieces[0], data, cancellationToken);
+                await _sources.ReadAsync(
+                    ino,
+                    copy,
+                    async archive => await archive.ReadPieceAsync(
+                        copy, (await archive.ReadMapAsync(copy, cancellationToken))[0], data, cancellationToken),
+                    cancellationToken);
                 return data;
             }
             catch (Exception exception) when (exception is StoreException or DamagedCopyException)
@@ -202,8 +192,7 @@ internal sealed class ContentsRecall
     private async Task<ulong> StageAsync(
         InodeState inode, CopyRecord copy, IReadOnlyList<FileExtent> missing, CancellationToken cancellationToken)
     {
-        var pieces = await _archive.ReadMapAsync(copy, cancellationToken);
-        int next = FirstBehind(pieces, missing[0].Offset);
+        var maps = new Dictionary<ContentsArchive, IReadOnlyList<ContentsPiece>>();
         int room = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
 
         // Window by window: each is put together from its pieces, and between them are zeros.
@@ -211,8 +200,17 @@ internal sealed class ContentsRecall
         await ReadAhead.RunAsync(windows, room, FillAsync, StageWindowAsync, cancellationToken);
         return (ulong)missing.Sum(extent => (long)extent.Length);
 
-        async Task FillAsync(IGrouping<ulong, FileExtent> parts, Memory<byte> window, CancellationToken cancellation)
+        // Each window may come from another store, so damage in all of them need not be a loss.
+        Task FillAsync(IGrouping<ulong, FileExtent> parts, Memory<byte> window, CancellationToken cancellation) =>
+            _sources.ReadAsync(inode.Ino, copy, from => FillFromAsync(from, parts, window, cancellation), cancellation);
+
+        async Task FillFromAsync(
+            ContentsArchive archive, IGrouping<ulong, FileExtent> parts, Memory<byte> window, CancellationToken end)
         {
+            // A map is kept only while it leads to good data.
+            if (!maps.Remove(archive, out var pieces))
+                pieces = await archive.ReadMapAsync(copy, end);
+            int next = FirstBehind(pieces, parts.Key);
             int filled = 0;
             while (next < pieces.Count && pieces[next].Offset < parts.Key + ContentsPiece.MaxBytes)
             {
@@ -223,11 +221,12 @@ internal sealed class ContentsRecall
                     throw new DamagedCopyException($"{copy.MapKey} is damaged.");
                 int start = (int)(piece.Offset - parts.Key);
                 window.Span[filled..start].Clear();
-                await _archive.ReadPieceAsync(copy, piece, window[start..], cancellation);
+                await archive.ReadPieceAsync(copy, piece, window[start..], end);
                 filled = start + (int)piece.Length;
             }
 
             window.Span[filled..room].Clear();
+            maps[archive] = pieces;
         }
 
         async Task StageWindowAsync(IGrouping<ulong, FileExtent> parts, Memory<byte> window)
@@ -255,10 +254,14 @@ internal sealed class ContentsRecall
     private static int FirstBehind(IReadOnlyList<ContentsPiece> pieces, ulong offset)
     {
         ulong window = WindowOf(offset);
-        int index = 0;
-        while (index < pieces.Count && pieces[index].End <= window)
-            index++;
-        return index;
+        var (low, high) = (0, pieces.Count);
+        while (low < high)
+        {
+            int middle = (low + high) / 2;
+            (low, high) = pieces[middle].End <= window ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
     }
 
     private static ulong RoundUp(ulong bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;

@@ -17,6 +17,7 @@ internal sealed class ArchiveStore : ForwardingStore
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private volatile string? _fault;
+    private volatile bool _hasFailed;
 
     // Guarded by _lock. One at a time: a hung file server blocks a thread for each.
     private Task<string?>? _check;
@@ -42,17 +43,20 @@ internal sealed class ArchiveStore : ForwardingStore
     /// <summary>The same store for recalls, which take precedence within the bandwidth limit.</summary>
     public IObjectStore ForRecall { get; }
 
-    /// <summary>Why it was unavailable when it was last checked or used for a recall; null: it was not.</summary>
-    public string? Fault
+    /// <summary>Why it could not be used at its last check; null: it could.</summary>
+    public string? Fault => _fault;
+
+    /// <summary>Its last check, or a read since then, has failed. Reads try it last.</summary>
+    public bool HasFailed
     {
-        get => _fault;
-        set => _fault = value;
+        get => _hasFailed;
+        set => _hasFailed = value;
     }
 
     /// <summary>Whether it is the store that the archiver writes to.</summary>
     public bool IsFirst => Set.First == this;
 
-    /// <summary>Checks that it responds, holds the archive and has its label, and updates <see cref="Fault"/>.</summary>
+    /// <summary>Checks that it responds, holds the archive and has its label.</summary>
     /// <returns>Null, or why it cannot be used.</returns>
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
@@ -61,17 +65,23 @@ internal sealed class ArchiveStore : ForwardingStore
         {
             if (_check is not { IsCompleted: false })
                 _check = Task.Run(FindFaultAsync, CancellationToken.None);
+            else if (_fault is { } known)
+                return known;
             check = _check;
         }
 
+        string? fault;
         try
         {
-            return Fault = await check.WaitAsync(CheckTimeout, _time, cancellationToken);
+            fault = await check.WaitAsync(CheckTimeout, _time, cancellationToken);
         }
         catch (TimeoutException)
         {
-            return Fault = $"{Name} has not responded for {CheckTimeout.TotalSeconds:0} seconds.";
+            fault = $"{Name} has not responded for {CheckTimeout.TotalSeconds:0} seconds.";
         }
+
+        (_fault, _hasFailed) = (fault, fault is not null);
+        return fault;
     }
 
     /// <summary>Says how its label contradicts the configuration; null when it does not.</summary>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
@@ -25,11 +26,15 @@ internal sealed class StoreSet : IDisposable
     /// <param name="open">Connects to one.</param>
     /// <param name="time">The clock for bandwidth limits and timeouts.</param>
     public StoreSet(
-        string archiveId, IReadOnlyList<StoreSettings> stores, Func<StoreSettings, IObjectStore> open, TimeProvider time)
+        string archiveId,
+        IReadOnlyList<StoreSettings> stores,
+        Func<StoreSettings, IObjectStore> open,
+        TimeProvider time)
     {
         ArchiveId = archiveId;
         string[] names = [.. stores.Select(store => store.Name)];
-        _connections.AddRange(stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
+        _connections.AddRange(
+            stores.Select(store => new StoreConnection(store.Location, archiveId, () => open(store))));
         All = [.. stores.Zip(_connections, (store, connection) =>
             new ArchiveStore(this, StoreLabel.Of(store.Name, names), connection, store.BytesPerSecond, time))];
     }
@@ -50,7 +55,10 @@ internal sealed class StoreSet : IDisposable
     public ArchiveStore First => All[0];
 
     /// <summary>In the order in which to read: those that were available when last used come first.</summary>
-    public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.Fault is not null)];
+    public IReadOnlyList<ArchiveStore> InReadOrder => [.. All.OrderBy(store => store.HasFailed)];
+
+    /// <summary>Copies that a recall found missing or damaged in a store, by key, with their file.</summary>
+    public ConcurrentDictionary<string, (ulong Ino, CopyRecord Copy)> Suspects { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The set that a store belongs to; for a bare store, a set of that one.</summary>
     public static StoreSet Of(IObjectStore store) => (store as ArchiveStore)?.Set ?? new StoreSet(store);
@@ -68,8 +76,8 @@ internal sealed class StoreSet : IDisposable
                 var mark = await Task.Run(() => ReadMarkAsync(store, cancellationToken), cancellationToken).WaitAsync(
                     store == stores[^1] ? Timeout.InfiniteTimeSpan : OpenTimeout, time, cancellationToken);
                 var set = new StoreSet(mark.Id, stores, settings => settings.Open(), time);
-                foreach (var (failed, fault) in set.All.Zip(faults))
-                    failed.Fault = fault.Message;
+                foreach (var failed in set.All.Take(faults.Count))
+                    failed.HasFailed = true;
                 return set;
             }
             catch (StoreException exception)

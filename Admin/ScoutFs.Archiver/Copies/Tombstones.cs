@@ -18,7 +18,8 @@ internal static class Tombstones
     public static string KeyOf(string key)
     {
         ulong fsid = ArchiveKeys.FsidOf(key) ?? throw new ArgumentException($"{key} is of no volume.", nameof(key));
-        return FolderOf(fsid) + key[ArchiveKeys.OfVolume(fsid).Length..].Replace("/", Separator, StringComparison.Ordinal);
+        return FolderOf(fsid)
+            + key[ArchiveKeys.OfVolume(fsid).Length..].Replace("/", Separator, StringComparison.Ordinal);
     }
 
     /// <summary>Whether a key is that of a catalogue part.</summary>

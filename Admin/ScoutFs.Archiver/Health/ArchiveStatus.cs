@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
 
 namespace ScoutFs.Archiver.Health;
@@ -44,9 +46,24 @@ internal sealed record ArchiveStatus
     /// <summary>Why no file is released; null: files are.</summary>
     public string? ReleaseRefusal { get; init; }
 
+    /// <summary>All stores.</summary>
+    public IReadOnlyList<StoreHealth> Stores { get; init; } = [];
+
+    /// <summary>The current or last scrub.</summary>
+    public ScrubState Scrub { get; init; } = new();
+
+    /// <summary>The volume belongs to another archive; null: it does not.</summary>
+    public string? Refusal { get; init; }
+
     /// <summary>What an administrator must attend to; nothing when it is healthy.</summary>
     public IEnumerable<string> ListProblems(ArchiverSettings settings)
     {
+        if (Refusal is not null)
+            yield return Refusal;
+        foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
+            yield return problem;
+        if (Scrub.Problem is not null)
+            yield return Scrub.Problem;
         if (FailedCount > 0)
             yield return string.Create(CultureInfo.InvariantCulture, $"{FailedCount} files could not be archived.");
         if (OldestChange > settings.OverdueAfter)

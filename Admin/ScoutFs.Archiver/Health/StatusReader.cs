@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
@@ -63,6 +64,11 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             FailedCount = failed.Count + movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)),
             WaitingCount = await volume.CountWaitingAsync(cancellationToken),
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
+            Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
+            Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
+            Refusal = await ArchiveAccess.FindOwnerAsync(volume, cancellationToken) is { } owner
+                ? ArchiveAccess.DescribeOwner(owner, store.Name)
+                : null,
             ReleaseRefusal = await LinuxReaders.WhyNotReleaseAsync(volume, release, cancellationToken),
         };
     }

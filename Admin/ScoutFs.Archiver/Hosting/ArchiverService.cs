@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Commands;
@@ -91,6 +92,18 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         report.Gauge("lag_seconds", "Changes older than this are archived or failed.").Set((long)Lag.TotalSeconds);
         report.Gauge("recalls_queued", "Recalls that wait for their turn.").Set(waiting);
         report.Gauge("recalls_running", "Recalls in progress.").Set(running);
+        var stores = mover?.Copies.Health ?? [];
+        report.Gauge("stores_unavailable", "Stores that failed their last check, if there are several.")
+            .Set(stores.Count(store => store.Fault is not null));
+        report.Gauge("replication_pending_parts", "Catalogue parts that available stores lack.")
+            .Set(stores.Sum(store => store.PendingParts));
+        report.Gauge("replication_lag_seconds", "Age of the oldest of those parts.")
+            .Set((long)stores.Select(store => store.Lag.TotalSeconds).DefaultIfEmpty().Max());
+        var scrub = mover?.Copies.Scrub ?? new();
+        report.Gauge("scrub_read_bytes", "Read by the current or last scrub.").Set(scrub.Bytes);
+        report.Gauge("scrub_repaired", "Faults that it has repaired.").Set(scrub.Repaired);
+        report.Gauge("scrub_unrepaired", "Faults that it could not repair.").Set(scrub.Unrepaired);
+        report.Gauge("scrub_finished_seconds", "When a scrub last finished, since 1970.").Set(scrub.Finished);
         return report.Figures;
     }
 
@@ -99,6 +112,8 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         null => "Waiting to start. The log says for what.",
         { CountFailed: > 0 } => "Files could not be archived. \"scoutfs-archiver status\" lists them.",
         _ when Lag > _settings.OverdueAfter => "Changes are overdue. \"scoutfs-archiver status\" says more.",
-        _ => null,
+        var mover when mover.Copies.Health.Any(store => store.FindProblem(_settings.OverdueAfter) is not null) =>
+            "A store is unavailable or behind. \"scoutfs-archiver status\" says more.",
+        var mover => mover.Copies.Scrub.Problem,
     };
 }

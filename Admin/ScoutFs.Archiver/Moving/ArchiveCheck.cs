@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -24,6 +25,7 @@ internal sealed class ArchiveCheck
     private readonly IObjectStore _store;
     private readonly ulong _fsid;
     private readonly ContentsArchive _contents;
+    private readonly CopyRepair _repair;
     private readonly ExcludedPaths _excluded;
     private readonly int _countParallel;
     private readonly Action<string> _say;
@@ -31,6 +33,9 @@ internal sealed class ArchiveCheck
 
     // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
     private ulong _committedSeq;
+
+    // Set when the run begins.
+    private CopyCheck? _copies;
 
     // Interlocked.
     private long _countCopies;
@@ -49,6 +54,7 @@ internal sealed class ArchiveCheck
     {
         (_volume, _store, _fsid, _say, _time) = (volume, store, fsid, say, time);
         _contents = new ContentsArchive(volume, store, settings.ReadsBack);
+        _repair = new CopyRepair(volume, fsid, _contents);
         _excluded = new ExcludedPaths(settings.Exclude);
         _countParallel = settings.CountParallel;
     }
@@ -60,7 +66,11 @@ internal sealed class ArchiveCheck
     /// have no tag that would show that they were recorded.</summary>
     public ulong RecordedSeq { get; init; }
 
-    /// <summary>Copies that were checked.</summary>
+    /// <summary>Brings the other stores up to date, so that they are checked too; null: they only serve for
+    /// repairs.</summary>
+    public Replicator? Replicator { get; init; }
+
+    /// <summary>Copies that were checked, counting each store.</summary>
     public long CountCopies => Volatile.Read(ref _countCopies);
 
     /// <summary>Their bytes.</summary>
@@ -77,12 +87,21 @@ internal sealed class ArchiveCheck
     /// <param name="cancellationToken">Ends it; repairs stay.</param>
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
+        if (Replicator is not null)
+            _ = await Replicator.FillFirstAsync(cancellationToken);
+        _copies = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
+        foreach (var (message, isRepaired) in await CatalogueReplicas.RepairAsync(_copies, _fsid, cancellationToken))
+            Report(message, isRepaired);
         _committedSeq = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         var parts = await CatalogueReader.ListAsync(_store, _fsid, cancellationToken);
         await using var catalogue = CatalogueReader
             .ReadInodesAsync(_store, parts, damage => Report(damage.Message), cancellationToken)
             .GetAsyncEnumerator(cancellationToken);
         bool hasMore = await catalogue.MoveNextAsync();
+
+        // After this, a store that lacks data of these parts has lost it.
+        foreach (var (store, fault) in await SyncAsync(cancellationToken))
+            _copies.LeaveOut(store, fault);
         foreach (ulong group in await ListGroupsAsync(cancellationToken))
         {
             var all = await _volume.ListInodesAsync(group * InodesOfGroup, cancellationToken);
@@ -96,6 +115,12 @@ internal sealed class ArchiveCheck
         }
 
         _ = await ReadUpToAsync(ulong.MaxValue, []);
+        foreach (var (store, fault) in _copies.Unavailable.Where(_ => Replicator is not null))
+            Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
+
+        // Repairs may have added records.
+        if (CountRepaired > 0)
+            _ = await SyncAsync(cancellationToken);
 
         Task FailAsync(ulong ino, Exception exception) => ReportAsync(ino, exception.Message, cancellationToken);
 
@@ -107,8 +132,8 @@ internal sealed class ArchiveCheck
                 var last = catalogue.Current[^1];
                 if (files.ContainsKey(last.Ino))
                     recorded[last.Ino] = last;
-                else if (last.Copy is { } copy && await FindFaultAsync(copy, cancellationToken) is { } fault)
-                    await ReportAsync(last.Ino, fault, cancellationToken);
+                else if (last.Copy is { } copy)
+                    _ = await CheckCopyAsync(last.Ino, copy, isRecorded: true, cancellationToken);
             }
 
             return recorded;
@@ -169,17 +194,17 @@ internal sealed class ArchiveCheck
         var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
             : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
             : null;
-        if (last?.Copy is { } other && other.Key != copy?.Key
-            && await FindFaultAsync(other, cancellationToken) is { } old)
-            await ReportAsync(inode.Ino, old, cancellationToken);
+        if (last?.Copy is { } other && other.Key != copy?.Key)
+            _ = await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken);
         if (inode.OfflineBlocks > 0 && copy is null)
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
         var record = await InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
         bool isDue = isDone
             || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);
-        if (copy is not null && await FindFaultAsync(copy, cancellationToken) is { } fault)
-            record = record with { Copy = await RepairAsync(inode, tag!, fault, cancellationToken) ?? copy };
+        bool isRecorded = last?.Copy == copy;
+        if (copy is not null)
+            record = record with { Copy = await CheckCopyAsync(inode.Ino, copy, isRecorded, cancellationToken) };
         if (plan.Step == FileStep.Copy && isDone)
         {
             _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
@@ -205,45 +230,30 @@ internal sealed class ArchiveCheck
         };
     }
 
-    private async Task<CopyRecord?> RepairAsync(
-        InodeState inode, FileTag tag, string fault, CancellationToken cancellationToken)
+    // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
+    private async Task<CopyRecord> CheckCopyAsync(
+        ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
     {
-        if (inode.OfflineBlocks > 0)
-        {
-            await ReportAsync(
-                inode.Ino, $"{fault} The file is offline: restore that object from a backup.", cancellationToken);
-            return null;
-        }
-
-        await ReportAsync(inode.Ino, $"{fault} It is copied again.", cancellationToken);
-        var copy = await _contents.RepairAsync(_fsid, inode, tag, cancellationToken);
-        if (copy is not null)
-            _ = Interlocked.Increment(ref _countRepaired);
-        return copy;
+        var findings = isRecorded && Replicator is not null
+            ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
+            : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
+        _ = Interlocked.Add(ref _countCopies, findings.Count);
+        _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
+        var (faults, current) = await _repair.RepairAsync(_copies, ino, copy, findings, cancellationToken);
+        foreach (var (message, isRepaired) in faults)
+            Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
+        return current;
     }
 
-    private async Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken)
-    {
-        _ = Interlocked.Increment(ref _countCopies);
-        _ = Interlocked.Add(ref _bytes, (long)copy.Bytes);
-        try
-        {
-            if (!IsQuick)
-                return await _contents.FindFaultAsync(copy, cancellationToken);
-        }
-        catch (StoreException exception) when (exception.IsCold)
-        {
-            // Only its length can be checked without a restore.
-        }
-
-        return await _contents.IsThereAsync(copy, cancellationToken) ? null : $"{copy.Key} is missing.";
-    }
+    private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>
+        Replicator is null ? new Dictionary<ArchiveStore, string>() : await Replicator.SyncAsync(cancellationToken);
 
     private async Task ReportAsync(ulong ino, string message, CancellationToken cancellationToken) =>
         Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}");
 
-    private void Report(string message)
+    private void Report(string message, bool isRepaired = false)
     {
+        _ = Interlocked.Add(ref _countRepaired, isRepaired ? 1 : 0);
         _ = Interlocked.Increment(ref _countFaults);
         _say(message);
     }

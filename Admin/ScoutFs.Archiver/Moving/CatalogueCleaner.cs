@@ -24,9 +24,11 @@ internal sealed class CatalogueCleaner
     /// <summary>Parts of a level that are merged into one of the next.</summary>
     public const int PartsOfLevel = 32;
 
+    /// <summary>Level of the part that a cleaning makes of all others.</summary>
+    public const int WholeLevel = 9;
+
     // Nothing takes that long to be written.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
-    private const int WholeLevel = 9;
     private const ulong InodesOfGroup = 1024;
 
     private readonly IArchiveVolume _volume;

@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
@@ -62,7 +63,11 @@ internal sealed class Mover : IDisposable
         _cleaned = time.GetTimestamp();
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
         _recalls = new RecallServer(volume, settings.Recall, _contents, report, time);
+        Copies = new CopyKeeper(volume, _contents, settings, report, time);
     }
+
+    /// <summary>Replication, scrub and the health of the stores.</summary>
+    public CopyKeeper Copies { get; }
 
     /// <summary>Recalls that wait for their turn, and that are being served.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
@@ -83,7 +88,10 @@ internal sealed class Mover : IDisposable
             await RepeatAsync(_volume.ReopenAsync, endsWhenDone: true, mount.Token);
 
             // Recalls need nothing of a store but to read it.
-            await Task.WhenAll(KeepAsync(_recalls.RunAsync, mount), ShareWorkAsync(mount));
+            await Task.WhenAll(
+                KeepAsync(_recalls.RunAsync, mount),
+                KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
+                ShareWorkAsync(mount));
         }
 
         await LeaveAsync();
@@ -104,14 +112,26 @@ internal sealed class Mover : IDisposable
 
         // The release index shows the new copies only after a sync, or some seconds later.
         await _volume.SyncAsync(cancellationToken);
+        await Copies.SyncAsync(cancellationToken);
         if (await MakeReleaser().ReleaseAsync(_shares, cancellationToken) > 0)
+        {
             _ = await SettleAsync(archiver, cancellationToken);
+            await Copies.SyncAsync(cancellationToken);
+        }
+
         _group!.ArchivedUntil = began.ToUnixTimeSeconds();
         await LeaveAsync();
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _recalls.Dispose();
+    public void Dispose()
+    {
+        _recalls.Dispose();
+        Copies.Dispose();
+    }
+
+    // Work for the whole volume is done by one mover, the first of all.
+    private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
 
     private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
 
@@ -178,21 +198,37 @@ internal sealed class Mover : IDisposable
     {
         await KeepAsync(JoinAsync, mount, endsWhenDone: true);
         await Task.WhenAll(
+            KeepAsync(token => GuardAsync(mount, token), mount),
             KeepAsync(BeatAsync, mount),
             KeepAsync(ArchiveAsync, mount),
             KeepAsync(ReviewAsync, mount, endsWhenDone: true),
             KeepAsync(ReleaseAsync, mount),
-            KeepAsync(CleanAsync, mount));
+            KeepAsync(CleanAsync, mount),
+            KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
+            KeepAsync(token => Copies.ScrubAsync(IsLeader, token), mount, endsWhenDone: true),
+            Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(
+                replica => KeepAsync(token => Copies.ReplicateAsync(replica, IsLeader, token), mount))));
+    }
+
+    // Ends all work when "init" has changed the stores or given the volume to another archive. Joining says why.
+    private async Task GuardAsync(CancellationTokenSource mount, CancellationToken cancellationToken)
+    {
+        do
+            await Task.Delay(BetweenLooks, _time, cancellationToken);
+        while (await ArchiveAccess.FindRefusalAsync(_volume, _store, cancellationToken) is null);
+        await mount.CancelAsync();
     }
 
     private async Task JoinAsync(CancellationToken cancellationToken)
     {
+        await ArchiveAccess.RequireAsync(_volume, _store, cancellationToken);
         var life = await VolumeLife.FindAsync(_volume, _store, cancellationToken);
         if (life.Notice is { } notice)
             _report.Say(notice);
         if (_group is null || life.Number != _life?.Number)
             (_positions, _group) = (new ChangePositions(), new MoverGroup(_store, life.Number, _settings.Name, _time));
         _life = life;
+        Copies.Join(life.Number);
 
         // What the last mount had not committed is lost, and with it tags of files.
         _positions.Lose();
@@ -302,6 +338,7 @@ internal sealed class Mover : IDisposable
     private async Task RepairStoreAsync(ulong markSeq, CancellationToken cancellationToken)
     {
         _report.Say($"The archive {_store.Name} was rolled back. It is compared with the volume and repaired.");
+        _ = await Copies.FillFirstAsync(cancellationToken);
         var check = new ArchiveCheck(_volume, _store, _life!.Number, _settings.Archive, _report.Say, _time)
         {
             IsQuick = true,
@@ -327,19 +364,22 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    // One mover does it, the first of all.
     private async Task CleanAsync(CancellationToken cancellationToken)
     {
         var cleaner = new CatalogueCleaner(_volume, _store, _settings.Clean, _time);
         while (true)
         {
             await Task.Delay(BetweenMerges, _time, cancellationToken);
-            if (_group!.Alive is not [var first, ..] || first != _settings.Name)
+            if (!IsLeader())
                 continue;
             _ = await cleaner.MergeAsync(_life!.Number, cancellationToken);
             foreach (string damage in cleaner.Damage)
                 _report.Say(damage);
             if (_settings.Clean.Every == TimeSpan.Zero || _time.GetElapsedTime(_cleaned) < _settings.Clean.Every)
+                continue;
+
+            // Data whose records are still being copied back would look unused.
+            if (!await Copies.FillFirstAsync(cancellationToken))
                 continue;
             _cleaned = _time.GetTimestamp();
             _ = await cleaner.CleanAsync(_life.Number, isDry: false, progress: null, cancellationToken);

@@ -4,18 +4,17 @@ using System.Linq;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
 /// <summary>Frees space of files that have a copy, when the volume is filling up. One caller.</summary>
-/// <remarks>A file is released when its copy has just been read with the right checksum, and is of the contents
-/// that the file has: the release names their data_version, so that a change of the last instant refuses it.</remarks>
+/// <remarks>A file is released when its required copies have just been read with the right checksum, and are of the
+/// data that the file has: the release names its data_version, so that a last-instant change refuses it.</remarks>
 internal sealed class SpaceReleaser
 {
     // Freed space is seen with the next commit.
@@ -31,6 +30,7 @@ internal sealed class SpaceReleaser
     private readonly ReleaseSettings _settings;
     private readonly ExcludedPaths _excluded;
     private readonly ContentsArchive _contents;
+    private readonly CopyRepair _repair;
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
 
@@ -49,6 +49,7 @@ internal sealed class SpaceReleaser
         _settings = settings;
         _excluded = new ExcludedPaths(exclude);
         _contents = contents;
+        _repair = new CopyRepair(volume, fsid, contents);
         _report = report;
         _time = time;
     }
@@ -61,21 +62,22 @@ internal sealed class SpaceReleaser
         if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
         var (count, isEnough) = await ReleaseAsync(space, _settings, shares, cancellationToken);
-        if (count == 0 && !isEnough && _settings.MinAge > TimeSpan.Zero
+        bool hasMinAge = _settings.MinAge > TimeSpan.Zero
+            || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
+        if (count == 0 && !isEnough && hasMinAge
             && _settings.EmergencyPercent > 0 && space.UsedPercent >= _settings.EmergencyPercent)
         {
             _report.Say(
                 $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
                 + "files are released, too.");
-            var urgent = _settings with { MinAge = TimeSpan.Zero };
-            (count, isEnough) = await ReleaseAsync(space, urgent, shares, cancellationToken);
+            (count, isEnough) = await ReleaseAsync(space, _settings.WithoutMinAge(), shares, cancellationToken);
         }
 
         if (count == 0 && !isEnough && _settings.StopPercent > 0)
         {
             _report.Say(
-                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others have no "
-                + "copy yet, are too small or were used lately (release.minSize, release.minAgeHours).");
+                $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others lack "
+                + "required copies, are too small, were used lately or are kept by a policy (release.*, policies).");
         }
 
         return count;
@@ -93,10 +95,11 @@ internal sealed class SpaceReleaser
             MaxDegreeOfParallelism = CountParallel,
             CancellationToken = cancellationToken,
         };
+        var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
         await Parallel.ForEachAsync(
             indexed.Chunk(FilesOfCall),
             options,
-            async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, cancellation));
+            async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, check, cancellation));
     }
 
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
@@ -122,10 +125,11 @@ internal sealed class SpaceReleaser
             MaxDegreeOfParallelism = CountParallel,
             CancellationToken = cancellationToken,
         };
+        var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
         var some = ListUntilEnoughAsync().Chunk(FilesOfCall);
         await Parallel.ForEachAsync(some, options, async (files, cancellation) =>
         {
-            var (countReleased, blocks) = await ReleaseAsync(files, settings, cancellation);
+            var (countReleased, blocks) = await ReleaseAsync(files, settings, check, cancellation);
             _ = Interlocked.Add(ref freed, (long)blocks);
             _ = Interlocked.Add(ref count, countReleased);
         });
@@ -221,8 +225,9 @@ internal sealed class SpaceReleaser
     private async IAsyncEnumerable<IndexedFile> ListIndexedAsync(
         ReleaseSettings settings, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        ulong lastUsed = (ulong)Math.Max(0, (_time.GetUtcNow() - settings.MinAge).ToUnixTimeSeconds());
-        int firstClass = ReleaseIndex.ClassOf(_settings.MinSize);
+        var loosest = settings.Loosest();
+        ulong lastUsed = (ulong)Math.Max(0, (_time.GetUtcNow() - loosest.MinAge).ToUnixTimeSeconds());
+        int firstClass = ReleaseIndex.ClassOf(loosest.MinSize);
         var classes = Enumerable.Range(firstClass, ReleaseIndex.LastClass - firstClass + 1);
         if (_settings.IsLargestFirst)
         {
@@ -268,21 +273,25 @@ internal sealed class SpaceReleaser
     /// <summary>Releases files where that is safe and wanted.</summary>
     /// <returns>How many were released, and blocks that became free.</returns>
     private async Task<(int Count, ulong Blocks)> ReleaseAsync(
-        IReadOnlyCollection<IndexedFile> files, ReleaseSettings? settings, CancellationToken cancellationToken)
+        IReadOnlyCollection<IndexedFile> files,
+        ReleaseSettings? settings,
+        CopyCheck check,
+        CancellationToken cancellationToken)
     {
+        var copies = new RequiredCopies(check.NewRound(), _repair, _contents, _fsid);
         var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
         foreach (var file in files)
         {
             if (found.TryGetValue(file.Ino, out var now)
-                && await PlanAsync(file, now, settings, cancellationToken) is { } release)
+                && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
                 releases[file.Ino] = release;
         }
 
-        // Checked last: a file may have been pinned while its copy was being verified.
+        // Checked last: a file may have been pinned or moved while its copies were being verified.
         foreach (var file in await _volume.DescribeAsync(releases.Keys, cancellationToken))
         {
-            if (file.IsPinned)
+            if (file.IsPinned || await IsKeptAsync(file.Inode.Ino, cancellationToken))
                 _ = releases.Remove(file.Inode.Ino);
         }
 
@@ -307,8 +316,25 @@ internal sealed class SpaceReleaser
         return (releases.Count, blocks);
     }
 
+    /// <summary>Whether a policy forbids the release of a file. One whose paths are unknown stays too.</summary>
+    public async Task<bool> IsKeptAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await _settings.ForFileAsync(_volume, ino, cancellationToken)).KeptBy is not null;
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            return true;
+        }
+    }
+
     private async Task<FileRelease?> PlanAsync(
-        IndexedFile file, InodeDescription found, ReleaseSettings? settings, CancellationToken cancellationToken)
+        IndexedFile file,
+        InodeDescription found,
+        ReleaseSettings? settings,
+        RequiredCopies copies,
+        CancellationToken cancellationToken)
     {
         string attribute = ReleaseIndex.AttributeOf(file.SizeClass, file.Used);
         var (inode, tag) = (found.Inode, found.Tag);
@@ -322,40 +348,28 @@ internal sealed class SpaceReleaser
             }
 
             bool isExcluded = await _excluded.CoversAsync(_volume, found, cancellationToken);
-            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings, _time.GetUtcNow()) is not null)
+            var policy = await (settings ?? _settings).ForFileAsync(_volume, file.Ino, cancellationToken);
+            if (FilePlan.WhyNotRelease(inode, tag, isExcluded, settings is null ? null : policy, _time.GetUtcNow())
+                is not null)
                 return null;
-            if (await _contents.FindFaultAsync(tag!.Copy!, cancellationToken) is not { } fault)
+            if (await copies.WhyNotReleaseAsync(file.Ino, tag!.Copy!, policy, SayFaultAsync, cancellationToken)
+                is not { } reason)
                 return new FileRelease(inode, tag.Copy!, found.Released, attribute);
-            await CopyAgainAsync(inode, tag, fault, cancellationToken);
+            if (reason.Length > 0)
+                _report.Say($"A file is not released. {reason}");
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
             return null;
         }
-        catch (StoreException exception) when (exception.IsCold)
-        {
-            _report.Say($"Inode {file.Ino} is not released: {exception.Message}");
-            return null;
-        }
         catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
         {
-            _report.Say($"Inode {file.Ino} cannot be copied again: {exception.Message}");
+            _report.Say($"Inode {file.Ino} cannot be released: {exception.Message}");
             return null;
         }
-    }
 
-    private async Task CopyAgainAsync(
-        InodeState inode, FileTag tag, string fault, CancellationToken cancellationToken)
-    {
-        string lost = $"{await _volume.NameAsync(inode.Ino, cancellationToken)} has no good copy: {fault}";
-        if (inode.OfflineBlocks > 0)
-        {
-            _report.Say($"{lost} Parts of the file were there alone. What is on the volume stays there.");
-            return;
-        }
-
-        _report.Say($"{lost} It is copied again.");
-        _ = await _contents.RepairAsync(_fsid, inode, tag, cancellationToken);
+        async Task SayFaultAsync(string fault) =>
+            _report.Say($"{await _volume.NameAsync(file.Ino, cancellationToken)} {fault}");
     }
 }

@@ -73,6 +73,8 @@ internal sealed record FilePlan(FileStep Step, string Reason)
             return "The configuration excludes it (archive.exclude).";
         if (settings is null)
             return null;
+        if (settings.KeptBy is { } directory)
+            return $"The policy of {directory} keeps it online.";
         if (inode.Size < settings.MinSize)
             return string.Create(
                 CultureInfo.InvariantCulture, $"It is smaller than release.minSize, {settings.MinSize} bytes.");

@@ -42,17 +42,20 @@ internal static class ArchiverConfiguration
         string volume = reader.Text("volume");
         if (volume.Length == 0 || volume.Contains('\0', StringComparison.Ordinal))
             throw reader.Refusal("volume", "it must be the directory where the volume is mounted");
+        string name = ReadName(reader, volume);
+        var metricsAddress = ReadMetricsAddress(reader);
+        var overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000));
         var stores = StoreConfiguration.Read(reader);
         return new ArchiverSettings
         {
             Volume = volume,
-            Name = ReadName(reader, volume),
+            Name = name,
             Store = stores[0],
             MoreStores = [.. stores.Skip(1)],
-            MetricsAddress = ReadMetricsAddress(reader),
-            Overdue = TimeSpan.FromSeconds(reader.Number("status:overdueSeconds", 1, 31_536_000)),
+            MetricsAddress = metricsAddress,
+            Overdue = overdue,
             Archive = ReadArchive(reader),
-            Release = ReadRelease(reader),
+            Release = PolicyConfiguration.Read(reader, ReadRelease(reader), [.. stores.Select(store => store.Name)]),
             Recall = new RecallSettings(
                 reader.Number("recall:parallel", 1, 64),
                 reader.Number("recall:perProgram", 1, 64),
@@ -61,6 +64,8 @@ internal static class ArchiverConfiguration
             Clean = new CleanSettings(
                 TimeSpan.FromHours(reader.Number("clean:everyHours", 0, 8760)),
                 TimeSpan.FromDays(reader.Number("clean:keepDays", 0, 36_500))),
+            Scrub = new ScrubSettings(
+                TimeSpan.FromHours(reader.Number("scrub:everyHours", 0, 87_600)), reader.Bandwidth("scrub:bandwidth")),
         };
     }
 

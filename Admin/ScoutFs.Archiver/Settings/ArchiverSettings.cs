@@ -42,4 +42,7 @@ internal sealed record ArchiverSettings
 
     /// <summary>How the archive forgets.</summary>
     public required CleanSettings Clean { get; init; }
+
+    /// <summary>How copies are checked in the background.</summary>
+    public ScrubSettings Scrub { get; init; } = new(TimeSpan.Zero, 0);
 }

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -17,4 +18,16 @@ internal sealed record ReleaseSettings(
 
     /// <summary>The administrator states that another agent stages files for kernel-module nodes.</summary>
     public bool AreLinuxReadersServed { get; init; }
+
+    /// <summary>How many stores must have a verified copy.</summary>
+    public int Copies { get; init; } = 1;
+
+    /// <summary>Names of stores that must be among them.</summary>
+    public IReadOnlyList<string> Stores { get; init; } = [];
+
+    /// <summary>Other settings for some directories.</summary>
+    public IReadOnlyList<DirectoryPolicy> Policies { get; init; } = [];
+
+    /// <summary>In the settings for one file: the directory whose policy forbids its release.</summary>
+    public string? KeptBy { get; init; }
 }

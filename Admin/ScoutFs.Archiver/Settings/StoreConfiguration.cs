@@ -18,7 +18,7 @@ internal static class StoreConfiguration
         var stores = new List<StoreSettings>();
         if (TryRead(reader, "store", StoreSettings.DefaultName) is { } first)
             stores.Add(first);
-        else if (keys.Count == 0 || reader.Text("store:name", "").Length + reader.Text("store:bandwidth", "").Length > 0)
+        else if (keys.Count == 0 || (reader.Text("store:name", "") + reader.Text("store:bandwidth", "")).Length > 0)
             throw NoLocation(reader, "store");
         foreach (string key in keys)
         {
@@ -78,7 +78,8 @@ internal static class StoreConfiguration
     {
         if (one.Bucket is not null || other.Bucket is not null)
             return one.Location == other.Location && one.Bucket?.Endpoint == other.Bucket?.Endpoint;
-        var (first, second) = (one.Location + Path.DirectorySeparatorChar, other.Location + Path.DirectorySeparatorChar);
+        string first = one.Location + Path.DirectorySeparatorChar;
+        string second = other.Location + Path.DirectorySeparatorChar;
         return first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal);
     }
 

@@ -69,6 +69,15 @@ internal sealed class MountedVolume : IArchiveVolume
         (await ListMarksAsync(cancellationToken)).DefaultIfEmpty().MaxBy(mark => (mark.Life, mark.Seq));
 
     /// <inheritdoc/>
+    public async Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
+        (await ListNamesAsync(InodeState.RootIno, cancellationToken))
+        .Select(name => LifeMark.ArchiveOf(name) is { } archive && archive != _archive
+            && LifeMark.TryParse(name, archive) is { } mark
+                ? (archive, mark.Seq)
+                : default((string Archive, ulong Seq)?))
+        .MaxBy(other => other?.Seq);
+
+    /// <inheritdoc/>
     public async Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
     {
         const ulong Root = InodeState.RootIno;

@@ -35,6 +35,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public bool AllowsLinuxNodes { get; set; }
 
+    /// <summary>The mark of another archive.</summary>
+    public (string Archive, ulong Seq)? OtherMark { get; set; }
+
     /// <summary>Inodes that were asked for.</summary>
     public int CountFound { get; private set; }
 
@@ -207,6 +210,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
             return Task.FromResult(Root.Mark);
         }
     }
+
+    public Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(OtherMark);
 
     public Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
     {

@@ -1,0 +1,181 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Writes one container into a store, from the intact members that any store has. For one use.</summary>
+/// <remarks>The tar file is built again from its index, so damaged headers are not copied either. A member that is lost
+/// in every store becomes zeros, which fail its checksum and keep the others at their offsets.</remarks>
+internal sealed class ContainerTransfer(ArchiveStore target, string container, bool readsBack)
+{
+    // The target is the last source: what only it has intact must survive the repair.
+    private readonly List<ArchiveStore> _sources = [.. target.Set.InReadOrder.OrderBy(store => store == target)];
+    private readonly Dictionary<ArchiveStore, Task<ContainerImage>> _images = [];
+
+    /// <summary>Whether the target lists some members. Their data is not read.</summary>
+    public async Task<bool> HasAsync(IReadOnlyCollection<CopyRecord> members, CancellationToken cancellationToken)
+    {
+        if (await new ContainerStore(target).FindCurrentAsync(container, cancellationToken) is not { } current)
+            return false;
+        return current.Key == container
+            ? members.All(member => current.Bytes >= (long)(member.Offset + member.Bytes))
+            : await FindIndexAsync(target, current.Key, cancellationToken) is { } index && Covers(index, members);
+    }
+
+    /// <summary>Gives the target an intact container that has some members.</summary>
+    /// <returns>Those of them that are lost in every store.</returns>
+    public async Task<IReadOnlyList<CopyRecord>> CopyAsync(
+        IReadOnlyCollection<CopyRecord> members, CancellationToken cancellationToken)
+    {
+        string? own = (await new ContainerStore(target).FindCurrentAsync(container, cancellationToken))?.Key;
+        var ownIndex = own is null ? null : await FindIndexAsync(target, own, cancellationToken);
+        var (key, index) = (own, ownIndex);
+        if (index is null || !Covers(index, members))
+        {
+            try
+            {
+                (key, index) = await StoreFallback.ReadAsync(_sources, ReadLayoutAsync);
+            }
+            catch (Exception exception) when (StoreFallback.IsLoss(exception) && index is null)
+            {
+                return await CopyWithoutIndexAsync(own, members, cancellationToken);
+            }
+            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            {
+                // The target's own index is the best there is.
+            }
+
+            // The stores have repacked it differently. Members of later generations are found by their checksums.
+            if (ownIndex is not null && key != container)
+                (key, index) = (own, [.. ownIndex.UnionBy(index!, member => (member.Ino, member.Sha256))]);
+        }
+
+        var intact = await WriteAsync(key!, index!, cancellationToken);
+        if (intact.Count > 0 && own is not null && string.CompareOrdinal(own, key) < 0)
+        {
+            // Readers would get the earlier generation, which is damaged.
+            await target.FlushAsync(cancellationToken);
+            await target.DeleteAsync(own, cancellationToken);
+        }
+
+        return [.. members.Where(member => !intact.Contains(member.Sha256))];
+
+        async Task<(string, IReadOnlyList<MemberRecord>)> ReadLayoutAsync(ArchiveStore store) =>
+            await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current
+            && await FindIndexAsync(store, current.Key, cancellationToken) is { } found
+            && (ownIndex is null || Covers(found, members))
+                ? (current.Key, found)
+                : throw new DamagedCopyException($"{store.Name} has no usable index of {container}.");
+    }
+
+    /// <summary>Gives the target a generation that the first store has made by repacking.</summary>
+    /// <returns>False: its index or a member is lost, so earlier generations must stay.</returns>
+    public async Task<bool> CopyGenerationAsync(string key, CancellationToken cancellationToken)
+    {
+        if (await FindIndexAsync(target.Set.First, key, cancellationToken) is not { } index)
+            return false;
+        var intact = await WriteAsync(key, index, cancellationToken);
+        return index.All(member => intact.Contains(member.Sha256));
+    }
+
+    /// <summary>The index of one generation; null when it is missing or damaged.</summary>
+    public static async Task<IReadOnlyList<MemberRecord>?> FindIndexAsync(
+        IObjectStore store, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            _ = await GzipObjects.VerifyAsync(store, ContainerKey.IndexOf(key), cancellationToken);
+            return await new ContainerStore(store).ReadIndexAsync(key, cancellationToken);
+        }
+        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        {
+            return null;
+        }
+    }
+
+    private static bool Covers(IEnumerable<MemberRecord> index, IEnumerable<CopyRecord> members) =>
+        !members.Select(member => member.Sha256).Except(index.Select(member => member.Sha256)).Any();
+
+    // Returns the checksums of the intact members.
+    private async Task<HashSet<string>> WriteAsync(
+        string key, IReadOnlyList<MemberRecord> index, CancellationToken cancellationToken)
+    {
+        var files = new List<(MemberRecord, ReadOnlyMemory<byte>)>(index.Count);
+        var intact = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var member in index)
+        {
+            try
+            {
+                files.Add((member, await ReadAsync(member.Offset, member.Bytes, member.Sha256, cancellationToken)));
+                _ = intact.Add(member.Sha256);
+            }
+            catch (Exception exception) when (StoreFallback.IsLoss(exception))
+            {
+                files.Add((member, new byte[member.Bytes]));
+            }
+        }
+
+        if (intact.Count == 0)
+            return intact;
+        var (image, placed) = ContainerImage.Build(files);
+        await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken);
+        return intact;
+    }
+
+    // Without an index nothing tells the other members from damage, so no container is replaced.
+    private async Task<IReadOnlyList<CopyRecord>> CopyWithoutIndexAsync(
+        string? own, IReadOnlyCollection<CopyRecord> members, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var source = own is not null ? target : await StoreFallback.ReadAsync(_sources, async store =>
+            {
+                _ = await LoadAsync(store, cancellationToken);
+                return store;
+            });
+            var image = await LoadAsync(source, cancellationToken);
+            var lost = members.Where(member => image.Find(member.Offset, member.Bytes, member.Sha256) is null).ToList();
+            if (source != target && lost.Count < members.Count
+                && await new ContainerStore(source).FindCurrentAsync(container, cancellationToken) is { } current)
+            {
+                await using var writer = target.Create(current.Key, image.Bytes.Length);
+                await writer.WriteAsync(image.Bytes, cancellationToken);
+                await writer.CompleteAsync(cancellationToken);
+            }
+
+            return lost;
+        }
+        catch (Exception exception) when (StoreFallback.IsLoss(exception))
+        {
+            return [.. members];
+        }
+    }
+
+    private Task<ReadOnlyMemory<byte>> ReadAsync(
+        ulong offset, ulong bytes, string sha256, CancellationToken cancellationToken) => StoreFallback.ReadAsync(
+        _sources,
+        async store => (await LoadAsync(store, cancellationToken)).Find(offset, bytes, sha256)
+            ?? throw new DamagedCopyException($"A member of {container} in {store.Name} is damaged."),
+        async store =>
+        {
+            if (await new ContainerStore(store).FindCurrentAsync(container, cancellationToken) is { } current)
+                await store.RequestRestoreAsync(current.Key, cancellationToken);
+        });
+
+    private Task<ContainerImage> LoadAsync(ArchiveStore store, CancellationToken cancellationToken)
+    {
+        if (!_images.TryGetValue(store, out var image))
+        {
+            var any = new CopyRecord { Key = container, Version = 0, Size = 0, Sha256 = "" };
+            _images[store] = image = new ContainerStore(store).ReadCurrentAsync(any, cancellationToken);
+        }
+
+        return image;
+    }
+}

@@ -1,0 +1,172 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Checks copies in the stores that were available when it began, and repairs them from each other.
+/// Thread-safe.</summary>
+/// <remarks>A failure of the first store is thrown. Another store that fails is left out from then on.</remarks>
+internal sealed class CopyCheck
+{
+    private readonly ContentsArchive _contents;
+    private readonly BandwidthLimit? _limit;
+    private readonly ConcurrentDictionary<ArchiveStore, string> _unavailable;
+    private readonly ConcurrentDictionary<ArchiveStore, ContentsArchive> _rounds = new();
+    private readonly ConcurrentDictionary<(ArchiveStore, string), bool> _indexes = new();
+
+    // Parallel repairs of one container would each write all of it.
+    private readonly ConcurrentDictionary<(ArchiveStore, string), Lazy<Task<IReadOnlyList<CopyRecord>>>> _repairs =
+        new();
+
+    private CopyCheck(
+        ContentsArchive contents,
+        StoreSet stores,
+        BandwidthLimit? limit,
+        ConcurrentDictionary<ArchiveStore, string> unavailable) =>
+        (_contents, Stores, _limit, _unavailable) = (contents, stores, limit, unavailable);
+
+    /// <summary>All stores.</summary>
+    public StoreSet Stores { get; }
+
+    /// <summary>The stores that are left out, with the reason.</summary>
+    public IReadOnlyDictionary<ArchiveStore, string> Unavailable => _unavailable;
+
+    /// <summary>The others, in their order.</summary>
+    public IEnumerable<ArchiveStore> Available => Stores.All.Where(store => !_unavailable.ContainsKey(store));
+
+    /// <summary>Finds out which stores are available.</summary>
+    /// <param name="contents">The first store.</param>
+    /// <param name="limit">A limit for the checks, besides those of the stores.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    public static async Task<CopyCheck> BeginAsync(
+        ContentsArchive contents, BandwidthLimit? limit, CancellationToken cancellationToken)
+    {
+        var check = new CopyCheck(contents, StoreSet.Of(contents.Store), limit, new());
+        await Task.WhenAll(check.Stores.All.Skip(1).Select(async store =>
+        {
+            if (await store.CheckAsync(cancellationToken) is { } fault)
+                check.LeaveOut(store, fault);
+        }));
+        return check;
+    }
+
+    /// <summary>The same check without what it has read: within a round each container is read only once.</summary>
+    public CopyCheck NewRound() => new(_contents, Stores, _limit, _unavailable);
+
+    /// <summary>Stops using a store.</summary>
+    public void LeaveOut(ArchiveStore store, string reason) => _unavailable[store] = reason;
+
+    /// <summary>Checks a copy in one store, by its checksum or only by its length.</summary>
+    public async Task<CopyFinding> InspectAsync(
+        ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
+    {
+        if (_unavailable.TryGetValue(store, out string? reason))
+            return new CopyFinding(store, CopyState.Unavailable, reason);
+        try
+        {
+            return await ReadAsync(store, copy, isQuick, cancellationToken);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException && !store.IsFirst)
+        {
+            // One unreadable object does not make its store unavailable.
+            if (await store.CheckAsync(cancellationToken) is not null)
+                LeaveOut(store, exception.Message);
+            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
+        }
+    }
+
+    /// <summary>Checks a copy in all available stores; with several, also the index of its container.</summary>
+    public async Task<IReadOnlyList<CopyFinding>> InspectAsync(
+        CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
+    {
+        var findings = new List<CopyFinding>();
+        foreach (var store in Available)
+        {
+            var finding = await InspectAsync(store, copy, isQuick, cancellationToken);
+            if (finding.State == CopyState.Good && copy.IsMember && Stores.All.Count > 1
+                && _indexes.TryAdd((store, copy.Key), true) && !await HasIndexAsync(store, copy, cancellationToken))
+            {
+                finding = new CopyFinding(
+                    store, CopyState.Bad, $"The index of {copy.Key} in {store.Name} is missing or damaged.");
+            }
+
+            findings.Add(finding);
+        }
+
+        return findings;
+    }
+
+    /// <summary>Replaces a bad copy from the other stores, durably.</summary>
+    /// <returns><see cref="CopyState.Bad"/> when no store has a good one.</returns>
+    public async Task<CopyFinding> RepairAsync(ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken)
+    {
+        if (Stores.All.Count == 1)
+            return new CopyFinding(store, CopyState.Bad);
+        try
+        {
+            // The repair for another member has most likely repaired this one.
+            var own = new Lazy<Task<IReadOnlyList<CopyRecord>>>(TransferAsync);
+            var repair = copy.IsMember ? _repairs.GetOrAdd((store, copy.Key), own) : own;
+            var lost = await repair.Value;
+            if (repair != own)
+            {
+                lost = await _contents.ForStore(store).FindFaultAsync(copy, cancellationToken) is null
+                    ? []
+                    : await TransferAsync();
+            }
+
+            return new CopyFinding(store, lost.Count == 0 ? CopyState.Good : CopyState.Bad);
+        }
+        catch (Exception exception) when (exception is StoreException or IOException)
+        {
+            return new CopyFinding(store, CopyState.Unavailable, exception.Message);
+        }
+
+        async Task<IReadOnlyList<CopyRecord>> TransferAsync()
+        {
+            var lost = await new CopyTransfer(_contents, readsBack: true).CopyAsync(store, [copy], cancellationToken);
+            await store.FlushAsync(cancellationToken);
+            return lost;
+        }
+    }
+
+    private static async Task<bool> HasIndexAsync(
+        ArchiveStore store, CopyRecord copy, CancellationToken cancellationToken) =>
+        await new ContainerStore(store).FindCurrentAsync(copy.Key, cancellationToken) is not { } current
+        || await ContainerTransfer.FindIndexAsync(store, current.Key, cancellationToken) is not null
+        || await store.FindLengthAsync(current.Key, cancellationToken) is null;
+
+    private async Task<CopyFinding> ReadAsync(
+        ArchiveStore store, CopyRecord copy, bool isQuick, CancellationToken cancellationToken)
+    {
+        var contents = _rounds.GetOrAdd(
+            store,
+            one => _contents.ForStore(_limit is null ? one : new ThrottledStore(one, _limit, false)).ForOneRound());
+        var there = new CopyFinding(store, CopyState.Good);
+        try
+        {
+            if (!isQuick)
+            {
+                return await contents.FindFaultAsync(copy, cancellationToken) is { } fault
+                    ? new CopyFinding(store, CopyState.Bad, fault)
+                    : there;
+            }
+        }
+        catch (StoreException exception) when (exception.IsCold)
+        {
+            there = new CopyFinding(store, CopyState.Cold, exception.Message);
+        }
+
+        return await contents.IsThereAsync(copy, cancellationToken)
+            ? there
+            : new CopyFinding(store, CopyState.Bad, $"{copy.Key} is missing in {store.Name}.");
+    }
+}

@@ -1,0 +1,169 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>The background work of an archiver on its stores: health checks, replication, repairs and the scrub.
+/// </summary>
+/// <remarks>Every archiver checks the stores and repairs what its recalls find. One replicates and scrubs.</remarks>
+internal sealed class CopyKeeper(
+    IArchiveVolume volume, ContentsArchive contents, ArchiverSettings settings, MoverReport report, TimeProvider time)
+    : IDisposable
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMinutes(5);
+
+    // The stores are compared this often even if the catalogue has not changed; those of other volumes less often.
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan AllVolumesInterval = TimeSpan.FromHours(1);
+
+    private readonly StoreSet _stores = StoreSet.Of(contents.Store);
+    private volatile Joined? _joined;
+    private volatile IReadOnlyList<StoreHealth> _health = [];
+    private volatile ScrubState _scrub = new();
+
+    /// <summary>The stores at their last check; empty when there is only one.</summary>
+    public IReadOnlyList<StoreHealth> Health => _health;
+
+    /// <summary>The current or last scrub, by any archiver.</summary>
+    public ScrubState Scrub => _scrub;
+
+    /// <summary>The last <see cref="SyncAsync"/> left a store without some copy.</summary>
+    public bool IsIncomplete { get; private set; }
+
+    /// <summary>Sets the volume's number in the archive. Only <see cref="WatchAsync"/> may be running.</summary>
+    public void Join(ulong fsid)
+    {
+        _joined?.Replicator.Dispose();
+        var replicator = new Replicator(volume, fsid, contents, settings.Archive, report.Say, time);
+        var scrubber = new Scrubber(volume, fsid, contents, replicator, settings.Scrub, report, time)
+        {
+            Progress = state => _scrub = state,
+        };
+        _joined = new Joined(fsid, replicator, scrubber);
+    }
+
+    /// <summary>Checks the stores until it is cancelled, also while the first one is unavailable.</summary>
+    public async Task WatchAsync(CancellationToken cancellationToken)
+    {
+        while (_stores.All.Count > 1)
+        {
+            var before = _health;
+            _health = await StoreHealth.ReadAsync(_stores, _joined?.Fsid, time, cancellationToken);
+            foreach (var store in _health)
+            {
+                if (store.Fault is not null)
+                    report.Say($"The store \"{store.Name}\" is unavailable: {store.Fault}");
+                else if (before.Any(old => old.Name == store.Name && old.Fault is not null))
+                    report.Inform($"The store \"{store.Name}\" is available again.");
+            }
+
+            await Task.Delay(HealthInterval, time, cancellationToken);
+        }
+    }
+
+    /// <summary>Repairs the copies that recalls have found bad, until it is cancelled.</summary>
+    public async Task RepairAsync(CancellationToken cancellationToken)
+    {
+        var repair = new CopyRepair(volume, _joined!.Fsid, contents);
+        while (_stores.All.Count > 1)
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+            if (_stores.Suspects.IsEmpty)
+                continue;
+            var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+            foreach (var (key, (ino, copy)) in _stores.Suspects)
+            {
+                _ = _stores.Suspects.TryRemove(key, out _);
+                var findings = await check.InspectAsync(copy, isQuick: false, cancellationToken);
+                var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
+                foreach (var (message, _) in faults)
+                    report.Say($"{await volume.NameAsync(ino, cancellationToken)}: {message}");
+            }
+        }
+    }
+
+    /// <summary>Replicates until it is cancelled. A slow store does not hold up the others.</summary>
+    public Task ReplicateAsync(ArchiveStore replica, Func<bool> isLeader, CancellationToken cancellationToken) =>
+        ReplicateAsync(_joined!, replica, isLeader, cancellationToken);
+
+    /// <summary>Scrubs whenever that is due, until it is cancelled.</summary>
+    public async Task ScrubAsync(Func<bool> isLeader, CancellationToken cancellationToken)
+    {
+        var (fsid, _, scrubber) = _joined!;
+
+        // It pauses first: after a start, the recalls that have queued up are more urgent.
+        for (bool hasMore = false; settings.Scrub.Every > TimeSpan.Zero;)
+        {
+            _scrub = await ScrubState.ReadAsync(contents.Store, fsid, cancellationToken);
+            await Task.Delay(hasMore ? PollInterval : CompareInterval, time, cancellationToken);
+            hasMore = isLeader() && await scrubber.StepAsync(isLeader, cancellationToken);
+        }
+    }
+
+    /// <summary>Brings all stores up to date once, and reports those for which that fails.</summary>
+    public async Task SyncAsync(CancellationToken cancellationToken)
+    {
+        var replicator = _joined!.Replicator;
+        IsIncomplete = !Report(await replicator.SyncAsync(cancellationToken)) || replicator.LostCount > 0;
+    }
+
+    /// <summary>Copies back what the first store has lost.</summary>
+    /// <returns>False: an available store still has records that the first one lacks.</returns>
+    public async Task<bool> FillFirstAsync(CancellationToken cancellationToken)
+    {
+        var faults = await _joined!.Replicator.FillFirstAsync(cancellationToken);
+        return Report(faults) || faults.Keys.All(store => store.Fault is not null);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _joined?.Replicator.Dispose();
+
+    private bool Report(IReadOnlyDictionary<ArchiveStore, string> faults)
+    {
+        foreach (var (store, fault) in faults)
+            report.Say(Replicator.Describe(store, fault));
+        return faults.Count == 0;
+    }
+
+    private async Task ReplicateAsync(
+        Joined joined, ArchiveStore replica, Func<bool> isLeader, CancellationToken cancellationToken)
+    {
+        SortedDictionary<string, long>? copied = null;
+        long compared = 0;
+        long comparedAll = 0;
+        for (var pause = PollInterval; ; await Task.Delay(pause, time, cancellationToken))
+        {
+            if (!isLeader())
+                continue;
+            var parts = await CatalogueReplicas.ListAsync(_stores.First, joined.Fsid, cancellationToken);
+            if (copied?.SequenceEqual(parts) == true && time.GetElapsedTime(compared) < CompareInterval)
+                continue;
+            bool isOwnOnly = copied is not null && time.GetElapsedTime(comparedAll) < AllVolumesInterval;
+            string? fault = await joined.Replicator.SyncAsync(replica, isOwnOnly, cancellationToken);
+            compared = time.GetTimestamp();
+            comparedAll = isOwnOnly ? comparedAll : compared;
+            copied = fault is null ? parts : null;
+
+            // An unavailable store is cheap to poll, and the health check reports it.
+            if (fault is null || replica.Fault is not null)
+            {
+                pause = PollInterval;
+                continue;
+            }
+
+            report.Say(Replicator.Describe(replica, fault));
+            pause = pause * 2 < MaxBackoff ? pause * 2 : MaxBackoff;
+        }
+    }
+
+    private sealed record Joined(ulong Fsid, Replicator Replicator, Scrubber Scrubber);
+}

@@ -1,0 +1,17 @@
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>The state of a copy in one store.</summary>
+internal enum CopyState
+{
+    /// <summary>It passed the check.</summary>
+    Good,
+
+    /// <summary>It is missing or damaged.</summary>
+    Bad,
+
+    /// <summary>It has the right length, and cannot be read without a restore.</summary>
+    Cold,
+
+    /// <summary>The store could not be asked.</summary>
+    Unavailable,
+}

@@ -1,0 +1,168 @@
+using System;
+using System.Collections.Concurrent;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Copies a catalogue part into a store, after the file data that it names. Thread-safe.</summary>
+/// <remarks>So a store that has a part has its data, except for data that no store had intact.</remarks>
+internal sealed class PartTransfer(
+    IArchiveVolume volume, ulong ownFsid, ContentsArchive contents, ArchiveSettings settings, Action<string> say)
+{
+    // Records that are grouped by container at a time.
+    private const int BatchRecords = 20_000;
+
+    // After so many in one part, the target is taken to be full or broken.
+    private const int MaxFailures = 20;
+
+    private readonly CopyTransfer _transfer = new(contents, settings.ReadsBack);
+    private readonly CopyRepair _repair = new(volume, ownFsid, contents);
+
+    // Interlocked.
+    private long _objectCount;
+    private long _lostCount;
+
+    /// <summary>Data objects that were copied.</summary>
+    public long ObjectCount => Volatile.Read(ref _objectCount);
+
+    /// <summary>Copies that neither a store nor the volume had intact.</summary>
+    public long LostCount => Volatile.Read(ref _lostCount);
+
+    /// <summary>Copies a part.</summary>
+    /// <param name="target">Where to.</param>
+    /// <param name="part">Its key.</param>
+    /// <param name="replaced">Parts of the target that it may have been merged from; their data is there.</param>
+    /// <param name="cancellationToken">Ends it; the data that was copied stays.</param>
+    /// <returns>False: a merge or cleaning has replaced the part.</returns>
+    /// <exception cref="StoreException">Some of it cannot be copied now.</exception>
+    /// <exception cref="DamagedCopyException">The part is damaged in every store that has it.</exception>
+    public async Task<bool> CopyAsync(
+        ArchiveStore target, string part, IReadOnlyList<string> replaced, CancellationToken cancellationToken)
+    {
+        var holders = new List<ArchiveStore>();
+        foreach (var store in target.Set.All.Where(store => store != target && store.Fault is null))
+        {
+            if (await HasAsync(store))
+                holders.Add(store);
+        }
+
+        if (holders.Count == 0)
+            return false;
+        try
+        {
+            var (source, hash) = await CatalogueReplicas.FindIntactAsync(holders, part, cancellationToken);
+            var failures = new ConcurrentQueue<Exception>();
+            var options = new ParallelOptions
+            {
+                MaxDegreeOfParallelism = settings.CountParallel,
+                CancellationToken = cancellationToken,
+            };
+            var objects = ListNewAsync(source, part, target, replaced, cancellationToken)
+                .Chunk(BatchRecords)
+                .SelectMany(batch => batch.GroupBy(file => file.Copy.Key).Select(files => files.ToList()));
+            await Parallel.ForEachAsync(objects, options, async (files, cancellation) =>
+            {
+                try
+                {
+                    await CopyDataAsync(source, target, part, files, cancellation);
+                }
+                catch (StoreException exception) when (exception.IsCold || failures.Count < MaxFailures)
+                {
+                    // The others go on, and each cold one has its restore requested.
+                    if (!exception.IsCold || failures.IsEmpty)
+                        failures.Enqueue(exception);
+                }
+            });
+            await target.FlushAsync(cancellationToken);
+            if (failures.TryPeek(out var failure))
+                throw new StoreException(failure.Message, inner: failure);
+            await GzipObjects.CopyAsync(source, target, part, hash, cancellationToken);
+            return true;
+        }
+        catch (Exception exception) when (exception is StoreException or DamagedCopyException)
+        {
+            if (await holders[0].FindLengthAsync(part, cancellationToken) is null)
+                return false;
+            throw;
+        }
+
+        async Task<bool> HasAsync(ArchiveStore store)
+        {
+            try
+            {
+                return await store.FindLengthAsync(part, cancellationToken) is not null;
+            }
+            catch (Exception exception) when (exception is StoreException or IOException && holders.Count > 0)
+            {
+                return false;
+            }
+        }
+    }
+
+    // Both are in the order of inode numbers.
+    private static async IAsyncEnumerable<(ulong Ino, CopyRecord Copy)> ListNewAsync(
+        ArchiveStore source,
+        string part,
+        ArchiveStore target,
+        IReadOnlyList<string> replaced,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await using var known = CatalogueReader
+            .ReadInodesAsync(target, ArchiveKeys.LevelOf(part) == 0 ? [] : replaced, _ => { }, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        bool hasKnown = await known.MoveNextAsync();
+        await foreach (var records in CatalogueReader.ReadInodesAsync(source, [part], _ => { }, cancellationToken))
+        {
+            ulong ino = records[0].Ino;
+            while (hasKnown && known.Current[0].Ino < ino)
+                hasKnown = await known.MoveNextAsync();
+            var old = hasKnown && known.Current[0].Ino == ino ? known.Current : [];
+            foreach (var copy in records.Select(record => record.Copy).Except(old.Select(record => record.Copy)))
+            {
+                if (copy is not null && ArchiveKeys.IsOfContents(copy.Key))
+                    yield return (ino, copy);
+            }
+        }
+    }
+
+    private async Task CopyDataAsync(
+        ArchiveStore source,
+        ArchiveStore target,
+        string part,
+        List<(ulong Ino, CopyRecord Copy)> files,
+        CancellationToken cancellationToken)
+    {
+        CopyRecord[] copies = [.. files.Select(file => file.Copy)];
+        if (await _transfer.HasAsync(target, copies, cancellationToken))
+            return;
+        var lost = (await _transfer.CopyAsync(target, copies, cancellationToken)).ToHashSet();
+        if (lost.Count < copies.Length)
+            _ = Interlocked.Increment(ref _objectCount);
+
+        // Cleaning deletes a part before the data that only that part names.
+        if (lost.Count == 0 || await source.FindLengthAsync(part, cancellationToken) is null)
+            return;
+        bool isOwn = ArchiveKeys.FsidOf(part) == ownFsid;
+        foreach (var (ino, copy) in files.Where(file => lost.Contains(file.Copy)))
+        {
+            string name = isOwn ? await volume.NameAsync(ino, cancellationToken) : $"Inode {ino} of another volume";
+            string fault = $"{name}: {copy.Key} is missing or damaged in every store.";
+            var (fresh, advice) = isOwn ? await _repair.CopyAgainAsync(ino, copy, cancellationToken) : (null, "");
+            bool isRepaired = fresh is not null
+                && (target.IsFirst || (await _transfer.CopyAsync(target, [fresh], cancellationToken)).Count == 0);
+            say(isRepaired ? $"{fault} It is copied again." : fault + advice);
+            if (!isRepaired)
+                _ = Interlocked.Increment(ref _lostCount);
+        }
+    }
+}

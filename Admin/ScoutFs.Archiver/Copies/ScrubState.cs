@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Progress and findings of the current or last scrub of a volume, kept in the first store.</summary>
+internal sealed record ScrubState
+{
+    /// <summary>When it began, in seconds since 1970; 0: there has been none.</summary>
+    [JsonPropertyName("started")]
+    public long Started { get; init; }
+
+    /// <summary>When a scrub last finished; 0: never.</summary>
+    [JsonPropertyName("finished")]
+    public long Finished { get; init; }
+
+    /// <summary>The inode number at which it continues; 0: it has finished.</summary>
+    [JsonPropertyName("next_ino")]
+    public ulong NextIno { get; init; }
+
+    /// <summary>Copies that were read, counting each store.</summary>
+    [JsonPropertyName("copies")]
+    public long Copies { get; init; }
+
+    /// <summary>Their bytes.</summary>
+    [JsonPropertyName("bytes")]
+    public long Bytes { get; init; }
+
+    /// <summary>Faults that were found and repaired.</summary>
+    [JsonPropertyName("repaired")]
+    public long Repaired { get; init; }
+
+    /// <summary>Faults that could not be repaired.</summary>
+    [JsonPropertyName("unrepaired")]
+    public long Unrepaired { get; init; }
+
+    /// <summary>What an administrator must attend to; null: nothing.</summary>
+    [JsonIgnore]
+    public string? Problem => Unrepaired == 0
+        ? null
+        : "The scrub found copies that it could not repair. The log names them; run \"scoutfs-archiver verify\".";
+
+    /// <summary>Reads it. A damaged one only makes the scrub start over.</summary>
+    public static async Task<ScrubState> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        try
+        {
+            string text = await store.ReadTextAsync(KeyOf(fsid), cancellationToken) ?? "{}";
+            return JsonSerializer.Deserialize(text, ScrubJson.Default.ScrubState) ?? new();
+        }
+        catch (JsonException)
+        {
+            return new();
+        }
+    }
+
+    /// <summary>Writes it.</summary>
+    public Task WriteAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(
+            KeyOf(fsid), JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState), cancellationToken);
+
+    private static string KeyOf(ulong fsid) => ArchiveKeys.OfVolume(fsid) + "scrub";
+}

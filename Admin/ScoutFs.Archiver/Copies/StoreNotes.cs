@@ -1,0 +1,80 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+
+namespace ScoutFs.Archiver.Copies;
+
+/// <summary>Copies the small objects that a store needs to serve as the archive alone.</summary>
+internal static class StoreNotes
+{
+    private const string Index = "index/";
+    private const string IndexEnding = ".json";
+
+    /// <summary>Numbers of the volumes that a store has copies of.</summary>
+    public static async Task<IReadOnlyList<ulong>> ListVolumesAsync(
+        IObjectStore store, CancellationToken cancellationToken)
+    {
+        var volumes = new List<ulong>();
+        await foreach (var found in store.ListAsync(Index, cancellationToken))
+        {
+            string name = found.Key[Index.Length..].Replace(IndexEnding, "", StringComparison.Ordinal);
+            if (ulong.TryParse(name, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong fsid))
+                volumes.Add(fsid);
+        }
+
+        return volumes;
+    }
+
+    /// <summary>Copies those of a volume that the target lacks.</summary>
+    public static async Task CopyAsync(
+        ArchiveStore source, ArchiveStore target, ulong fsid, CancellationToken cancellationToken)
+    {
+        // Records of a later format must not reach a store that older programs would still accept.
+        var mark = await StoreMark.ReadAsync(source, cancellationToken);
+        if (mark.Format > (await StoreMark.ReadAsync(target, cancellationToken)).Format)
+            await mark.WriteAsync(target, cancellationToken);
+
+        var keys = await source.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken)
+            .Select(found => found.Key)
+            .Append(string.Create(CultureInfo.InvariantCulture, $"{Index}{fsid:x16}{IndexEnding}"))
+            .Append(ArchiveKeys.Quota(fsid))
+            .ToListAsync(cancellationToken);
+        foreach (string key in keys)
+        {
+            if (await source.ReadTextAsync(key, cancellationToken) is not { } text)
+                continue;
+            string? old = await target.ReadTextAsync(key, cancellationToken);
+            if (old is null || (old != text && source.IsFirst && key == ArchiveKeys.Quota(fsid)))
+                await target.WriteTextAsync(key, text, cancellationToken);
+        }
+
+        await CopyReachedAsync(source, target, fsid, cancellationToken);
+        await target.FlushAsync(cancellationToken);
+    }
+
+    // The target gets one less than the source. That is enough to detect a rollback of the volume. And if the target
+    // becomes the first store, it is behind the volume, so that the archiver checks what replication had not reached.
+    private static async Task CopyReachedAsync(
+        ArchiveStore source, ArchiveStore target, ulong fsid, CancellationToken cancellationToken)
+    {
+        string folder = ArchiveKeys.Reached(fsid);
+        ulong reached = (await ListAsync(source)).DefaultIfEmpty().Max();
+        var old = await ListAsync(target);
+        if (reached <= old.DefaultIfEmpty().Max() + 1)
+            return;
+        await target.WriteTextAsync(KeyOf(reached - 1), "The volume has come so far.\n", cancellationToken);
+        foreach (ulong seq in old)
+            await ((IObjectStore)target).DiscardAsync(KeyOf(seq), cancellationToken);
+
+        string KeyOf(ulong seq) => folder + seq.ToString(CultureInfo.InvariantCulture);
+
+        ValueTask<List<ulong>> ListAsync(IObjectStore store) => store.ListAsync(folder, cancellationToken)
+            .Select(found => ulong.TryParse(found.Key.AsSpan(folder.Length), provider: null, out ulong seq) ? seq : 0)
+            .ToListAsync(cancellationToken);
+    }
+}

@@ -1,0 +1,58 @@
+using System;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Copies;
+
+/// <summary>Repairs of copies that consist of several pieces or objects.</summary>
+internal sealed class CopyTransferTests
+{
+    [Test]
+    public async Task File_WithOtherDamageInEachStore_IsRecalledAndRepaired()
+    {
+        var site = await SimulatedSite.BeginAsync("abc", hasContainers: false);
+        byte[] data = new byte[ContentsPiece.MaxBytes + 10];
+        data.AsSpan().Fill(7);
+        site.Volume.Write(13, "large", data);
+        _ = await site.RunOnceAsync();
+        site.Volume.ReleaseByHand(13);
+        var copy = await site.CopyOfAsync(13);
+        byte[] map = site.Disks['a'].Objects[copy.MapKey];
+        map[^2] = (byte)(map[^2] == '0' ? '1' : '0');
+        site.Disks['a'].Objects[copy.Key][0] ^= 1;
+        site.Disks['b'].Objects[copy.Key][^1] ^= 1;
+        site.Disks['c'].Objects[copy.Key][0] ^= 1;
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((3L, 3L)));
+        Assert.That(site.Disks['c'].Objects[copy.Key].AsSpan().SequenceEqual(data));
+
+        site.Names = "ab";
+        site.Disks['a'].Objects[copy.Key][0] ^= 1;
+        site.Disks['b'].Objects[copy.Key][^1] ^= 1;
+        Assert.That((await site.RecallAsync(13)).AsSpan().SequenceEqual(data));
+    }
+
+    [Test]
+    public async Task Index_Damaged_IsRepaired([Values('a', 'b')] char name)
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
+        site.Disks[name].Objects[(await site.CopyOfAsync(10)).Keys[1]][^6] ^= 1;
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((1L, 1L)));
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((0L, 0L)));
+    }
+
+    [Test]
+    public async Task Container_DamagedAfterOnlyTheOtherStoreWasRepacked_IsRepaired()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
+        _ = await site.ReleaseAsync();
+        site.Disks['b'].DeniesDeleting = true;
+        site.Volume.Delete(10);
+        site.Volume.Delete(11);
+        await site.CleanAsync();
+        await site.DamageAsync('b', 12);
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((1L, 1L)));
+        Assert.That(await site.ListIntactAsync('b'), Is.EqualTo([12UL]));
+    }
+}

@@ -1,0 +1,189 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+
+namespace ScoutFs.Archiver.Tests.Simulated;
+
+/// <summary>A volume with several stores, named a, b and so on, and the commands that work on them.</summary>
+internal sealed class SimulatedSite
+{
+    private const ulong Fsid = SimulatedVolume.Fsid;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+
+    private string _archiveId = "";
+
+    public SimulatedVolume Volume { get; } = new() { CommitsByItself = true };
+
+    /// <summary>By name. A test replaces a disk by putting another one here.</summary>
+    public Dictionary<char, SimulatedStore> Disks { get; } = [];
+
+    /// <summary>The configured stores, in their order.</summary>
+    public string Names { get; set; } = "";
+
+    public SettableTime Time { get; } = new();
+
+    public List<string> Said { get; } = [];
+
+    public ArchiveSettings Archive { get; set; } = new(TimeSpan.Zero, [], 1, true);
+
+    public ReleaseSettings Release { get; set; } = new(0, 0, TimeSpan.Zero, 0, false);
+
+    public MoverReport Report => new(Time, Said.Add);
+
+    /// <summary>The first store, as a new process has it.</summary>
+    public ContentsArchive Contents =>
+        new(Volume, new StoreSet(_archiveId, Settings, Open, TimeProvider.System).First, readsBack: true);
+
+    private StoreSettings[] Settings =>
+        [.. Names.Select(name => new StoreSettings($"/{name}", null, "", "") { Name = $"{name}" })];
+
+    /// <summary>Makes a site that requires a copy in each store, with the files 10, 11 and 12 in all of them.</summary>
+    public static async Task<SimulatedSite> BeginAsync(string names, bool hasContainers)
+    {
+        var site = new SimulatedSite { Names = names };
+        foreach (char name in names)
+            site.Disks[name] = new SimulatedStore();
+        site.Archive = site.Archive with { SmallFileSize = hasContainers ? 1UL << 20 : 0 };
+        site.Release = site.Release with { Copies = names.Length };
+        _ = await site.InitAsync();
+        for (ulong ino = 10; ino < 13; ino++)
+            site.Write(ino);
+        _ = await site.RunOnceAsync();
+        return site;
+    }
+
+    public static byte[] DataOf(ulong ino) => [.. Enumerable.Repeat((byte)(ino + 128), 5000)];
+
+    public void Write(ulong ino) => Volume.Write(ino, $"file{ino}", DataOf(ino));
+
+    /// <summary>Does what "init" does, and returns the messages about stores that it left out.</summary>
+    public async Task<IReadOnlyList<string>> InitAsync(params string[] replaced)
+    {
+        using var setup = new StoreSetup(Settings, Open);
+        await setup.InspectAsync(replaced, None);
+        _ = await setup.ApplyAsync(None);
+        _archiveId = setup.Mark.Id;
+        return setup.Unavailable;
+    }
+
+    /// <summary>Makes an archiver that releases nothing.</summary>
+    public Mover MakeMover(TimeProvider time) => new(
+        Volume,
+        Contents.Store,
+        new ArchiverSettings
+        {
+            Volume = "/mnt",
+            Name = "one",
+            Store = Settings[0],
+            Archive = Archive,
+            Release = Release with { StartPercent = 100 },
+            Recall = new RecallSettings(1, 1, [], []),
+            Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
+        },
+        Report,
+        time);
+
+    /// <summary>Does what "run --once" does, and returns whether all stores are complete.</summary>
+    public async Task<bool> RunOnceAsync()
+    {
+        using var mover = MakeMover(new NoPauses(Time));
+        await mover.RunOnceAsync(None);
+        return !mover.Copies.IsIncomplete;
+    }
+
+    /// <summary>Archives into the first store only.</summary>
+    public async Task ArchiveAsync()
+    {
+        var away = Names.Skip(1).Select(name => (Disk: Disks[name], Disks[name].CallsLeft)).ToList();
+        away.ForEach(store => store.Disk.CallsLeft = 0);
+        _ = await RunOnceAsync();
+        away.ForEach(store => store.Disk.CallsLeft = store.CallsLeft);
+    }
+
+    public Task<int> ReleaseAsync() =>
+        new SpaceReleaser(Volume, Fsid, Release, [], Contents, Report, Time)
+            .ReleaseAsync(SimulatedArchive.AllShares, None);
+
+    public async Task<byte[]?> RecallAsync(ulong ino)
+    {
+        _ = await new ContentsRecall(Volume, Contents).RecallAsync(ino, 0, long.MaxValue, None);
+        return Volume.Read(ino);
+    }
+
+    /// <summary>Forgets, in the first store, everything that is not current.</summary>
+    public async Task CleanAsync()
+    {
+        for (int round = 0; round < 2; round++)
+        {
+            Time.Pass(TimeSpan.FromHours(1));
+            _ = await new CatalogueCleaner(Volume, Contents.Store, new(default, default), Time)
+                .CleanAsync(Fsid, isDry: false, null, None);
+        }
+    }
+
+    public async Task<(long Faults, long Repaired)> VerifyAsync()
+    {
+        var contents = Contents;
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Said.Add, Time);
+        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Said.Add, Time) { Replicator = replicator };
+        await check.RunAsync((await MoverGroup.ReadAllAsync(contents.Store, Fsid, None)).Positions, None);
+        return (check.CountFaults, check.CountRepaired);
+    }
+
+    /// <summary>Continues the daily scrub in a new process, for some inodes.</summary>
+    public async Task<ScrubState> ScrubAsync(int inodes = int.MaxValue)
+    {
+        var contents = Contents;
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Said.Add, Time);
+        var scrubber = new Scrubber(Volume, Fsid, contents, replicator, new(TimeSpan.FromDays(1), 0), Report, Time);
+        _ = await scrubber.StepAsync(() => inodes-- > 0, None);
+        return await ScrubState.ReadAsync(contents.Store, Fsid, None);
+    }
+
+    /// <summary>The files that one store can restore by itself, with the right data.</summary>
+    public async Task<List<ulong>> ListIntactAsync(char name)
+    {
+        var disk = Disks[name];
+        var contents = new ContentsArchive(Volume, disk, readsBack: false);
+        var parts = await CatalogueReader.ListAsync(disk, Fsid, None);
+        return await CatalogueReader.ReadInodesAsync(disk, parts, null, None)
+            .Select(records => records[^1])
+            .Where(async (last, _) => last.Copy is { } copy && await contents.FindFaultAsync(copy, None) is null)
+            .Select(last => last.Ino)
+            .ToListAsync();
+    }
+
+    /// <summary>Keys of the file data, indexes and catalogue parts in a store.</summary>
+    public string[] KeysOf(char name) =>
+        [.. Disks[name].Objects.Keys
+            .Where(key => key.Split('/') is [_, _, "contents" or "indexes" or "catalogue", ..])];
+
+    /// <summary>Flips a bit of a file's data in a store.</summary>
+    public async Task DamageAsync(char name, ulong ino)
+    {
+        var contents = new ContentsArchive(Volume, Disks[name], readsBack: false);
+        string key = (await contents.FindKeysAsync(await CopyOfAsync(ino), None))[0];
+        byte[] bytes = Disks[name].Objects[key];
+        bytes[bytes.AsSpan().IndexOf(DataOf(ino).AsSpan(^100))] ^= 1;
+    }
+
+    public async Task<CopyRecord> CopyOfAsync(ulong ino) => (await Volume.FindTagAsync(ino, None))!.Copy!;
+
+    private SimulatedStore Open(StoreSettings settings) => Disks[settings.Name[0]];
+
+    private sealed class NoPauses(TimeProvider clock) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => clock.GetUtcNow();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            base.CreateTimer(callback, state, TimeSpan.Zero, period);
+    }
+}
