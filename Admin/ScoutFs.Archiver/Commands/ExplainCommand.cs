@@ -68,8 +68,9 @@ internal static class ExplainCommand
             }
 
             Console.WriteLine($"  archive  {Describe(plan.Step)}: {plan.Reason}");
-            string? held = FilePlan.WhyNotRelease(
-                inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
+            bool isPinned = await session.Volume.DescribeAsync([ino], cancellationToken) is [{ IsPinned: true }];
+            string? held = (isPinned ? FilePlan.PinnedReason : null)
+                ?? FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, DateTimeOffset.UtcNow)
                 ?? await LinuxReaders.WhyNotReleaseAsync(session.Volume, session.Settings.Release, cancellationToken);
             Console.WriteLine(held is null
                 ? string.Create(

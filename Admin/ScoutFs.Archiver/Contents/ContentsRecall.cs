@@ -30,6 +30,9 @@ internal sealed class ContentsRecall
     public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) =>
         (_volume, _sources) = (volume, new RecallSources(archive));
 
+    /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
+    public Action<ulong>? Staged { get; init; }
+
     /// <summary>Brings back what is in the archive alone of a range.</summary>
     /// <param name="ino">The file.</param>
     /// <param name="offset">First byte.</param>
@@ -235,6 +238,7 @@ internal sealed class ContentsRecall
             {
                 var data = window.Slice((int)(part.Offset - parts.Key), (int)part.Length);
                 await _volume.StageAsync(inode.Ino, inode.DataVersion, part.Offset, data, cancellationToken);
+                Staged?.Invoke(part.Length);
             }
         }
     }

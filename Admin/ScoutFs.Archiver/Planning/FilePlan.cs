@@ -15,6 +15,9 @@ internal sealed record FilePlan(FileStep Step, string Reason)
     /// <summary>Why a pinned file is not released.</summary>
     public const string PinnedReason = "It is pinned. \"scoutfs-archiver unpin\" allows its release.";
 
+    /// <summary>Why an excluded file is not released.</summary>
+    public const string ExcludedReason = "The configuration excludes it (archive.exclude).";
+
     /// <summary>Decides what archiving does with an inode.</summary>
     /// <param name="inode">Its state.</param>
     /// <param name="tag">What was noted at it; null: nothing.</param>
@@ -70,7 +73,7 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         if (copy.Version != inode.DataVersion || copy.Size != inode.Size)
             return "Its contents are newer than the copy.";
         if (isExcluded)
-            return "The configuration excludes it (archive.exclude).";
+            return ExcludedReason;
         if (settings is null)
             return null;
         if (settings.KeptBy is { } directory)

@@ -17,6 +17,9 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
 {
     private const ulong BlockBytes = 4096;
 
+    /// <summary>Files only borrow the copies of their records: see <see cref="FileTag.IsBorrowed"/>.</summary>
+    public bool IsBorrowing { get; init; }
+
     /// <summary>Completes an inode. It may be repeated until a file has its tag, which only retention follows.
     /// </summary>
     /// <remarks>Add hard links before, and complete a directory after its entries, which change its mtime.</remarks>
@@ -29,8 +32,9 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     public async Task<string?> CompleteAsync(
         ulong ino, InodeRecord record, bool hasSize, CancellationToken cancellationToken)
     {
+        // A release note cannot say that its copy is borrowed.
         if (record.Copy is not null)
-            await volume.SetReleasedAsync(ino, record.Copy, cancellationToken);
+            await (IsBorrowing ? TagAsync() : volume.SetReleasedAsync(ino, record.Copy, cancellationToken));
         if (!hasSize)
             await volume.RestoreAsync(ino, record, cancellationToken);
         string? damage = record.Copy is { } copy ? await PunchHolesAsync(ino, copy, cancellationToken) : null;
@@ -40,16 +44,18 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         // After the xattrs, because an ACL changes the mode.
         await volume.SetAttributesAsync(ino, record, cancellationToken);
         if (new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
+            await TagAsync();
+        if (record.IsRetained)
+            await volume.RetainAsync(ino, cancellationToken);
+        return damage;
+
+        async Task TagAsync()
         {
-            var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds };
+            var tag = new FileTag { Copy = record.Copy, Used = record.Mtime.Seconds, IsBorrowed = IsBorrowing };
             var faults = await volume.SetTagsAsync([new TagChange(ino, tag, null, null)], cancellationToken);
             if (faults.TryGetValue(ino, out var fault))
                 throw fault;
         }
-
-        if (record.IsRetained)
-            await volume.RetainAsync(ino, cancellationToken);
-        return damage;
     }
 
     private async Task<string?> PunchHolesAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)

@@ -175,6 +175,30 @@ internal sealed partial class ArchiveService
         });
 
     /// <inheritdoc/>
+    public override Task ListDirectory(
+        FileRequest request, IServerStreamWriter<DirectoryPiece> responseStream, ServerCallContext context) =>
+        ListAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
+        {
+            var entries = new List<ListedEntry>();
+            for (ulong position = 0; ; position = entries[^1].Pos + 1)
+            {
+                var (error, isEnd) = await volume.Fs.ListAsync(
+                    request.Ino, position, entries, PieceEntries, volume.Cancelled);
+                ArchiveFailure.Require(error);
+                var piece = new DirectoryPiece();
+                piece.Entries.AddRange(entries.Select(static entry => new DirectoryItem
+                {
+                    Ino = entry.Ino,
+                    Type = LinuxEntryType.Of(entry.Type),
+                    Name = ToBytes(entry.Name),
+                }));
+                await responseStream.WriteAsync(piece, volume.Cancelled);
+                if (isEnd || entries.Count == 0)
+                    return true;
+            }
+        }));
+
+    /// <inheritdoc/>
     public override Task ListLinks(
         LinksRequest request, IServerStreamWriter<LinksPiece> responseStream, ServerCallContext context) =>
         ListAsync(context, async volume =>

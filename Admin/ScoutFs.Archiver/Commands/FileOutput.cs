@@ -1,0 +1,113 @@
+using System;
+using System.CommandLine;
+using System.Globalization;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary>Progress, results and exit code of a command for files. Thread-safe.</summary>
+internal sealed class FileOutput
+{
+    private readonly string _done;
+    private readonly bool _isJson;
+
+    // Interlocked; by outcome.
+    private readonly long[] _counts = new long[Enum.GetValues<FileOutcome>().Length];
+    private long _bytes;
+
+    // Set before the work begins.
+    private Action<string> _say = Console.Error.WriteLine;
+
+    /// <summary>Makes one.</summary>
+    /// <param name="done">The word for success, such as "released".</param>
+    /// <param name="isJson">Each result is printed as JSON, in place of failures and a summary as text.</param>
+    public FileOutput(string done, bool isJson)
+    {
+        (_done, _isJson) = (done, isJson);
+        Report = new MoverReport(TimeProvider.System, sentence => _say(sentence));
+    }
+
+    /// <summary>Receives transfers and warnings.</summary>
+    public MoverReport Report { get; }
+
+    /// <summary>What the progress line shows during work that finishes no files; null: the bytes moved.</summary>
+    public string? Phase { get; set; }
+
+    /// <summary>The option for JSON.</summary>
+    public static Option<bool> JsonOption() =>
+        new("--json") { Description = "Print a JSON object for each file, one per line." };
+
+    /// <summary>Shows progress during the work, and a summary afterwards, also if it is interrupted.</summary>
+    /// <returns>The exit code.</returns>
+    public async Task<int> RunAsync(Func<Task> work)
+    {
+        try
+        {
+            // A progress line would garble JSON on the same terminal.
+            await (_isJson && !Console.IsOutputRedirected ? work() : ProgressLine.RunAsync(DescribeProgress, say =>
+            {
+                _say = say;
+                return work();
+            }));
+        }
+        finally
+        {
+            if (!_isJson)
+                Console.WriteLine(Summarize());
+        }
+
+        return CountOf(FileOutcome.Failed) == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    /// <summary>Takes the result of a file.</summary>
+    public void Add(NamedFile file, ulong size, FileResult result)
+    {
+        _ = Interlocked.Increment(ref _counts[(int)result.Outcome]);
+        if (result.Outcome == FileOutcome.Done)
+            _ = Interlocked.Add(ref _bytes, (long)size);
+        if (_isJson)
+        {
+            JsonLines.Print(json =>
+            {
+                json.WriteString("path", NameText.Readable(file.Path));
+                json.WriteNumber("ino", file.Ino);
+                json.WriteNumber("size", size);
+                json.WriteString("result", WordOf(result.Outcome));
+                json.WriteString("message", result.Message is null ? null : NameText.Readable(result.Message));
+            });
+        }
+        else if (result.Outcome == FileOutcome.Failed)
+        {
+            _say(NameText.Escape($"{file.Path}: {result.Message}"));
+        }
+    }
+
+    private string WordOf(FileOutcome outcome) => outcome switch
+    {
+        FileOutcome.Done => _done,
+        FileOutcome.Unchanged => "unchanged",
+        FileOutcome.Skipped => "skipped",
+        _ => "failed",
+    };
+
+    private long CountOf(FileOutcome outcome) => Volatile.Read(ref _counts[(int)outcome]);
+
+    private string DescribeProgress()
+    {
+        long bytes = Report.BytesCopied + Report.BytesRecalled;
+        return Phase is { } phase ? $"{Summarize()}; {phase}"
+            : bytes > 0 ? $"{Summarize()}; {ByteText.Of(bytes)} transferred"
+            : Summarize();
+    }
+
+    private string Summarize() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{CountOf(FileOutcome.Done)} {_done} ({ByteText.Of(Volatile.Read(ref _bytes))}), "
+        + $"{CountOf(FileOutcome.Unchanged)} unchanged, {CountOf(FileOutcome.Skipped)} skipped, "
+        + $"{CountOf(FileOutcome.Failed)} failed");
+}

@@ -1,0 +1,66 @@
+using System;
+using System.CommandLine;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary>What <c>versions</c> and <c>restore</c> share: the search for a path in a catalogue.</summary>
+internal sealed class HistorySearch
+{
+    private readonly IArchiveVolume _volume;
+
+    private HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, bool isOwn) =>
+        (_volume, Catalogue, IsOwn) = (volume, catalogue, isOwn);
+
+    /// <summary>The catalogue.</summary>
+    public CatalogueScan Catalogue { get; }
+
+    /// <summary>It is that of the mounted volume, so its inode numbers are valid there.</summary>
+    public bool IsOwn { get; }
+
+    /// <summary>The option that selects another volume's catalogue.</summary>
+    public static Option<ulong?> FromOption() => new("--from")
+    {
+        Description = "Search the catalogue of an earlier volume: one that was lost or rolled back.",
+        HelpName = "FSID",
+        CustomParser = result =>
+        {
+            if (ulong.TryParse(
+                result.Tokens[0].Value, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong fsid))
+                return fsid;
+            result.AddError("--from takes a hexadecimal FSID, as in the archive's directory \"index\".");
+            return null;
+        },
+    };
+
+    /// <summary>Selects the catalogue.</summary>
+    public static async Task<HistorySearch> OpenAsync(
+        ArchiverSession session, ulong? from, CancellationToken cancellationToken)
+    {
+        ulong own = await session.FindNumberAsync(cancellationToken);
+        return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own);
+    }
+
+    /// <summary>A time as the commands print and accept it.</summary>
+    public static string TextOf(long seconds) => DateTimeOffset
+        .FromUnixTimeSeconds(Math.Clamp(
+            seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds()))
+        .ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>The history of a path as typed, or why there is none.</summary>
+    public async Task<(PathHistory? History, string Failure)> FindAsync(
+        string path, CancellationToken cancellationToken)
+    {
+        if (await _volume.SplitAsync(path, cancellationToken) is not { } names)
+            return (null, "The path is outside the configured volume.");
+        var history = await PathHistory.FindAsync(Catalogue, names, cancellationToken);
+        return history.Versions.Any()
+            ? (history, "")
+            : (null, "The catalogue has no such path. It was never archived, or \"clean\" has removed it.");
+    }
+}

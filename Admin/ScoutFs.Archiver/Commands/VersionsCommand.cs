@@ -1,0 +1,136 @@
+using System;
+using System.CommandLine;
+using System.Globalization;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Volumes;
+using ScoutFs.Service;
+using ScoutFs.Volume.Offline;
+
+namespace ScoutFs.Archiver.Commands;
+
+/// <summary><c>versions</c>: what the archive has of a path.</summary>
+internal sealed class VersionsCommand(IArchiveVolume volume, HistorySearch search, bool isJson)
+{
+    private bool _hasHeader;
+
+    /// <summary>The command.</summary>
+    public static Command Create()
+    {
+        var paths = new Argument<string[]>("PATH")
+        {
+            Description = "Paths of the volume, which need not exist. A directory stands for all files below it.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        PathOperands.Validate(paths);
+        var config = ArchiverSession.ConfigOption();
+        var from = HistorySearch.FromOption();
+        var json = new Option<bool>("--json") { Description = "Print a JSON object for each version, one per line." };
+        var command = new Command("versions", "Lists the archived versions of files, including deleted files.")
+        {
+            paths, config, from, json,
+        };
+        command.SetAction(async (parse, cancellationToken) =>
+        {
+            using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            await session.CombineStoresAsync(cancellationToken);
+            var search = await HistorySearch.OpenAsync(session, parse.GetValue(from), cancellationToken);
+            return await new VersionsCommand(session.Volume, search, parse.GetValue(json))
+                .RunAsync(parse.GetRequiredValue(paths), cancellationToken);
+        });
+        return command;
+    }
+
+    private async Task<int> RunAsync(string[] paths, CancellationToken cancellationToken)
+    {
+        bool isComplete = true;
+        foreach (string path in paths)
+        {
+            (PathHistory? History, string Failure) found = (null, "");
+            await ProgressLine.RunAsync(
+                () => "Searching the catalogue", async _ => found = await search.FindAsync(path, cancellationToken));
+            if (found.History is null)
+            {
+                await Console.Error.WriteLineAsync(NameText.Escape($"{path}: {found.Failure}"));
+                isComplete = false;
+                continue;
+            }
+
+            foreach (var version in found.History.Versions)
+            {
+                await PrintAsync(path, version, cancellationToken);
+                if (!version.Inode.IsDirectory)
+                    continue;
+                var tree = await CatalogueTree.FindAsync(
+                    search.Catalogue, version.Record.Ino, long.MaxValue, long.MinValue, cancellationToken);
+                await foreach (var (below, file) in tree.ListVersionsAsync(cancellationToken))
+                    await PrintAsync(Path.Join(path, below), file, cancellationToken);
+            }
+        }
+
+        foreach (string damage in search.Catalogue.Damage)
+            await Console.Error.WriteLineAsync(NameText.Escape(damage));
+        return isComplete && search.Catalogue.Damage.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
+    }
+
+    private async Task PrintAsync(string path, ArchivedVersion version, CancellationToken cancellationToken)
+    {
+        string state = await StateOfAsync(path, version, cancellationToken);
+        string type = version.Inode switch
+        {
+            { IsFile: true } => "file",
+            { IsDirectory: true } => "directory",
+            { IsSymbolicLink: true } => "symlink",
+            _ => "special",
+        };
+        ulong size = version.Inode.IsFile ? version.Record.Size : 0;
+        string archived = HistorySearch.TextOf(version.Time);
+        if (isJson)
+        {
+            JsonLines.Print(json =>
+            {
+                json.WriteString("path", NameText.Readable(path));
+                json.WriteString("version", version.Id);
+                json.WriteString("type", type);
+                json.WriteString("state", state);
+                json.WriteBoolean("restorable", version.IsRestorable);
+                json.WriteNumber("size", size);
+                json.WriteString("archived", archived);
+                json.WriteString("mtime", HistorySearch.TextOf(version.Record.Mtime.Seconds));
+                json.WriteString("sha256", version.Record.Copy?.Sha256);
+            });
+            return;
+        }
+
+        if (!_hasHeader)
+            Console.WriteLine(RowOf("VERSION", "ARCHIVED", "SIZE", "STATE", "PATH"));
+        _hasHeader = true;
+        string shown = !version.IsRestorable ? "no copy"
+            : version.Inode.IsFile ? size.ToString(CultureInfo.InvariantCulture)
+            : type;
+        Console.WriteLine(RowOf(version.Id, archived, shown, state, NameText.Escape(path)));
+    }
+
+    private static string RowOf(string id, string archived, string size, string state, string path) =>
+        $"{id,-16} {archived,-20} {size,13} {state,-7} {path}";
+
+    // The catalogue learns of deletions only from the next cleaning.
+    private async Task<string> StateOfAsync(string path, ArchivedVersion version, CancellationToken cancellationToken)
+    {
+        if (!search.IsOwn)
+            return "old";
+        if (await volume.FindInodeAsync(version.Record.Ino, cancellationToken) is not { } now)
+            return "deleted";
+        bool isCurrent = !now.IsFile
+            || (version.Record.Copy is { } copy ? copy.Version == now.DataVersion : version.Record.Size == now.Size);
+        if (!isCurrent)
+            return "old";
+
+        // Paths of symbolic links would resolve to their targets.
+        return now.IsSymbolicLink || (await volume.FindAsync(path, cancellationToken))?.Ino == now.Ino
+            ? "current"
+            : "moved";
+    }
+}

@@ -1,0 +1,24 @@
+using System.Globalization;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>One data_version of one inode in the catalogue.</summary>
+/// <param name="Record">The last record of that version.</param>
+/// <param name="Time">When it was first recorded, in seconds since 1970.</param>
+internal sealed record ArchivedVersion(InodeRecord Record, long Time)
+{
+    /// <summary>What <c>restore --version</c> takes. It never changes, and never names other data.</summary>
+    public string Id => IdOf(Record);
+
+    /// <summary>The inode's type.</summary>
+    public InodeState Inode => new() { Ino = Record.Ino, Mode = Record.Mode };
+
+    /// <summary>False for a file whose data was not archived.</summary>
+    public bool IsRestorable => !Inode.IsFile || Record.Size == 0 || Record.Copy is not null;
+
+    /// <summary>The ID of a record's version: inode number and data_version, or 0 if it has no copy.</summary>
+    public static string IdOf(InodeRecord record) =>
+        string.Create(CultureInfo.InvariantCulture, $"{record.Ino}.{record.Copy?.Version ?? 0}");
+}

@@ -1,0 +1,89 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>A directory tree as the catalogue has it. Only its own directories are held in memory.</summary>
+internal sealed class CatalogueTree
+{
+    private readonly CatalogueScan _catalogue;
+    private readonly ulong _top;
+    private readonly long _time;
+    private readonly long _ignoredDeletions;
+
+    // Below the top.
+    private readonly Dictionary<ulong, LinkRecord> _directories = [];
+
+    private CatalogueTree(CatalogueScan catalogue, ulong top, long time, long ignoredDeletions) =>
+        (_catalogue, _top, _time, _ignoredDeletions) = (catalogue, top, time, ignoredDeletions);
+
+    /// <summary>Finds the directories of a tree.</summary>
+    /// <param name="catalogue">The catalogue.</param>
+    /// <param name="top">Inode number of the top directory.</param>
+    /// <param name="time">The tree as it was then, in seconds since 1970.</param>
+    /// <param name="ignoredDeletions">Inodes that were found deleted at or after this time count as present.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public static async Task<CatalogueTree> FindAsync(
+        CatalogueScan catalogue, ulong top, long time, long ignoredDeletions, CancellationToken cancellationToken)
+    {
+        var tree = new CatalogueTree(catalogue, top, time, ignoredDeletions);
+
+        // A directory with a lower inode number than its parent takes another pass.
+        for (int count = -1; count < tree._directories.Count;)
+        {
+            count = tree._directories.Count;
+            await foreach (var record in tree.ReadAsync(cancellationToken))
+            {
+                if (new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory)
+                    _ = tree._directories.TryAdd(record.Ino, record.Links[0]);
+            }
+        }
+
+        return tree;
+    }
+
+    /// <summary>The state of each inode below the top, without its links outside the tree.</summary>
+    public async IAsyncEnumerable<InodeRecord> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var records in _catalogue.ReadAsync(cancellationToken))
+        {
+            if (records[0].Ino != _top
+                && records.LastOrDefault(Counts) is { IsGone: false } record && record.Links.Any(IsInside))
+                yield return record with { Links = [.. record.Links.Where(IsInside)] };
+        }
+
+        bool Counts(InodeRecord record) => record.Time <= _time && !(record.IsGone && record.Time >= _ignoredDeletions);
+    }
+
+    /// <summary>All versions of everything but directories in the tree, with paths relative to its top.</summary>
+    public async IAsyncEnumerable<(string Path, ArchivedVersion Version)> ListVersionsAsync(
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var records in _catalogue.ReadAsync(cancellationToken))
+        {
+            var inside = records.Where(record => !record.IsGone && record.Links.Any(IsInside));
+            foreach (var same in inside.GroupBy(ArchivedVersion.IdOf))
+            {
+                var version = new ArchivedVersion(same.Last(), same.First().Time);
+                if (!version.Inode.IsDirectory)
+                    yield return (PathOf(version.Record.Links.First(IsInside)), version);
+            }
+        }
+    }
+
+    private bool IsInside(LinkRecord link) => link.Directory == _top || _directories.ContainsKey(link.Directory);
+
+    private string PathOf(LinkRecord link)
+    {
+        var names = new Stack<string>();
+        for (LinkRecord? next = link; next is not null; next = _directories.GetValueOrDefault(next.Directory))
+            names.Push(RecordText.Decode(next.Name));
+        return string.Join(Path.DirectorySeparatorChar, names);
+    }
+}

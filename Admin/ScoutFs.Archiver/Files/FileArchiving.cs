@@ -1,0 +1,83 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Archives inodes now, without their quiet time. A mover finds them done when it reaches them.</summary>
+internal sealed class FileArchiving(
+    IArchiveVolume volume, VolumeLife life, ChangeArchiver archiver, ExcludedPaths excluded) : IFileOperation
+{
+    /// <inheritdoc/>
+    public async Task RunAsync(
+        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        // The root is recorded as the parent of the others.
+        var before = inodes.Where(found => found.Inode.Ino != InodeState.RootIno)
+            .ToDictionary(found => found.Inode.Ino);
+        ulong committed = await CommitAsync(cancellationToken);
+        ulong reached = await life.ReachAsync(committed, committed, cancellationToken);
+        var positions = new ChangePositions();
+        await archiver.ArchiveNowAsync(
+            life.Number, positions, before.Keys.Select(ino => new ChangedInode(reached, ino)), cancellationToken);
+
+        // What changed after the commit was passed over, and is archived as a file that keeps changing is.
+        var after = await DescribeAsync(before.Keys, cancellationToken);
+        var failed = positions.ListFailed();
+        var busy = after.Values
+            .Where(now => now.Inode.MetaSeq > reached && !failed.ContainsKey(now.Inode.Ino) && !IsCopied(now))
+            .Select(now => new ChangedInode(now.Inode.MetaSeq, now.Inode.Ino))
+            .ToList();
+        if (busy.Count > 0)
+        {
+            _ = await archiver.ArchiveBusyAsync(life.Number, positions, busy, MarkAsync, cancellationToken);
+            after = await DescribeAsync(before.Keys, cancellationToken);
+        }
+
+        var causes = positions.ListCauses().ToDictionary(file => file.Ino, file => file.Cause);
+        foreach (var (ino, old) in before)
+        {
+            if (causes.TryGetValue(ino, out string? cause))
+                finish(ino, FileResult.Failed(cause));
+            else if (old.Inode.IsFile)
+                finish(ino, after.TryGetValue(ino, out var now) ? await JudgeAsync(old, now) : FileResult.Deleted);
+        }
+
+        bool IsCopied(InodeDescription now) => HasCopy(now, before[now.Inode.Ino].Inode.DataVersion);
+
+        async Task<FileResult> JudgeAsync(InodeDescription old, InodeDescription now)
+        {
+            if (IsCopied(now) || (old.Inode.Size == 0 && now.Tag is not null))
+                return old.Tag?.Record == now.Tag?.Record ? FileResult.Unchanged : FileResult.Done;
+            var plan = await excluded.PlanAsync(volume, now, cancellationToken);
+            return plan.Step switch
+            {
+                FileStep.Exclude => FileResult.Skipped(plan.Reason),
+                FileStep.Leave => FileResult.Failed(plan.Reason),
+                _ => FileResult.Failed("It changed while it was being copied. Repeat the command when it is idle."),
+            };
+        }
+    }
+
+    // A later version will do: it includes what was written before the command.
+    private static bool HasCopy(InodeDescription file, ulong version) =>
+        InodeRecords.TagOf(file) is { Copy: { } copy, IsBorrowed: false } && copy.Version >= version;
+
+    private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) =>
+        (await volume.DescribeAsync(inos, cancellationToken)).ToDictionary(found => found.Inode.Ino);
+
+    private async Task<ulong> CommitAsync(CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        return (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+    }
+
+    private async Task MarkAsync(CancellationToken cancellationToken) =>
+        await life.MarkAsync(await CommitAsync(cancellationToken), cancellationToken);
+}

@@ -1,0 +1,50 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Pins files and recalls them, or unpins them.</summary>
+/// <param name="volume">The volume.</param>
+/// <param name="recall">Recalls pinned files; null: the files are unpinned.</param>
+internal sealed class FilePinning(IArchiveVolume volume, FileRecall? recall) : IFileOperation
+{
+    /// <inheritdoc/>
+    public async Task RunAsync(
+        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        bool isPinned = recall is not null;
+        var files = inodes.Where(file => file.Inode.IsFile).ToList();
+        var changed = files.Where(file => file.IsPinned != isPinned).Select(file => file.Inode.Ino).ToHashSet();
+        var failures = await volume.SetPinsAsync(changed, isPinned, cancellationToken);
+        foreach (var (ino, failure) in failures)
+        {
+            if (failure.Fault == VolumeFault.Lost)
+                throw failure;
+            finish(ino, failure.Fault == VolumeFault.Gone ? FileResult.Deleted : FileResult.Failed(failure.Message));
+        }
+
+        List<ulong> rest = [.. files.Select(file => file.Inode.Ino).Except(failures.Keys)];
+        if (recall is null)
+        {
+            rest.ForEach(ino => Finish(ino, FileResult.Unchanged));
+            return;
+        }
+
+        // Described again: a mover may have released a file just before it was pinned.
+        var pinned = await volume.DescribeAsync(rest, cancellationToken);
+        foreach (ulong ino in rest.Except(pinned.Select(file => file.Inode.Ino)))
+            finish(ino, FileResult.Deleted);
+        await recall.RunAsync(pinned, Finish, cancellationToken);
+
+        void Finish(ulong ino, FileResult result) => finish(ino, result.Outcome switch
+        {
+            FileOutcome.Failed => FileResult.Failed($"It is pinned, but still offline. {result.Message}"),
+            FileOutcome.Unchanged when changed.Contains(ino) => FileResult.Done,
+            _ => result,
+        });
+    }
+}

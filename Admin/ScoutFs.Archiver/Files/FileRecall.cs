@@ -1,0 +1,35 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Recalls whole files. It needs no running mover.</summary>
+internal sealed class FileRecall(ContentsRecall recall, int countParallel) : IFileOperation
+{
+    /// <inheritdoc/>
+    public Task RunAsync(
+        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        var isOffline = inodes.Select(found => found.Inode).Where(inode => inode.IsFile)
+            .ToLookup(inode => inode.OfflineBlocks > 0, inode => inode.Ino);
+        foreach (ulong ino in isOffline[false])
+            finish(ino, FileResult.Unchanged);
+        return recall.RecallManyAsync(
+            isOffline[true], countParallel, outcome => finish(outcome.Ino, ResultOf(outcome)), cancellationToken);
+    }
+
+    private static FileResult ResultOf(RecallOutcome outcome) => outcome switch
+    {
+        { Failure: StoreException { IsCold: true } cold } =>
+            FileResult.Failed($"{cold.Message} Its restore was requested; recall it later."),
+        { Failure: { } failure } => FileResult.Failed(failure.Message),
+        { Bytes: null } => FileResult.Failed("This archive does not have its data. Use \"scoutfs stage\"."),
+        _ => FileResult.Done,
+    };
+}

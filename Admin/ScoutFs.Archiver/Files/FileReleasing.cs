@@ -1,0 +1,63 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Releases files on request. <see cref="SpaceReleaser"/> decides whether that is safe.</summary>
+internal sealed class FileReleasing(
+    IArchiveVolume volume, SpaceReleaser releaser, ExcludedPaths excluded, TimeProvider time) : IFileOperation
+{
+    // The first attempt may only replace a bad copy, or lose a race with a mover that tags the file.
+    private const int MaxAttempts = 2;
+
+    /// <inheritdoc/>
+    public async Task RunAsync(
+        IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<InodeDescription> files = [.. inodes.Where(file => file.Inode.IsFile)];
+        for (int attempts = 0; ; attempts++)
+        {
+            var pending = new List<InodeDescription>();
+            foreach (var file in files)
+            {
+                if (await FindResultAsync(file, attempts, cancellationToken) is { } result)
+                    finish(file.Inode.Ino, result);
+                else
+                    pending.Add(file);
+            }
+
+            if (pending.Count == 0)
+                return;
+            await releaser.ReleaseNowAsync(pending, cancellationToken);
+            List<ulong> inos = [.. pending.Select(file => file.Inode.Ino)];
+            files = await volume.DescribeAsync(inos, cancellationToken);
+            foreach (ulong ino in inos.Except(files.Select(file => file.Inode.Ino)))
+                finish(ino, FileResult.Deleted);
+        }
+    }
+
+    // Null: the release is to be attempted.
+    private async Task<FileResult?> FindResultAsync(
+        InodeDescription file, int attempts, CancellationToken cancellationToken)
+    {
+        if (file.Inode.OnlineBlocks == 0)
+            return attempts == 0 ? FileResult.Unchanged : FileResult.Done;
+        if (file.IsPinned)
+            return FileResult.Skipped(FilePlan.PinnedReason);
+        if (await excluded.CoversAsync(volume, file, cancellationToken))
+            return FileResult.Skipped(FilePlan.ExcludedReason);
+        if (await releaser.IsKeptAsync(file.Inode.Ino, cancellationToken))
+            return FileResult.Skipped("The policy of its directory keeps it online.");
+        if (FilePlan.WhyNotRelease(file.Inode, file.Tag, isExcluded: false, null, time.GetUtcNow()) is { } reason)
+            return FileResult.Failed($"{reason} Run \"scoutfs-archiver archive\" first.");
+        return attempts < MaxAttempts
+            ? null
+            : FileResult.Failed("It stays online: it lacks a verified copy in a required store, or it is in use.");
+    }
+}

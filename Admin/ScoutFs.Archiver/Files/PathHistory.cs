@@ -1,0 +1,124 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>The recorded states of all inodes that ever had a path, including deleted and renamed ones.</summary>
+/// <remarks>The catalogue is ordered by inode number, so it is scanned until a pass finds no further directory on the
+/// way: usually twice. Only inodes that had the path or a prefix of it are held in memory.</remarks>
+internal sealed class PathHistory
+{
+    private static readonly Period Always = new(long.MinValue, long.MaxValue);
+
+    // In the order in which they appeared at the path.
+    private readonly List<State> _states;
+
+    private PathHistory(IEnumerable<State> states) =>
+        _states = [.. states.OrderBy(state => (state.Period.Since, state.Record.Seq, state.Record.Time))];
+
+    /// <summary>The versions, oldest first. A renamed file brings those from before it got the path.</summary>
+    public IEnumerable<ArchivedVersion> Versions => _states.Index()
+        .GroupBy(state => ArchivedVersion.IdOf(state.Item.Record))
+        .OrderBy(version => version.Last().Index)
+        .Select(version => new ArchivedVersion(
+            version.Last().Item.Record, version.Min(state => state.Item.Record.Time)));
+
+    /// <summary>Searches the catalogue.</summary>
+    /// <param name="catalogue">The catalogue.</param>
+    /// <param name="names">The path from the root of the volume.</param>
+    /// <param name="cancellationToken">Stops it.</param>
+    public static async Task<PathHistory> FindAsync(
+        CatalogueScan catalogue, IReadOnlyList<string> names, CancellationToken cancellationToken)
+    {
+        // Element i: the directories that had the first i names as their path, and when.
+        var parents = names.Select(_ => new Dictionary<ulong, Period>()).ToList();
+        if (names.Count > 0)
+            parents[0][InodeState.RootIno] = Always;
+        string[] recorded = [.. names.Select(RecordText.Encode)];
+        var states = new List<State>();
+        for (bool isIncomplete = true; isIncomplete;)
+        {
+            isIncomplete = false;
+            states.Clear();
+            await foreach (var records in catalogue.ReadAsync(cancellationToken))
+            {
+                if (names.Count > 0)
+                    states.AddRange(ListStates(records, parents[^1], recorded[^1]));
+                else if (records[0].Ino == InodeState.RootIno)
+                    states.AddRange(records.Select(record => new State(record, Always, HasPath: true)));
+                for (int i = 1; i < names.Count && IsDirectory(records[0]); i++)
+                    isIncomplete |= Extend(parents[i], ListStates(records, parents[i - 1], recorded[i - 1]));
+            }
+        }
+
+        return new PathHistory(states);
+    }
+
+    /// <summary>The newest state that was archived at or before a time.</summary>
+    /// <param name="time">Seconds since 1970.</param>
+    public InodeRecord? At(long time) =>
+        (_states.LastOrDefault(state => state.HasPath && state.Period.Since <= time && state.Record.Time <= time)
+            ?? _states.LastOrDefault(state => state.Record.Time <= time))?.Record;
+
+    /// <summary>When an inode lost the path by deletion or renaming; <see cref="long.MaxValue"/> if the catalogue
+    /// does not know that it has.</summary>
+    public long EndOf(ulong ino) =>
+        _states.Where(state => state.HasPath && state.Record.Ino == ino).Max(state => state.Period.Until);
+
+    private static bool IsDirectory(InodeRecord record) =>
+        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
+
+    private static bool Extend(Dictionary<ulong, Period> directories, List<State> states)
+    {
+        if (states.FindAll(state => state.HasPath) is not [var first, ..] held)
+            return false;
+
+        // A directory's first record can be later than those of its files.
+        long since = first == states[0] ? first.ParentSince : first.Period.Since;
+        var period = new Period(since, held[^1].Period.Until);
+        bool isNew = !directories.TryGetValue(first.Record.Ino, out var known) || known != period;
+        directories[first.Record.Ino] = period;
+        return isNew;
+    }
+
+    // All states of an inode up to the last one in which it had a name in one of some directories.
+    private static List<State> ListStates(
+        IReadOnlyList<InodeRecord> records, Dictionary<ulong, Period> directories, string name)
+    {
+        var states = new List<State>();
+        for (int i = records.Count - 1; i >= 0; i--)
+        {
+            var record = records[i];
+            if (record.IsGone)
+                continue;
+            long next = i + 1 < records.Count ? records[i + 1].Time : long.MaxValue;
+            var link = record.Links.FirstOrDefault(link => link.Name == name
+                && directories.TryGetValue(link.Directory, out var period) && record.Time <= period.Until);
+            if (link is not null)
+            {
+                var parent = directories[link.Directory];
+                var period = new Period(Math.Max(record.Time, parent.Since), Math.Min(next, parent.Until));
+                states.Add(new State(record, period, HasPath: true) { ParentSince = parent.Since });
+            }
+            else if (states.Count > 0)
+            {
+                states.Add(new State(record, new Period(record.Time, next), HasPath: false));
+            }
+        }
+
+        states.Reverse();
+        return states;
+    }
+
+    private readonly record struct Period(long Since, long Until);
+
+    private sealed record State(InodeRecord Record, Period Period, bool HasPath)
+    {
+        public long ParentSince { get; init; }
+    }
+}

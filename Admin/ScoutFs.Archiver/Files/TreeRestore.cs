@@ -1,0 +1,137 @@
+using System;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Creates a file or a tree from the catalogue under a new name, with its data still offline.</summary>
+/// <remarks>Nothing that exists is changed. The top directory admits only root until the tree is complete.</remarks>
+/// <param name="volume">The volume.</param>
+/// <param name="restorer">Gives each new inode its attributes.</param>
+/// <param name="now">The atime of restored files, in seconds since 1970: they are not to be released first.</param>
+/// <param name="fail">Receives the path and reason of each entry below the top that fails, from any thread.</param>
+internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
+{
+    private const int CountParallel = 4;
+
+    /// <summary>Restores anything but a directory.</summary>
+    /// <returns>The new inode.</returns>
+    /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
+    public async Task<ulong> RestoreFileAsync(InodeRecord record, IReadOnlyList<Place> places)
+    {
+        // Not cancellable, so that an interrupted command leaves no half-made file.
+        if (!new ArchivedVersion(record, record.Time).IsRestorable)
+            throw new VolumeCallException(VolumeFault.Refused, "The data of this version was not archived.");
+        ulong ino = await CreateAsync(record, places[0]);
+        foreach (var place in places.Skip(1))
+            await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
+
+        // The recall that follows reports a damaged copy.
+        var used = record with { Atime = new RecordTime(now, 0) };
+        _ = await restorer.CompleteAsync(ino, used, hasSize: false, CancellationToken.None);
+        return ino;
+    }
+
+    /// <summary>Restores a directory and everything below it.</summary>
+    /// <returns>The new inode.</returns>
+    /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
+    public async Task<ulong> RestoreTreeAsync(
+        InodeRecord top, CatalogueTree tree, Place place, CancellationToken cancellationToken)
+    {
+        var (names, subdirectories) = await ReadNamesAsync(tree, cancellationToken);
+        List<Made> made = [new(top, await CreateAsync(top, place), place.Path)];
+        for (int i = 0; i < made.Count; i++)
+        {
+            var parent = made[i];
+            foreach (var child in subdirectories[parent.Record.Ino].Where(child => names.Holds(child, child.Links[0])))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                var at = parent.PlaceOf(child.Links[0]);
+                await TryAsync(at.Path, async () => made.Add(new Made(child, await CreateAsync(child, at), at.Path)));
+            }
+        }
+
+        var directories = made.ToDictionary(directory => directory.Record.Ino);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = CountParallel,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForEachAsync(tree.ReadAsync(cancellationToken), options, async (record, _) =>
+        {
+            // An inode that has lost its name to a later one was replaced, as by an editor that saves by renaming.
+            var places = record.Links
+                .Where(link => names.Holds(record, link) && directories.ContainsKey(link.Directory))
+                .Select(link => directories[link.Directory].PlaceOf(link))
+                .ToList();
+            if (places.Count > 0 && !IsDirectory(record))
+                await TryAsync(places[0].Path, () => RestoreFileAsync(record, places));
+        });
+        foreach (var (record, ino, path) in Enumerable.Reverse(made))
+            await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
+        return made[0].Ino;
+    }
+
+    private static bool IsDirectory(InodeRecord record) =>
+        new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
+
+    private static async Task<(NameClaims Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(
+        CatalogueTree tree, CancellationToken cancellationToken)
+    {
+        var names = new NameClaims();
+        var directories = new List<InodeRecord>();
+        await foreach (var record in tree.ReadAsync(cancellationToken))
+        {
+            names.See(record);
+            if (IsDirectory(record))
+                directories.Add(record);
+        }
+
+        if (names.AnyContested)
+        {
+            await foreach (var record in tree.ReadAsync(cancellationToken))
+                names.Claim(record);
+        }
+
+        return (names, directories.ToLookup(directory => directory.Links[0].Directory));
+    }
+
+    private async Task<ulong> CreateAsync(InodeRecord record, Place place)
+    {
+        var (ino, isNew) = await volume.CreateAsync(place.Directory, place.Name, record, CancellationToken.None);
+        return isNew ? ino : throw new VolumeCallException(VolumeFault.Refused, "It exists, and is not overwritten.");
+    }
+
+    private async Task TryAsync(string path, Func<Task> step)
+    {
+        try
+        {
+            await step();
+        }
+        catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
+        {
+            fail(path, exception.Message);
+        }
+    }
+
+    /// <summary>A directory entry to create.</summary>
+    /// <param name="Directory">Inode number of its directory on the volume.</param>
+    /// <param name="Name">Its name.</param>
+    /// <param name="Path">Its path, for messages.</param>
+    internal readonly record struct Place(ulong Directory, string Name, string Path);
+
+    private sealed record Made(InodeRecord Record, ulong Ino, string Shown)
+    {
+        public Place PlaceOf(LinkRecord link)
+        {
+            string name = RecordText.Decode(link.Name);
+            return new Place(Ino, name, Path.Join(Shown, name));
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>Resolves paths that may not exist.</summary>
+internal static class VolumePaths
+{
+    /// <summary>The names of a path from the root of the volume; null if it is outside the volume.</summary>
+    public static async Task<IReadOnlyList<string>?> SplitAsync(
+        this IArchiveVolume volume, string path, CancellationToken cancellationToken)
+    {
+        var missing = new Stack<string>();
+        for (string? next = FullPathOf(path); next is not null; next = Path.GetDirectoryName(next))
+        {
+            if (await volume.FindAsync(next, cancellationToken) is { IsDirectory: true } directory)
+            {
+                return await volume.ListPathsAsync(directory.Ino, cancellationToken) is [var existing, ..]
+                    ? [.. existing.Split('/'), .. missing]
+                    : [.. missing];
+            }
+
+            missing.Push(Path.GetFileName(next));
+        }
+
+        return null;
+    }
+
+    /// <summary>The inode of a path; null if the volume has none.</summary>
+    public static async Task<InodeState?> FindAsync(
+        this IArchiveVolume volume, string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            ulong ino = await volume.FindPathAsync(path, cancellationToken);
+            return ino == 0 ? null : await volume.FindInodeAsync(ino, cancellationToken);
+        }
+        catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
+        {
+            // A name in it is too long, or is not a directory.
+            return null;
+        }
+    }
+
+    /// <summary>The absolute path, without a trailing separator.</summary>
+    public static string FullPathOf(string path) => Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+}

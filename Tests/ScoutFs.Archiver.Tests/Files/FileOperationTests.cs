@@ -1,0 +1,197 @@
+using System;
+using System.Collections.Concurrent;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Files;
+
+/// <summary>archive, release, recall, pin and the last step of restore.</summary>
+internal sealed class FileOperationTests
+{
+    private const ulong Ino = 10;
+
+    private static readonly byte[] Data = [1, 2, 3];
+
+    private SimulatedArchive _archive = null!;
+
+    private ExcludedPaths Excluded => new(_archive.Archive.Exclude);
+
+    private FileRecall Recall => new(new ContentsRecall(_archive.Volume, _archive.Contents), countParallel: 1);
+
+    private FileReleasing Releasing => new(
+        _archive.Volume,
+        new SpaceReleaser(
+            _archive.Volume,
+            SimulatedVolume.Fsid,
+            _archive.Release,
+            _archive.Archive.Exclude,
+            _archive.Contents,
+            _archive.Report,
+            _archive.Time),
+        Excluded,
+        _archive.Time);
+
+    [SetUp]
+    public void MakeFile()
+    {
+        _archive = new SimulatedArchive();
+        _archive.Volume.TouchRoot();
+        _archive.Volume.Write(Ino, "file", Data, _archive.Time.GetUtcNow().ToUnixTimeSeconds());
+    }
+
+    [Test]
+    public async Task Archive_BeforeAMover_CopiesOnce()
+    {
+        Assert.That(await RunAsync(await MakeArchivingAsync()), Is.EqualTo(FileResult.Done));
+        Assert.That(await RunAsync(await MakeArchivingAsync()), Is.EqualTo(FileResult.Unchanged));
+        await _archive.ArchiveAsync();
+        int records = await CatalogueReader
+            .ReadAsync(_archive.Store, _archive.KeysIn("catalogue"), CancellationToken.None)
+            .CountAsync(record => record.Ino == Ino);
+        Assert.That(records, Is.EqualTo(1));
+        Assert.That(await _archive.VerifyAsync(), Is.EqualTo((0L, 0L)));
+    }
+
+    [Test]
+    public async Task Archive_OfAFileThatKeepsChanging_Fails()
+    {
+        _archive.Volume.Busy = Ino;
+        Assert.That((await RunAsync(await MakeArchivingAsync())).Message, Does.Contain("changed while"));
+    }
+
+    [TestCase("file", FileOutcome.Failed)]
+    [TestCase("", FileOutcome.Skipped)]
+    public async Task Archive_OfAnExcludedFile_FailsOnlyIfItIsNamed(string path, FileOutcome expected)
+    {
+        _archive.Archive = _archive.Archive with { Exclude = ["file"] };
+        Assert.That((await RunAsync(await MakeArchivingAsync(), path)).Outcome, Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task Release_OfANewSmallFileOnAnEmptyVolume_FreesIt()
+    {
+        _archive.Release = new ReleaseSettings(90, 80, TimeSpan.FromDays(1), 1 << 20, false);
+        await _archive.ArchiveAsync();
+        Assert.That(await RunAsync(Releasing), Is.EqualTo(FileResult.Done));
+        Assert.That(_archive.Volume.Read(Ino), Is.Null);
+        Assert.That(await RunAsync(Recall), Is.EqualTo(FileResult.Done));
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Release_OfAFileThatChanges_KeepsIt([Values] bool isAfterInspection)
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.AfterDescription = () => _archive.Volume.Write(Ino, "file", [9]);
+        if (!isAfterInspection)
+            _ = await _archive.Volume.DescribeAsync([Ino], CancellationToken.None);
+        Assert.That((await RunAsync(Releasing)).Message, Does.Contain("newer than the copy"));
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(new byte[] { 9 }));
+    }
+
+    [Test]
+    public async Task Release_WithADamagedCopy_ReplacesTheCopyFirst()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Store.Damage(_archive.KeysIn("contents").Single());
+        Assert.That(await RunAsync(Releasing), Is.EqualTo(FileResult.Done));
+        _ = await _archive.RecallAsync(Ino);
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Release_OnAVolumeWithLinuxNodes_Fails()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.AllowsLinuxNodes = true;
+        Assert.That((await RunAsync(Releasing)).Outcome, Is.EqualTo(FileOutcome.Failed));
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Pin_OfAnOfflineFile_KeepsItOnlineUntilUnpinned()
+    {
+        await _archive.ArchiveAsync();
+        _ = await _archive.ReleaseAsync();
+        Assert.That(await RunAsync(new FilePinning(_archive.Volume, Recall)), Is.EqualTo(FileResult.Done));
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
+        await _archive.ArchiveAsync();
+        _archive.Time.Pass(TimeSpan.FromDays(1));
+        Assert.That(await _archive.ReleaseAsync(), Is.Zero);
+        Assert.That((await RunAsync(Releasing)).Message, Does.Contain("pinned"));
+        Assert.That(await RunAsync(new FilePinning(_archive.Volume, recall: null)), Is.EqualTo(FileResult.Done));
+        Assert.That(await _archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Pin_AfterAMoverChoseTheFile_PreventsTheRelease()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.AfterDescription = () => _ = _archive.Volume.SetPinsAsync([Ino], true, CancellationToken.None);
+        Assert.That(await _archive.ReleaseAsync(), Is.Zero);
+    }
+
+    [Test]
+    public async Task Mover_APinnedFileIsOffline_RecallsIt()
+    {
+        _ = await RunAsync(new FilePinning(_archive.Volume, Recall));
+        await _archive.ArchiveAsync();
+        _archive.Volume.ReleaseByHand(Ino);
+        await _archive.ArchiveAsync();
+        Assert.That(_archive.Volume.Read(Ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Restore_FromABorrowedCopy_SurvivesCleaning([Values] bool isInterrupted)
+    {
+        const ulong Restored = 11;
+        await _archive.ArchiveAsync();
+        var copy = (await _archive.Volume.FindTagAsync(Ino, CancellationToken.None))!.Copy!;
+        _archive.Volume.Delete(Ino);
+        _archive.Volume.Write(Restored, "file", new byte[Data.Length]);
+        _archive.Volume.ReleaseByHand(Restored);
+        ulong version = (await _archive.Volume.FindInodeAsync(Restored, CancellationToken.None))!.DataVersion;
+        _archive.Volume.SetTag(Restored, new FileTag { Copy = copy with { Version = version }, IsBorrowed = true });
+        var restoring = new FileRestoring(Recall, await MakeArchivingAsync());
+        if (isInterrupted)
+            await _archive.ArchiveAsync();
+        else
+            Assert.That(await RunAsync(restoring), Is.EqualTo(FileResult.Done));
+
+        Assert.That(await RunAsync(Releasing), Is.EqualTo(FileResult.Done));
+        var cleaner = new CatalogueCleaner(
+            _archive.Volume, _archive.Store, new CleanSettings(TimeSpan.Zero, TimeSpan.Zero), _archive.Time);
+        for (int day = 0; day < 2; day++)
+        {
+            _archive.Time.Pass(TimeSpan.FromDays(1));
+            _ = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
+        }
+
+        Assert.That(_archive.Store.Objects.Keys, Does.Not.Contain(copy.Key));
+        _ = await _archive.RecallAsync(Restored);
+        Assert.That(_archive.Volume.Read(Restored), Is.EqualTo(Data));
+    }
+
+    private async Task<FileArchiving> MakeArchivingAsync() => new(
+        _archive.Volume,
+        await VolumeLife.FindAsync(_archive.Volume, _archive.Store, CancellationToken.None),
+        new ChangeArchiver(
+            _archive.Volume, _archive.Store, _archive.Archive, _archive.Contents, _archive.Report, _archive.Time),
+        Excluded);
+
+    private async Task<FileResult> RunAsync(IFileOperation operation, string path = "file")
+    {
+        var results = new ConcurrentQueue<FileResult>();
+        await new TreeWalk(_archive.Volume, operation, (_, _, result) => results.Enqueue(result))
+            .RunAsync([path], CancellationToken.None);
+        return results.Single();
+    }
+}

@@ -1,0 +1,138 @@
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Tests.Simulated;
+
+namespace ScoutFs.Archiver.Tests.Files;
+
+/// <summary>Deleted and renamed paths are found in the catalogue.</summary>
+internal sealed class PathHistoryTests
+{
+    private const ulong Root = 1;
+
+    [Test]
+    public async Task Versions_OfAFileSavedByRename_IncludeEachInode()
+    {
+        var history = await FindAsync(
+            "doc",
+            File(20, Root, "doc", time: 10),
+            File(20, Root, "doc", time: 20, version: 2),
+            File(20, Root, "doc", time: 25, version: 2),
+            File(11, Root, "doc", time: 30),
+            File(12, Root, "other", time: 40));
+        Assert.That(
+            history.Versions.Select(version => (version.Id, version.Time)),
+            Is.EqualTo(new[] { ("20.1", 10L), ("20.2", 20L), ("11.1", 30L) }));
+        Assert.That(IdAt(history, 29), Is.EqualTo("20.2"));
+        Assert.That(IdAt(history, long.MaxValue), Is.EqualTo("11.1"));
+        Assert.That(history.At(9), Is.Null);
+    }
+
+    [Test]
+    public async Task Find_DirectoriesWithDescendingNumbers_ReachesTheFile()
+    {
+        var history = await FindAsync(
+            "a/b/c/f",
+            Directory(40, Root, "a", 10),
+            Directory(30, 40, "b", 10),
+            Directory(20, 30, "c", 10),
+            File(10, 20, "f", 10),
+            File(11, 30, "f", 10),
+            Gone(10, 50),
+            Gone(20, 50));
+        Assert.That(history.Versions.Select(version => version.Id), Is.EqualTo(new[] { "10.1" }));
+    }
+
+    [TestCase("log", new[] { "10.1", "11.1" })]
+    [TestCase("log.1", new[] { "10.1", "10.2" })]
+    public async Task Versions_OfARenamedFile_EndWhenItLosesThePath(string path, string[] expected)
+    {
+        var history = await FindAsync(
+            path, File(10, Root, "log", 10), File(10, Root, "log.1", 20, version: 2), File(11, Root, "log", 20));
+        Assert.That(history.Versions.Select(version => version.Id), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public async Task At_AfterDirectoriesWereSwapped_TakesTheFileThatHadThePath()
+    {
+        var history = await FindAsync(
+            "live/f",
+            Directory(10, Root, "staged", 10),
+            File(11, 10, "f", 10),
+            Directory(20, Root, "live", 20),
+            File(21, 20, "f", 20),
+            Directory(20, Root, "previous", 30),
+            Directory(10, Root, "live", 30),
+            File(21, 20, "f", 40, version: 2));
+        Assert.That(IdAt(history, 25), Is.EqualTo("21.1"));
+        Assert.That(IdAt(history, long.MaxValue), Is.EqualTo("11.1"));
+    }
+
+    [Test]
+    public async Task Tree_OfADeletedDirectory_HasWhatWasDeletedWithIt()
+    {
+        var catalogue = await WriteAsync(
+            Directory(30, Root, "top", 10),
+            Directory(20, 30, "sub", 10),
+            File(10, 20, "kept", 10),
+            File(11, 20, "deleted earlier", 10),
+            File(12, 30, "moved", 10),
+            File(12, Root, "moved", 15),
+            Gone(11, 20),
+            Gone(10, 50),
+            Gone(20, 50),
+            Gone(30, 50));
+        long end = (await PathHistory.FindAsync(catalogue, ["top"], CancellationToken.None)).EndOf(30);
+        var tree = await CatalogueTree.FindAsync(catalogue, 30, end, end, CancellationToken.None);
+        Assert.That(
+            await tree.ReadAsync(CancellationToken.None).Select(record => record.Ino).ToListAsync(),
+            Is.EqualTo(new ulong[] { 10, 20 }));
+        Assert.That(
+            await tree.ListVersionsAsync(CancellationToken.None).Select(found => found.Path).ToListAsync(),
+            Is.EqualTo(new[] { Path.Join("sub", "kept"), Path.Join("sub", "deleted earlier"), "moved" }));
+    }
+
+    private static string IdAt(PathHistory history, long time) => ArchivedVersion.IdOf(history.At(time)!);
+
+    private static async Task<PathHistory> FindAsync(string path, params InodeRecord[] records) =>
+        await PathHistory.FindAsync(await WriteAsync(records), path.Split('/'), CancellationToken.None);
+
+    private static async Task<CatalogueScan> WriteAsync(params IReadOnlyCollection<InodeRecord> records)
+    {
+        var archive = new SimulatedArchive();
+        string part = ArchiveKeys.NewSegment(SimulatedVolume.Fsid, 0, archive.Time.GetUtcNow());
+        await CatalogueWriter.WriteAsync(archive.Store, part, records, CancellationToken.None);
+        return new CatalogueScan(archive.Store, SimulatedVolume.Fsid);
+    }
+
+    private static InodeRecord Gone(ulong ino, long time) =>
+        new() { Ino = ino, Seq = (ulong)time, Time = time, IsGone = true };
+
+    private static InodeRecord Directory(ulong ino, ulong parent, string name, long time) => new()
+    {
+        Ino = ino,
+        Seq = (ulong)time,
+        Time = time,
+        Mode = 0x41ed,
+        Links = [new LinkRecord { Directory = parent, Name = name }],
+    };
+
+    private static InodeRecord File(ulong ino, ulong parent, string name, long time, ulong version = 1) =>
+        Directory(ino, parent, name, time) with
+        {
+            Mode = 0x81a4,
+            Size = 1,
+            Copy = new CopyRecord
+            {
+                Key = ArchiveKeys.OfContents(SimulatedVolume.Fsid, ino, version),
+                Version = version,
+                Size = 1,
+                Sha256 = "",
+            },
+        };
+}
