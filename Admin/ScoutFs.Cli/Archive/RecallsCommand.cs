@@ -67,6 +67,7 @@ internal static class RecallsCommand
             Notes =
             {
                 "Root sees the volumes of all users, others their own. Each node lists the programs on it.",
+                "Any user can --ask for a file that they may read. Without access to the node it always waits.",
                 "What --never, --off and --on set holds for this mount until it ends; the mount options recall and "
                 + "never_recall set it from the start. Programs that wait already go on waiting.",
             },
@@ -91,7 +92,13 @@ internal static class RecallsCommand
         {
             string typed = parse.GetValue(path)!;
             if (await NodeAdminClient.FindOfFileAsync(typed, cancellationToken) is not var (node, inside))
-                throw StatusCommand.NotMounted(typed);
+            {
+                if (!parse.GetValue(ask) || !MayBeOfOtherUser(typed))
+                    throw StatusCommand.NotMounted(typed);
+                await ReadingRecall.RunAsync(typed, console, cancellationToken);
+                return 0;
+            }
+
             using (node)
             {
                 if (parse.GetValue(ask))
@@ -116,6 +123,10 @@ internal static class RecallsCommand
             return 0;
         }
     }
+
+    private static bool MayBeOfOtherUser(string path) => OperatingSystem.IsLinux()
+        ? MountTable.FindOfOtherUser(path) is not null
+        : NodeSockets.FindPrivilegeHint() is not null;
 
     private static uint NumberOf(string error)
     {

@@ -5,6 +5,8 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Cli.Offline.Export;
+using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cli.Mounts;
@@ -36,6 +38,30 @@ internal static class MountTable
                 .Where(mounted => mounted.Path == mountPoint)
                 .Select(mounted => (MountedFs?)mounted)
                 .LastOrDefault();
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The mount point of the scoutfs volume that holds a path, if this user is not root and another user
+    /// has mounted it; else null.</summary>
+    public static string? FindOfOtherUser(string path)
+    {
+        if (!OperatingSystem.IsLinux() || Environment.IsPrivilegedProcess)
+            return null;
+        try
+        {
+            string resolved = MountPointPath.Resolve(path);
+            var nearest = File.ReadLines("/proc/self/mountinfo").Select(MountLine.TryParse).OfType<MountLine>()
+                .Where(line => MountPointPath.Below(line.Path, resolved) is not null)
+                .OrderBy(line => line.Path.Length)
+                .LastOrDefault();
+            string own = FormattableString.Invariant($"user_id={ExportNative.EffectiveUser()}");
+            return nearest is { FsType: "fuse.scoutfs" } && !nearest.Options.Split(',').Contains(own)
+                ? nearest.Path
+                : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

@@ -198,12 +198,24 @@ internal static class StatusCommand
             || hash.Length != 8 || !hash.All(char.IsAsciiHexDigitLower);
     }
 
-    /// <summary>Refuses a directory at which nothing is mounted.</summary>
-    public static VolumeException NotMounted(string mountPoint) => new(
-        FsError.NotFound,
-        NodeSockets.FindPrivilegeHint() is { } hint
-            ? $"No volume is mounted at {mountPoint} by this user. {hint}"
-            : $"No volume is mounted at {mountPoint}. \"scoutfs status\" shows those that are.");
+    /// <summary>Refuses a directory at which nothing is mounted, or nothing that this user may administer.</summary>
+    public static VolumeException NotMounted(string mountPoint)
+    {
+        if (MountTable.FindOfOtherUser(mountPoint) is { } other)
+        {
+            return new VolumeException(
+                FsError.AccessDenied,
+                $"The volume at {other} was mounted by another user, so this needs root: use sudo. Without it, "
+                + "\"scoutfs stat FILE\" shows whether a file is offline, and \"scoutfs recalls --ask FILE\" "
+                + "recalls it.");
+        }
+
+        return new VolumeException(
+            FsError.NotFound,
+            NodeSockets.FindPrivilegeHint() is { } hint
+                ? $"No volume is mounted at {mountPoint} by this user. {hint}"
+                : $"No volume is mounted at {mountPoint}. \"scoutfs status\" shows those that are.");
+    }
 
     private static void Print(CliConsole console, NodeStatus status)
     {

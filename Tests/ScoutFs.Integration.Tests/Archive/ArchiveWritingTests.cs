@@ -188,6 +188,41 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     }
 
     [Test]
+    public async Task Recalls_AskedByAnOrdinaryUser_WaitForFilesThatTheUserMayRead()
+    {
+        string file = At("of-a-user");
+        string copy = Path.Combine(Path.GetDirectoryName(Mount)!, "of-a-user");
+        await File.WriteAllTextAsync(copy, "text");
+        File.Copy(copy, file);
+        string version = (await PrintAsync("stat", "-s", "data_version", file)).Trim();
+        _ = await PrintAsync("release", "-V", version, file);
+        Assert.That(await RunAsync("chmod", "o+x", Path.GetDirectoryName(Mount)!), Is.Empty);
+        Assert.That(await RunAsync("chmod", "600", file), Is.Empty);
+        Assert.That(await AskAsync(), Does.Contain("Permission denied"));
+
+        Assert.That(await RunAsync("chown", "65534", file), Is.Empty);
+        var asking = AskAsync();
+        while (!(await PrintAsync("recalls", Mount)).Contains("of-a-user", StringComparison.Ordinal))
+        {
+            Assert.That(asking.IsCompleted, Is.False);
+            await Task.Delay(50);
+        }
+
+        _ = await PrintAsync("stage", "-V", version, copy, file);
+        Assert.That(await asking, Is.EqualTo($"Waiting for the archive to recall {file}.\n"));
+
+        Task<string> AskAsync() => RunAsync(
+            "setpriv",
+            "--reuid=65534",
+            "--regid=65534",
+            "--clear-groups",
+            Path.Combine(AppContext.BaseDirectory, "scoutfs"),
+            "recalls",
+            "--ask",
+            file);
+    }
+
+    [Test]
     public async Task Retention_Set_KeepsAFileUntilItIsCleared()
     {
         string file = At("kept");
