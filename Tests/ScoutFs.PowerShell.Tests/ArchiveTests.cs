@@ -110,6 +110,17 @@ internal sealed class ArchiveTests
     }
 
     [Test]
+    public void Release_OnAVolumeThatAllowsLinuxNodes_Warns()
+    {
+        _shell.Set("path", Write("linux-readers", 10));
+        SetXattr(_volume.MountPoint, "trusted.scoutfs.linux_nodes", "allow 10.0.0.4");
+        _ = _shell.Run("Get-ScoutFsFile $path | Invoke-ScoutFsRelease -Confirm:$false");
+        var warnings = _shell.Warnings;
+        SetXattr(_volume.MountPoint, "trusted.scoutfs.linux_nodes", "refuse");
+        Assert.That(warnings, Has.One.Contain("Linux kernel-module nodes"));
+    }
+
+    [Test]
     public void GetInode_AfterAPlace_HasWhatIsNew()
     {
         Sync(Write("old", 10));

@@ -30,6 +30,7 @@ internal sealed class CmdletTranscriptTests
         _shell.Set("idleMount", _idle.MountPoint);
         _cluster = await TestCluster.CreateAsync(_shell, nodes: 2);
         _shell.Set("folder", _cluster.Folder);
+        _shell.Set("archiver", Shell.Archiver);
         _ = _shell.Run("Set-Location $folder");
         string tagged = Path.Combine(_cluster.MountPoints[0], "tagged");
         await File.WriteAllTextAsync(tagged, "");

@@ -93,6 +93,12 @@ internal sealed class ModuleTests
         File.WriteAllBytes(Path.Combine(volume.MountPoint, "film.mov"), new byte[100_000]);
         File.WriteAllBytes(Path.Combine(volume.MountPoint, "new.mov"), []);
         File.WriteAllBytes(Path.Combine(volume.MountPoint, "..", "film.copy"), new byte[100_000]);
+        _shell.Set("archiver", Shell.Archiver);
+        _ = _shell.Run("""
+            $store = New-Item -ItemType Directory $mount/../store
+            & $archiver init $mount $store --config $mount/../archiver.json
+            Backup-ScoutFsFile new.mov -Configuration $mount/../archiver.json
+            """);
         foreach (var cmdlet in Cmdlets)
         {
             // What changes something only says what it would do.

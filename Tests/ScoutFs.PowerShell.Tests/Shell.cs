@@ -41,6 +41,13 @@ internal sealed class Shell : IDisposable
         Path.GetFileName(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)),
         "ScoutFs"));
 
+    /// <summary>The built archiver, for what no cmdlet does.</summary>
+    public static string Archiver { get; } = Path.GetFullPath(Path.Combine(
+        AppContext.BaseDirectory,
+        "../../ScoutFs.Archiver",
+        Path.GetFileName(Path.TrimEndingDirectorySeparator(AppContext.BaseDirectory)),
+        "scoutfs-archiver"));
+
     /// <summary>The source tree: these tests run in artifacts/bin/PROJECT/release.</summary>
     public static string Repository { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../.."));
 

@@ -198,6 +198,25 @@ internal sealed class ViewTests
         ---------- -------------- -----------
         S:         True           {clamd, updatedb}
         """)]
+    [TestCase(
+        "Archiver.ArchivedVersion",
+        """
+        FullName = 'S:\film.mov'; Version = '1024.7'; State = 'deleted'; Length = 3GB
+        ArchiveTime = [datetime]'2026-01-02 03:04:05'
+        """,
+        """
+        Version ArchiveTime            Size State   FullName
+        ------- -----------            ---- -----   --------
+        1024.7  01/02/2026 03:04:05 3.00 GB deleted S:\film.mov
+        """)]
+    [TestCase(
+        "Archiver.ArchiverStatus",
+        "MountPoint = 'S:'; IsHealthy = $false; UsedPercent = 81; OpenChanges = 12; Problems = , 'No archiver runs.'",
+        """
+        MountPoint IsHealthy UsedPercent OpenChanges Problems
+        ---------- --------- ----------- ----------- --------
+        S:         False     81          12          {No archiver runs.}
+        """)]
     public void Objects_Shown_HaveUnits(string type, string properties, string view)
     {
         string text = _shell.Render($"[pscustomobject]@{{ PSTypeName = 'ScoutFs.PowerShell.{type}'\n{properties} }}");

@@ -16,6 +16,11 @@ namespace ScoutFs.Cli.Archive;
 /// <summary>Commands that free contents of files, bring them back, move them, and show where they lie.</summary>
 internal static class ContentsCommands
 {
+    /// <summary>Printed after a release on a volume that allows kernel-module nodes.</summary>
+    public const string LinuxReadersWarning =
+        "the volume allows Linux kernel-module nodes. A reader there waits until an agent on that node stages the "
+        + "file; scoutfs-archiver does not see it wait.";
+
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
     private const int PieceBytes = 1 << 20;
     private const string VersionNote =
@@ -49,12 +54,7 @@ internal static class ContentsCommands
             await ArchiveCommand.CallAsync(
                 "release ioctl failed", () => opened.ReleaseAsync(dataVersion, from, bytes, cancellationToken));
             if (await opened.AllowsLinuxNodesAsync(cancellationToken))
-            {
-                console.Note(
-                    "Warning: the volume allows Linux kernel-module nodes. A reader there waits until an agent on that "
-                    + "node stages the file; scoutfs-archiver does not see it wait.");
-            }
-
+                console.Note($"Warning: {LinuxReadersWarning}");
             return 0;
         });
         return command;

@@ -14,7 +14,7 @@ namespace ScoutFs.Cli.Bridge;
 /// <para>A request is an object on one line: {"run": ["mkfs", "--json", ...]} runs a command of this program, {"call":
 /// "ListCounters", "volume": "/mnt/archive", "request": {}} makes a call of the node that serves a mount, and {"nodes":
 /// true} asks all nodes of this machine for their status. With "file" in place of "volume" a call is for that file, and
-/// its request gets the inode number.</para>
+/// its request gets the inode number. {"archiver": ["status", "--json"]} runs a command of scoutfs-archiver.</para>
 /// <para>It is answered by any number of {"answer": ...}, {"note": "..."} and {"progress": ...}, and at last by {"end":
 /// true} or {"error": "...", "id": "..."}. The end of the input interrupts what is being done, and ends this
 /// program.</para>

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
 using System.IO;
 using System.Linq;
@@ -7,6 +8,8 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
+using ScoutFs.Cli.Archive;
+using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Offline;
@@ -44,6 +47,12 @@ internal sealed class BridgeSession : IDisposable
             if (request["run"] is JsonArray words)
             {
                 await RunAsync([.. words.Select(word => (string)word!)], cancellationToken);
+                return;
+            }
+
+            if (request["archiver"] is JsonArray arguments)
+            {
+                await RunArchiverAsync(arguments.Select(word => (string)word!), cancellationToken);
                 return;
             }
 
@@ -137,6 +146,22 @@ internal sealed class BridgeSession : IDisposable
 
         await foreach (string answer in node.Calls.CallAsync(name, message.ToJsonString(), cancellationToken))
             Answer(answer, mountPoint, message["ino"]);
+        if (name == "Release" && await NodeArchiveFile.AllowsLinuxNodesAsync(node.Archive, cancellationToken))
+            _output.Note(ContentsCommands.LinuxReadersWarning);
+    }
+
+    private async Task RunArchiverAsync(IEnumerable<string> words, CancellationToken cancellationToken)
+    {
+        long count = 0;
+        if (await BridgeArchiver.RunAsync(words, _output, Forward, cancellationToken))
+            End();
+
+        void Forward(string json)
+        {
+            Answer(json, "");
+            if (++count > 1)
+                ShowProgress(string.Create(CultureInfo.InvariantCulture, $"{count} files"), count, total: 0);
+        }
     }
 
     // The one call that takes a stream: the contents come from a file.

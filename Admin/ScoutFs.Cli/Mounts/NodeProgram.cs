@@ -98,19 +98,21 @@ internal static class NodeProgram
         }
 
         string own = Path.TrimEndingDirectorySeparator(Path.GetFullPath(ownDirectory));
-        var places = new List<string>
-        {
-            Path.Combine(own, FileName),
-
-            // A build tree has a directory for each program, and in it one for each configuration.
-            Path.GetFullPath(Path.Combine(own, "..", "..", "ScoutFs.Service", Path.GetFileName(own), FileName)),
-        };
-        places.AddRange((searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
-            .Select(directory => Path.Combine(directory, FileName)));
+        var places = ListPlaces(own, "ScoutFs.Service", FileName, searchPath);
         return places.FirstOrDefault(File.Exists) ?? throw new VolumeException(
             FsError.NotFound,
             $"The node program {FileName}, which mounts volumes, is missing: it is neither in {own} nor in PATH. "
             + "Install it beside scoutfs; in a source tree \"dotnet build Driver/ScoutFs.Service -c Release\" makes "
             + "it.");
+    }
+
+    /// <summary>Where a program of this product may be: beside this one, in the same build tree, or in PATH.</summary>
+    public static IEnumerable<string> ListPlaces(string ownDirectory, string project, string name, string? searchPath)
+    {
+        // A build tree has a directory for each program, and in it one for each configuration.
+        string own = Path.TrimEndingDirectorySeparator(ownDirectory);
+        string built = Path.GetFullPath(Path.Combine(own, "..", "..", project, Path.GetFileName(own)));
+        string[] searched = (searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        return searched.Prepend(built).Prepend(own).Select(directory => Path.Combine(directory, name));
     }
 }

@@ -115,16 +115,4 @@ public abstract class FileCmdlet : ScoutFsCmdlet
         if (!hasName)
             _ = CallFor("GetFile", file).Single();
     }
-
-    private List<string> Expand(string path)
-    {
-        try
-        {
-            return [.. GetResolvedProviderPathFromPSPath(path, out _)];
-        }
-        catch (ItemNotFoundException exception)
-        {
-            throw new ScoutFsException("NotFound", exception.Message);
-        }
-    }
 }

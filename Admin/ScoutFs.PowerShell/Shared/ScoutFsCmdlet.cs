@@ -74,6 +74,19 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         return isDrive ? mountPoint : Resolve(mountPoint);
     }
 
+    /// <summary>The paths that match one with wildcards.</summary>
+    internal List<string> Expand(string path)
+    {
+        try
+        {
+            return [.. GetResolvedProviderPathFromPSPath(path, out _)];
+        }
+        catch (ItemNotFoundException exception)
+        {
+            throw new ScoutFsException("NotFound", exception.Message);
+        }
+    }
+
     /// <summary>Runs a command of <c>scoutfs</c>.</summary>
     /// <returns>What it prints with --json.</returns>
     internal Json RunCommand(params string?[] words)

@@ -51,11 +51,15 @@ internal sealed class NodeArchiveFile : IArchiveFile
     }
 
     /// <inheritdoc/>
-    public async Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken)
+    public Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken) =>
+        AllowsLinuxNodesAsync(Archive, cancellationToken);
+
+    /// <summary>Whether a node's volume allows kernel-module nodes; false if that cannot be read.</summary>
+    public static async Task<bool> AllowsLinuxNodesAsync(ArchiveClient archive, CancellationToken cancellationToken)
     {
         try
         {
-            var value = await Archive.GetXattrAsync(FormatConstants.RootIno, LinuxNodes.XattrName, cancellationToken);
+            var value = await archive.GetXattrAsync(FormatConstants.RootIno, LinuxNodes.XattrName, cancellationToken);
             return LinuxNodes.AllowsAny(value.Span);
         }
         catch (NodeAdminException)

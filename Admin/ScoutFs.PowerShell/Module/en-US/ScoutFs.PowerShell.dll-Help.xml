@@ -2,6 +2,106 @@
 <helpItems schema="maml" xmlns:maml="http://schemas.microsoft.com/maml/2004/10" xmlns:command="http://schemas.microsoft.com/maml/dev/command/2004/10" xmlns:dev="http://schemas.microsoft.com/maml/dev/2004/10" xmlns="http://msh">
   <command:command>
     <command:details>
+      <command:name>Add-ScoutFsPin</command:name>
+      <maml:description>
+        <maml:para>Keeps files online: the archiver recalls them if necessary, and never releases them.</maml:para>
+      </maml:description>
+      <command:verb>Add</command:verb>
+      <command:noun>ScoutFsPin</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Keeps files online: the archiver recalls them if necessary, and never releases them.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Add-ScoutFsPin</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Add-ScoutFsPin</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: One file</maml:title>
+        <dev:code>Add-ScoutFsPin S:\film.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Add-ScoutFsQuotaRule</command:name>
       <maml:description>
         <maml:para>Adds a quota rule to a volume.</maml:para>
@@ -106,6 +206,113 @@
       <command:example>
         <maml:title>Example 1: Nobody writes whose total 1.USER.0 is 10 TB</maml:title>
         <dev:code>Add-ScoutFsQuotaRule -Priority 7 -Name '1,L,-', '0,U,-', '0,L,-' -Operation Write -Limit 10TB</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Backup-ScoutFsFile</command:name>
+      <maml:description>
+        <maml:para>Copies files to the archive now.</maml:para>
+      </maml:description>
+      <command:verb>Backup</command:verb>
+      <command:noun>ScoutFsFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Copies files to the archive now. It does not wait for their quiet time, and needs no running archiver.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Backup-ScoutFsFile</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Backup-ScoutFsFile</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: One file</maml:title>
+        <dev:code>Backup-ScoutFsFile S:\film.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: Archive a tree, and free its space</maml:title>
+        <dev:code>Backup-ScoutFsFile S:\ | Invoke-ScoutFsArchiverRelease</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -761,6 +968,53 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsArchiverStatus</command:name>
+      <maml:description>
+        <maml:para>Shows how full the volume is, which archivers run, and what is left to archive.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsArchiverStatus</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Shows how full the volume is, which archivers run, and what is left to archive.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsArchiverStatus</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverStatus</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Files left to archive</maml:title>
+        <dev:code>(Get-ScoutFsArchiverStatus -Configuration T:\archiver.json).OpenChanges</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsDataWaiter</command:name>
       <maml:description>
         <maml:para>Lists the blocks of files that programs wait for, so that an archive agent can bring them back.</maml:para>
@@ -1082,6 +1336,75 @@
       <command:example>
         <maml:title>Example 1: All parts of a file</maml:title>
         <dev:code>Get-ScoutFsFileExtent S:\film.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Get-ScoutFsFileVersion</command:name>
+      <maml:description>
+        <maml:para>Lists the archived versions of a file, or of all files below a directory, including deleted ones.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsFileVersion</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path takes a search of the whole catalogue.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsFileVersion</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>FromFsid</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>FromFsid</maml:name>
+        <maml:description>
+          <maml:para>Search the catalogue of an earlier volume, one that was lost or rolled back.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>A path that a file or directory has or had, without wildcards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchivedVersion</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Deleted files that can still be restored</maml:title>
+        <dev:code>Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json | Where-Object State -eq deleted</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
@@ -2598,6 +2921,206 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Invoke-ScoutFsArchiverRecall</command:name>
+      <maml:description>
+        <maml:para>Brings offline files back online.</maml:para>
+      </maml:description>
+      <command:verb>Invoke</command:verb>
+      <command:noun>ScoutFsArchiverRecall</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Brings offline files back online. Unlike Request-ScoutFsRecall it reads the archive itself, and takes whole trees.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Invoke-ScoutFsArchiverRecall</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Invoke-ScoutFsArchiverRecall</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Everything below a directory</maml:title>
+        <dev:code>Invoke-ScoutFsArchiverRecall S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Invoke-ScoutFsArchiverRelease</command:name>
+      <maml:description>
+        <maml:para>Frees the blocks of archived files after verifying their copies, whatever their age and size.</maml:para>
+      </maml:description>
+      <command:verb>Invoke</command:verb>
+      <command:noun>ScoutFsArchiverRelease</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Frees the blocks of archived files after verifying their copies, whatever their age and size. Pinned and excluded files stay online.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Invoke-ScoutFsArchiverRelease</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Invoke-ScoutFsArchiverRelease</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: The films of a folder</maml:title>
+        <dev:code>Get-ChildItem S:\ -Filter *.mov | Invoke-ScoutFsArchiverRelease</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Invoke-ScoutFsRelease</command:name>
       <maml:description>
         <maml:para>Frees the blocks of a file whose contents the archive has.</maml:para>
@@ -3841,6 +4364,106 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Remove-ScoutFsPin</command:name>
+      <maml:description>
+        <maml:para>Allows pinned files to be released again.</maml:para>
+      </maml:description>
+      <command:verb>Remove</command:verb>
+      <command:noun>ScoutFsPin</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Allows pinned files to be released again.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsPin</maml:name>
+        <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+      <command:syntaxItem>
+        <maml:name>Remove-ScoutFsPin</maml:name>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+          <maml:name>Path</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
+        <maml:name>Path</maml:name>
+        <maml:description>
+          <maml:para>Files of the archived volume, with wildcards. A directory stands for all files below it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Everything below a directory</maml:title>
+        <dev:code>Remove-ScoutFsPin S:\</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Remove-ScoutFsQuotaRule</command:name>
       <maml:description>
         <maml:para>Removes a quota rule of a volume, which must be named as a whole.</maml:para>
@@ -4164,6 +4787,133 @@
       <command:example>
         <maml:title>Example 1: After the data disk has grown to 20 TB</maml:title>
         <dev:code>Resize-ScoutFsVolume -DataSize 20TB</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Restore-ScoutFsFile</command:name>
+      <maml:description>
+        <maml:para>Restores a deleted file or directory, or an earlier version, from the archive.</maml:para>
+      </maml:description>
+      <command:verb>Restore</command:verb>
+      <command:noun>ScoutFsFile</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Restores a deleted file or directory, or an earlier version, from the archive. It never overwrites anything.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Restore-ScoutFsFile</maml:name>
+        <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Destination</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+          <maml:name>Version</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>At</maml:name>
+          <command:parameterValue required="true">DateTime</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
+          <maml:name>LiteralPath</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>FromFsid</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Configuration</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>At</maml:name>
+        <maml:description>
+          <maml:para>The newest state that was archived up to this time.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">DateTime</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Configuration</maml:name>
+        <maml:description>
+          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Destination</maml:name>
+        <maml:description>
+          <maml:para>The new path, on the volume. It must not exist. Without: the old path.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>FromFsid</maml:name>
+        <maml:description>
+          <maml:para>Search the catalogue of an earlier volume, one that was lost or rolled back.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="true" position="0" pipelineInput="true (ByValue, ByPropertyName)" aliases="FullName" globbing="false">
+        <maml:name>LiteralPath</maml:name>
+        <maml:description>
+          <maml:para>A path that a file or directory has or had, without wildcards.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
+        <maml:name>Version</maml:name>
+        <maml:description>
+          <maml:para>A version from Get-ScoutFsFileVersion. Without this and -At: the newest.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Archiver.ArchiverResult</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Undelete</maml:title>
+        <dev:code>Restore-ScoutFsFile S:\deleted.mov</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: Yesterday's version, beside the current one</maml:title>
+        <dev:code>Restore-ScoutFsFile S:\film.mov -At (Get-Date).AddDays(-1) -Destination S:\yesterday.mov</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>

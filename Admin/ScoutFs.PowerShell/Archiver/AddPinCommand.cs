@@ -1,0 +1,13 @@
+using System.Management.Automation;
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Archiver;
+
+/// <summary>Add-ScoutFsPin.</summary>
+[Cmdlet(VerbsCommon.Add, "ScoutFsPin",
+    SupportsShouldProcess = true, DefaultParameterSetName = ByLiteralPath)]
+[OutputType(typeof(ArchiverResult))]
+[System.ComponentModel.Description(
+    "Keeps files online: the archiver recalls them if necessary, and never releases them.")]
+[Example(@"Add-ScoutFsPin S:\film.mov", "One file")]
+public sealed class AddPinCommand() : ArchiverFileCmdlet("pin", "Pin");

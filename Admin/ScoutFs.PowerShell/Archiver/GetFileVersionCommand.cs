@@ -1,0 +1,23 @@
+using System.Management.Automation;
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Archiver;
+
+/// <summary>Get-ScoutFsFileVersion.</summary>
+[Cmdlet(VerbsCommon.Get, "ScoutFsFileVersion")]
+[OutputType(typeof(ArchivedVersion))]
+[System.ComponentModel.Description(
+    "Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path "
+    + "takes a search of the whole catalogue.")]
+[Example(
+    @"Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json | Where-Object State -eq deleted",
+    "Deleted files that can still be restored")]
+public sealed class GetFileVersionCommand : ArchiverHistoryCmdlet
+{
+    /// <inheritdoc/>
+    protected override void Run()
+    {
+        foreach (var version in RunArchiver("versions", Arguments))
+            WriteObject(new ArchivedVersion(version));
+    }
+}

@@ -1,0 +1,14 @@
+using System.Management.Automation;
+using ScoutFs.PowerShell.Shared;
+
+namespace ScoutFs.PowerShell.Archiver;
+
+/// <summary>Invoke-ScoutFsArchiverRecall.</summary>
+[Cmdlet(VerbsLifecycle.Invoke, "ScoutFsArchiverRecall",
+    SupportsShouldProcess = true, DefaultParameterSetName = ByLiteralPath)]
+[OutputType(typeof(ArchiverResult))]
+[System.ComponentModel.Description(
+    "Brings offline files back online. Unlike Request-ScoutFsRecall it reads the archive itself, and takes whole "
+    + "trees.")]
+[Example(@"Invoke-ScoutFsArchiverRecall S:\", "Everything below a directory")]
+public sealed class InvokeArchiverRecallCommand() : ArchiverFileCmdlet("recall", "Recall from the archive");
