@@ -51,13 +51,16 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             times.Add(await volume.FindChangeTimeAsync(file.Ino, cancellationToken) ?? long.MaxValue);
         }
 
+        // Others take over from a dead mover and delete its record, unless their credentials may not.
+        long since = movers.Values.Select(record => record.Time).DefaultIfEmpty().Max()
+            - (2 * (long)MoverGroup.Timeout.TotalSeconds);
         long now = time.GetUtcNow().ToUnixTimeSeconds();
         return new ArchiveStatus
         {
             Fsid = space.Fsid,
             UsedPercent = space.UsedPercent,
             Alive = alive,
-            Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded).Except(alive)],
+            Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded && movers[name].Time >= since).Except(alive)],
             OpenChanges = count,
             OldestChange = times.Count == 0 ? null : TimeSpan.FromSeconds(now - Math.Clamp(times.Min(), 0, now)),
             Failed = failed,
@@ -91,6 +94,8 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
     // Null when the file was deleted.
     private async Task<string?> FindPathAsync(ulong ino, CancellationToken cancellationToken)
     {
+        if (ino == InodeState.RootIno)
+            return "/";
         try
         {
             var paths = await volume.ListPathsAsync(ino, cancellationToken);

@@ -29,6 +29,7 @@ internal sealed class RecallServer : IDisposable
     private readonly IArchiveVolume _volume;
     private readonly ContentsRecall _recall;
     private readonly MoverReport _report;
+    private readonly Figure _failures;
     private readonly TimeProvider _time;
     private readonly Lock _latch = new();
     private readonly SemaphoreSlim _changed = new(0);
@@ -51,6 +52,7 @@ internal sealed class RecallServer : IDisposable
         _recall = new ContentsRecall(volume, contents);
         _queue = new RecallQueue(settings);
         _report = report;
+        _failures = report.Counter("recall_failures", "Recalls that ended with EIO because every copy is lost.");
         _time = time;
     }
 
@@ -225,6 +227,7 @@ internal sealed class RecallServer : IDisposable
 
     private async Task FailAsync(ulong ino, CancellationToken cancellationToken)
     {
+        _failures.Add(1);
         try
         {
             await _volume.FailWaitingAsync(ino, cancellationToken);

@@ -62,7 +62,8 @@ internal sealed class StatusReaderTests
         var fresh = new MoverRecord { Beat = 1, Positions = [], Time = now, Host = "other" };
         await WriteAsync("running", fresh);
         await WriteAsync("ended", fresh with { HasEnded = true });
-        await WriteAsync("silent", fresh with { Time = fresh.Time - 100 });
+        await WriteAsync("silent", fresh with { Time = now - 60 });
+        await WriteAsync("replaced", fresh with { Time = now - 1000 });
         await WriteAsync("killed", fresh with { Host = Environment.MachineName, ProcessId = int.MaxValue });
         var status = await ReadAsync(archive, new StoppedClock(archive.Time.GetUtcNow()));
         Assert.That(status.Alive, Is.EqualTo(["running"]));

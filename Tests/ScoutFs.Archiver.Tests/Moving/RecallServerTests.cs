@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
 using ScoutFs.Archiver.Volumes;
 
@@ -51,6 +52,16 @@ internal sealed class RecallServerTests
         });
         Assert.That(explained.First().Reason, Does.StartWith("The store is unavailable: "));
         Assert.That(explained.TakeLast(2), Is.EqualTo([(10UL, ""), (0UL, "")]));
+    }
+
+    [Test]
+    public async Task Waiting_ForAColdCopy_HasThatAsItsReason()
+    {
+        var archive = await MakeReleasedAsync();
+        archive.Store.Opening = _ => throw new StoreException("Cold.") { IsCold = true };
+        await ServeAsync(archive, () => !archive.Volume.Explained.IsEmpty);
+        Assert.That(archive.Volume.Explained.First().Reason, Does.Contain("restored from cold storage"));
+        Assert.That(archive.Volume.FailedWaits, Is.Empty);
     }
 
     private static async Task<SimulatedArchive> MakeReleasedAsync()
