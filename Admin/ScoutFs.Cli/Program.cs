@@ -64,6 +64,7 @@ internal static class Program
     /// <returns>The exit code.</returns>
     internal static async Task<int> RunAsync(string[] args, CliConsole console, CancellationToken cancellationToken)
     {
+        console.Arguments = args;
         try
         {
             return await RunUnguardedAsync(args, console, cancellationToken);

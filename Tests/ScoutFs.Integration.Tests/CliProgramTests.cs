@@ -153,6 +153,13 @@ internal sealed class CliProgramTests
     }
 
     [Test]
+    public async Task Message_AboutANameWithControlCharacters_HasThemEscaped()
+    {
+        var run = await CliRun.RunAsync("stat", "no\e[2J\nfile");
+        Assert.That(run.Error, Does.Contain(@"no\x1b[2J\x0afile").And.Not.Contain("\e"));
+    }
+
+    [Test]
     public async Task Completion_UnknownShell_IsAUsageError() =>
         (await CliRun.RunAsync("completion", "csh")).ExpectUsageError("completion", "csh");
 

@@ -1,6 +1,8 @@
 using System;
+using System.Collections.Generic;
 using System.CommandLine;
 using System.IO;
+using System.Linq;
 using System.Text;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
@@ -63,6 +65,9 @@ internal sealed class CliConsole : InvocationConfiguration
     /// units of it, 0 when that is not known. Any thread.</summary>
     public Action<string, long, long>? ShowProgress { get; init; }
 
+    /// <summary>The command line, whose words messages may quote.</summary>
+    public IReadOnlyList<string> Arguments { get; set; } = [];
+
     /// <summary>How the command failed; null while it has not.</summary>
     public CliFailure? Failure { get; private set; }
 
@@ -94,7 +99,7 @@ internal sealed class CliConsole : InvocationConfiguration
     }
 
     /// <summary>Writes a line of the result to standard output.</summary>
-    public void Print(string line) => Output.WriteLine(NameText.EscapeLines(line));
+    public void Print(string line) => Output.WriteLine(Escape(line));
 
     /// <summary>Says on standard error why the command fails.</summary>
     /// <param name="error">What kind of failure it is; null: only the message says.</param>
@@ -107,5 +112,10 @@ internal sealed class CliConsole : InvocationConfiguration
     }
 
     /// <summary>Writes a note, warning or diagnostic to standard error, as a line of its own.</summary>
-    public void Note(string sentence) => Error.WriteLine(NameText.EscapeLines(sentence));
+    public void Note(string sentence) => Error.WriteLine(Escape(sentence));
+
+    // A message may have several lines, but a newline in a name from the command line must not begin one.
+    private string Escape(string text) => NameText.EscapeLines(Arguments
+        .Where(static word => word.Contains('\n', StringComparison.Ordinal) && !string.IsNullOrWhiteSpace(word))
+        .Aggregate(text, static (all, word) => all.Replace(word, NameText.Escape(word), StringComparison.Ordinal)));
 }
