@@ -15,6 +15,8 @@ internal sealed class ArchiverConfigurationTests
     private const string Good = """{ "Volume": "/mnt/v", "store": { "DIRECTORY": "/backup" }, "release": """
         + """{ "minSize": "1M" }, "archive": { "exclude": ["*.tmp", "/scratch/*"] } }""";
 
+    private const string Least = """ "volume": "/v", "store": { "directory": "/b" }, """;
+
     private string _file = "";
 
     [SetUp]
@@ -78,10 +80,10 @@ internal sealed class ArchiverConfigurationTests
     [TestCase("\"store\": { \"directory\": \"/b\" }", "volume")]
     [TestCase("\"volume\"", "line 1:")]
     [TestCase("\"volume\": \"/v\\u0000\"", "where the volume is mounted")]
-    [TestCase("\"volume\": \"/v\", \"name\": null", "must not be null")]
-    [TestCase("\"volume\": \"/v\", \"metricsAddress\": \"0.0.0.0:9118\"", "loopback")]
-    [TestCase("\"volume\": \"/v\", \"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
-    [TestCase("\"volume\": \"/v\", \"store\": {\"directory\": \"/b\"}, \"release\": {\"startPercent\": 70}", "\"70\"")]
+    [TestCase(Least + "\"name\": null", "must not be null")]
+    [TestCase(Least + "\"metricsAddress\": \"0.0.0.0:9118\"", "loopback")]
+    [TestCase(Least + "\"status\": { \"overdueSeconds\": 60.0 }", "whole number")]
+    [TestCase(Least + "\"release\": { \"startPercent\": 70 }", "\"70\"")]
     public void Mistake_IsNamed_WithWhatIsPossible(string contents, string hint)
     {
         File.WriteAllText(_file, $"{{ {contents} }}");
