@@ -66,7 +66,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         }
     }
 
-    // Readers need the archiver more than anybody needs its metrics.
+    // A failure is only logged, because exiting would block the readers of offline files.
     private async Task ServeMetricsAsync(CancellationToken cancellationToken)
     {
         if (_settings.MetricsAddress is not { } address)
