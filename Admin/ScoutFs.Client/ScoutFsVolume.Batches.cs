@@ -33,7 +33,8 @@ public sealed partial class ScoutFsVolume
     /// <summary>All data of many small files, in the order of the list. Each is exactly that of its version.</summary>
     /// <remarks>A file is left out if it is longer than 1 MiB or cannot be read in that version, and all are if the
     /// node is older than this call. Read those with <see cref="OpenContents"/>, which says why it fails.</remarks>
-    /// <param name="versions">From <see cref="DescribeFilesAsync"/>, some hundreds.</param>
+    /// <param name="versions">Some hundreds. They may be from <see cref="GlanceAtFilesAsync"/>: the version of a file
+    /// that is returned may name a copy.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async IAsyncEnumerable<(FileVersion Version, ReadOnlyMemory<byte> Data)> ReadFilesAsync(
         IEnumerable<FileVersion> versions, [EnumeratorCancellation] CancellationToken cancellationToken = default)

@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
@@ -31,6 +32,9 @@ internal sealed class FuseFileCaches : IFileCaches
 
     // How long an agent waits until refused changes are out of sight; else it learns of no version.
     private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(1);
+
+    // A writeback that takes longer may be behind a writer that waits for the archive.
+    private static readonly TimeSpan WriteBackTimeout = TimeSpan.FromSeconds(5);
 
     private readonly FileSystem _fs;
     private readonly OwnFiles _files;
@@ -103,6 +107,14 @@ internal sealed class FuseFileCaches : IFileCaches
         }));
         await EndRefusalsAsync(ino);
         return result != HoldResult.Disturbed;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<bool> TryWriteBackAsync(ulong[] inos)
+    {
+        // The kernel has no pages of an inode that it does not know.
+        var written = _files.WriteOutAsync([.. inos.Where(_notifier.DropAttributes)]);
+        return await Task.WhenAny(written, Task.Delay(WriteBackTimeout)) == written && !inos.Any(_parked.Has);
     }
 
     /// <inheritdoc/>

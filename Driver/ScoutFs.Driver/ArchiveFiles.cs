@@ -100,19 +100,26 @@ public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
     /// <summary>Reads an inode for an agent: what programs have made of the file, and stays true over a crash
     /// (archive §9.16).</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
-    public async ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(ulong ino, CancellationToken cancellationToken)
+    public ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(ulong ino, CancellationToken cancellationToken) =>
+        ClaimAsync(ino, isWrittenBack: false, cancellationToken);
+
+    /// <summary>The same; after <see cref="IFileCaches.TryWriteBackAsync"/> without waiting for writers. The version
+    /// may then be one from the middle of a write(2), whose remainder makes another one.</summary>
+    /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
+    public async ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(
+        ulong ino, bool isWrittenBack, CancellationToken cancellationToken)
     {
         var (error, inode) = await fs.GetAttributesAsync(ino, cancellationToken);
         if (error != FsError.None || !InodeAccess.IsRegular(inode))
             return (error, inode);
         var claim = default(VersionClaim);
-        bool isHeld;
-        do
+        if (isWrittenBack)
+            (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken);
+        for (bool isDone = isWrittenBack; !isDone && error == FsError.None;)
         {
-            isHeld = await caches.HoldAsync(
+            isDone = await caches.HoldAsync(
                 ino, async () => (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken));
         }
-        while (!isHeld && error == FsError.None);
 
         if (error == FsError.None)
             error = await fs.SettleAsync(claim, cancellationToken);

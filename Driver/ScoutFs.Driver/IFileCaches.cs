@@ -35,6 +35,12 @@ public interface IFileCaches
     /// <returns>False when somebody may have written meanwhile: what was learned must be learned again.</returns>
     ValueTask<bool> HoldAsync(ulong ino, Func<ValueTask> step);
 
+    /// <summary>Writes back what programs have changed in many mapped files. It is much cheaper than
+    /// <see cref="HoldAsync"/> for each, and does not wait for a write(2) in progress.</summary>
+    /// <param name="inos">Inode numbers, of any type or of none.</param>
+    /// <returns>False: it was not done, and each file needs <see cref="HoldAsync"/>.</returns>
+    ValueTask<bool> TryWriteBackAsync(ulong[] inos) => new(false);
+
     /// <summary>Does what <see cref="HoldAsync"/> does; then forgets contents that nobody uses at the moment, so that
     /// the next reader asks for them.</summary>
     /// <param name="ino">Inode number.</param>

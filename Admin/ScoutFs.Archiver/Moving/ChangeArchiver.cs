@@ -233,11 +233,12 @@ internal sealed class ChangeArchiver
         var seqs = new Dictionary<ulong, ulong>(batch.Count);
         foreach (var change in batch)
             seqs[change.Ino] = change.Seq;
-        var files = await _volume.DescribeEachAsync(seqs.Keys, FailAsync, cancellation);
-
-        // A later change has a place of its own. Two records of one seq could not be told apart.
-        var unchanged = files.Where(file => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino]).ToList();
-        var packed = await PackAsync(fsid, unchanged, cancellation);
+        var seen = await _volume.GlanceAtEachAsync(seqs.Keys, FailAsync, cancellation);
+        var packed = await PackAsync(fsid, seen.Where(IsUnchanged), cancellation);
+        var isKnown = seen.ToLookup(file => !file.HasNewVersion || packed.ContainsKey(file.Inode.Ino));
+        var others = await _volume.DescribeEachAsync(
+            [.. isKnown[false].Select(file => file.Inode.Ino)], FailAsync, cancellation);
+        var unchanged = isKnown[true].Concat(others).Where(IsUnchanged);
 
         // All members of a container are in the first group, and so in one part: cleaning relies on that.
         var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
@@ -245,8 +246,15 @@ internal sealed class ChangeArchiver
         groups[0] = [.. isSlow[false], .. groups[0]];
         ulong durableAt = 0;
         foreach (var group in groups)
-            durableAt = Math.Max(durableAt, await ArchiveGroupAsync(fsid, group, packed, busy, FailAsync, cancellation));
+        {
+            ulong seq = await ArchiveGroupAsync(fsid, group, packed, busy, FailAsync, cancellation);
+            durableAt = Math.Max(durableAt, seq);
+        }
+
         return durableAt;
+
+        // A later change has a place of its own. Two records of one seq could not be told apart.
+        bool IsUnchanged(InodeDescription file) => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino];
 
         // One file does not keep the others waiting.
         async Task FailAsync(ulong ino, Exception exception)

@@ -172,7 +172,9 @@ internal sealed class Mover : IDisposable
             var (count, _) = await PassAsync(archiver, space.CommittedSeq, space.CommittedSeq, cancellationToken);
             if (count == 0 ? _positions.IsSettled : ++passes == MaxPassesOnce)
                 return space.CommittedSeq;
-            await Task.Delay(Pause, _time, cancellationToken);
+
+            // Only other nodes' commits have to be waited for.
+            await (count > 0 ? _volume.SyncAsync(cancellationToken) : Task.Delay(Pause, _time, cancellationToken));
         }
     }
 

@@ -47,6 +47,11 @@ internal interface IArchiveVolume : IDisposable
     Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 
+    /// <summary>The same, much faster. A data_version may name a copy only if <see cref="ReadFilesAsync"/> has returned
+    /// its data, or the file's tag has it already.</summary>
+    Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
+
     /// <summary>The inode of a path below the mount; 0: it does not exist.</summary>
     Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken);
 

@@ -21,6 +21,9 @@ internal sealed record InodeDescription(
     /// <summary>The xattr of a pinned file. The catalogue records it like a user's, so a rebuild restores it.</summary>
     public const string PinXattr = "scoutfs.hide.srch.archiver-pin";
 
+    /// <summary>It is a file whose data_version has no copy, so that a glance does not describe it reliably.</summary>
+    public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;
+
     /// <summary>The file is never released.</summary>
     public bool IsPinned => Xattrs.ContainsKey(PinXattr);
 }

@@ -152,21 +152,18 @@ internal sealed class MountedVolume : IArchiveVolume
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
-        var found = new List<InodeDescription>(inos.Count);
-        var changed = new List<ulong>();
-        foreach (var file in await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken)))
-        {
-            // A glance is enough for a version that has a copy: it was told before.
-            var seen = ToDescription(file);
-            if (!seen.Inode.IsFile || seen.Tag?.Copy?.Version == seen.Inode.DataVersion)
-                found.Add(seen);
-            else
-                changed.Add(seen.Inode.Ino);
-        }
+        var seen = (await GlanceAsync(inos, cancellationToken)).ToLookup(file => file.HasNewVersion);
+        var changed = await InParallelAsync(
+            seen[true].Select(file => file.Inode.Ino), some => _volume.DescribeFilesAsync(some, cancellationToken));
+        return [.. seen[false], .. changed.Select(ToDescription)];
+    }
 
-        foreach (var file in await InParallelAsync(changed, few => _volume.DescribeFilesAsync(few, cancellationToken)))
-            found.Add(ToDescription(file));
-        return found;
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
+    {
+        var files = await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken));
+        return [.. files.Select(ToDescription)];
     }
 
     /// <inheritdoc/>

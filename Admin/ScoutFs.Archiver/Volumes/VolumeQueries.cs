@@ -9,15 +9,28 @@ namespace ScoutFs.Archiver.Volumes;
 internal static class VolumeQueries
 {
     /// <summary>Describes inodes. Those that the volume refuses to describe go to <paramref name="fail"/>.</summary>
-    public static async Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
+    public static Task<IReadOnlyList<InodeDescription>> DescribeEachAsync(
         this IArchiveVolume volume,
+        IReadOnlyCollection<ulong> inos,
+        Func<ulong, Exception, Task> fail,
+        CancellationToken cancellationToken) => QueryEachAsync(volume.DescribeAsync, inos, fail, cancellationToken);
+
+    /// <summary>The same with <see cref="IArchiveVolume.GlanceAsync"/>.</summary>
+    public static Task<IReadOnlyList<InodeDescription>> GlanceAtEachAsync(
+        this IArchiveVolume volume,
+        IReadOnlyCollection<ulong> inos,
+        Func<ulong, Exception, Task> fail,
+        CancellationToken cancellationToken) => QueryEachAsync(volume.GlanceAsync, inos, fail, cancellationToken);
+
+    private static async Task<IReadOnlyList<InodeDescription>> QueryEachAsync(
+        Func<IReadOnlyCollection<ulong>, CancellationToken, Task<IReadOnlyList<InodeDescription>>> query,
         IReadOnlyCollection<ulong> inos,
         Func<ulong, Exception, Task> fail,
         CancellationToken cancellationToken)
     {
         try
         {
-            return await volume.DescribeAsync(inos, cancellationToken);
+            return await query(inos, cancellationToken);
         }
         catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
         {
@@ -29,7 +42,7 @@ internal static class VolumeQueries
         {
             try
             {
-                found.AddRange(await volume.DescribeAsync([ino], cancellationToken));
+                found.AddRange(await query([ino], cancellationToken));
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Refused)
             {

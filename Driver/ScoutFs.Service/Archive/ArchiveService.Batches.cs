@@ -53,13 +53,16 @@ internal sealed partial class ArchiveService
         ListAsync(context, async volume =>
         {
             var buffer = BufferFor(ContentsPieceBytes);
+            bool isWrittenBack = await volume.FrontEnd.Caches.TryWriteBackAsync(
+                [.. request.Files.Select(static file => file.Ino)]);
             var piece = new FilesPiece();
             int bytes = 0;
             foreach (var file in request.Files)
             {
                 try
                 {
-                    int length = await volume.UseAsync(file.Ino, _ => ReadSmallFileAsync(volume, file, buffer));
+                    int length = await volume.UseAsync(
+                        file.Ino, _ => ReadSmallFileAsync(volume, file, isWrittenBack, buffer));
                     piece.Files.Add(new VersionedFile(file) { Contents = ByteString.CopyFrom(buffer.Span[..length]) });
                     bytes += length;
                 }
@@ -131,17 +134,18 @@ internal sealed partial class ArchiveService
         return file;
     }
 
-    // The steps of ReadContents. Returns the length of the file.
-    private static async Task<int> ReadSmallFileAsync(MountedVolume volume, VersionedFile file, Memory<byte> buffer)
+    // After the first claim each write changes data and version in one step, so the second one finds it.
+    private static async Task<int> ReadSmallFileAsync(
+        MountedVolume volume, VersionedFile file, bool isWrittenBack, Memory<byte> buffer)
     {
         var request = new ReadRequest { DataVersion = file.DataVersion };
-        var before = await volume.Fs.ClaimAsync(file.Ino, volume.Cancelled);
+        var before = await volume.Files.ClaimAsync(file.Ino, isWrittenBack, volume.Cancelled);
         ulong size = RequireVersion(before.Error, before.Item, request);
         ArchiveFailure.Require(size <= (ulong)buffer.Length ? FsError.None : FsError.FileTooLarge);
         var (error, read) = await volume.Fs.ReadAsync(
             file.Ino, 0, buffer[..(int)size], waitsForStaging: false, volume.Cancelled);
         ArchiveFailure.Require(error);
-        var after = await volume.Files.ClaimAsync(file.Ino, volume.Cancelled);
+        var after = await volume.Fs.ClaimAsync(file.Ino, volume.Cancelled);
         bool isWhole = RequireVersion(after.Error, after.Item, request) == (ulong)read;
         ArchiveFailure.Require(isWhole ? FsError.None : FsError.Stale);
         return read;

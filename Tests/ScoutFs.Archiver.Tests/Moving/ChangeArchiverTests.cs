@@ -64,8 +64,9 @@ internal sealed class ChangeArchiverTests
         await archive.ArchiveAsync();
         Assert.That(archive.Volume.CountListed - listed, Is.EqualTo(10));
 
-        // As changed, as tagged, their directory, and one of the batch to know when all is durable.
-        Assert.That(archive.Volume.CountFound - found, Is.EqualTo(12));
+        // A glance and a description as changed, a glance as tagged, their directory, and one of the batch to know when
+        // all is durable.
+        Assert.That(archive.Volume.CountFound - found, Is.EqualTo(17));
     }
 
     [Test]

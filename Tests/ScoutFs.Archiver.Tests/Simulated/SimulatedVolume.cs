@@ -346,6 +346,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return found;
     }
 
+    public Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+        IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) => DescribeAsync(inos, cancellationToken);
+
     public Task SetReleasedAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
     {
         lock (_latch)
