@@ -23,6 +23,11 @@ internal sealed record ArchivePolicy
 
     public int MinSize { get; init; } = 1;
 
+    /// <summary>A directory policy forbids releases in <see cref="ExcludedDirectory"/>.</summary>
+    private bool KeepsDirectory { get; init; }
+
+    private string? SmallFileSize { get; init; }
+
     private int Parallel { get; init; } = 4;
 
     private int KeepDays { get; init; }
@@ -31,11 +36,15 @@ internal sealed record ArchivePolicy
 
     private string Order { get; init; } = "oldest";
 
-    public static ArchivePolicy Draw(Prng prng, bool mayExclude) => new()
+    public bool HasExclusions => ExcludesSuffix || ExcludesDirectory;
+
+    public static ArchivePolicy Draw(Prng prng, PropertySoakOptions options) => new()
     {
         Releases = !prng.OneIn(4),
-        ExcludesSuffix = prng.OneIn(2) && mayExclude,
-        ExcludesDirectory = prng.OneIn(2) && mayExclude,
+        ExcludesSuffix = prng.OneIn(2) && options.Has(Features.Exclusions),
+        ExcludesDirectory = prng.OneIn(2) && options.Has(Features.Exclusions),
+        KeepsDirectory = prng.OneIn(6) && options.Has(Features.Stores),
+        SmallFileSize = options.Has(Features.Containers) ? prng.Pick([null, null, "0", "4K", "4M"]) : null,
         MinSize = prng.Pick([0, 1, 1, AwkwardValues.BlockBytes]),
         Parallel = prng.Pick([1, 4, 8]),
         KeepDays = prng.Pick([0, 0, 30]),
@@ -46,7 +55,10 @@ internal sealed record ArchivePolicy
     /// <summary>Whether a pattern matches a path, which is relative to the root.</summary>
     public bool Excludes(string path) =>
         (ExcludesSuffix && path.EndsWith(ExcludedSuffix, StringComparison.Ordinal))
-        || (ExcludesDirectory && path.StartsWith(ExcludedDirectory + "/", StringComparison.Ordinal));
+        || (ExcludesDirectory && IsInDirectory(path));
+
+    /// <summary>Whether a file with only this path must not be released.</summary>
+    public bool Keeps(string path) => Excludes(path) || (KeepsDirectory && IsInDirectory(path));
 
     /// <summary>Whether a file must get a copy: no pattern matches any of its names.</summary>
     public bool Archives(ModelInode file) => !file.Paths.Any(Excludes);
@@ -59,7 +71,7 @@ internal sealed record ArchivePolicy
             exclude.Add($"*{ExcludedSuffix}");
         if (ExcludesDirectory)
             exclude.Add($"/{ExcludedDirectory}/*");
-        return new JsonObject
+        var json = new JsonObject
         {
             ["archive"] = new JsonObject
             {
@@ -78,5 +90,17 @@ internal sealed record ArchivePolicy
             },
             ["clean"] = new JsonObject { ["keepDays"] = KeepDays },
         };
+        if (SmallFileSize is not null)
+            json["archive"]!["smallFileSize"] = SmallFileSize;
+        if (KeepsDirectory)
+        {
+            var kept = new JsonObject { ["path"] = $"/{ExcludedDirectory}", ["release"] = false };
+            json["policies"] = new JsonArray(kept);
+        }
+
+        return json;
     }
+
+    private static bool IsInDirectory(string path) =>
+        path.StartsWith(ExcludedDirectory + "/", StringComparison.Ordinal);
 }

@@ -1,17 +1,21 @@
 using System;
 using System.Collections.Concurrent;
+using System.Collections.Generic;
 using System.IO;
+using System.Linq;
 using System.Text.Json.Nodes;
 using System.Threading;
 using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archiver.Property;
 
-/// <summary>The installation under test: a mounted volume, its store and the real programs.</summary>
+/// <summary>The installation under test: a mounted volume, its stores and the real programs.</summary>
 /// <remarks>A watchdog kills all of it when a step hangs or the archiver service exits. That ends the blocked call.
 /// </remarks>
 internal sealed class ArchiveSite : IDisposable
 {
+    private const string FirstStore = "primary";
+
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
     private readonly PropertySoakOptions _options;
@@ -26,6 +30,7 @@ internal sealed class ArchiveSite : IDisposable
     private volatile string? _verdict;
     private VolumeProbe? _probe;
     private int _countVolumes;
+    private int _countAddedStores;
 
     public ArchiveSite(PropertySoakOptions options, string place)
     {
@@ -35,13 +40,14 @@ internal sealed class ArchiveSite : IDisposable
         _configuration = Path.Combine(place, "archiver.json");
         _ = Directory.CreateDirectory(Path.Combine(place, "logs"));
         Log = new StepLog(Path.Combine(place, "steps.log"));
-        Store = new FaultyStore(Path.Combine(place, "store"));
+        Stores = [new FaultyStore(Path.Combine(place, FirstStore))];
         _watchdog = new Timer(_ => Watch(), null, WatchInterval, WatchInterval);
     }
 
     public StepLog Log { get; }
 
-    public FaultyStore Store { get; }
+    /// <summary>The stores, in the order of the next configuration.</summary>
+    public List<FaultyStore> Stores { get; }
 
     /// <summary>The current volume.</summary>
     public MountedTree Tree => new(_volume!.MountPoint);
@@ -69,13 +75,25 @@ internal sealed class ArchiveSite : IDisposable
         _volume.Mount();
     }
 
+    /// <summary>Makes an empty store, which the next configuration names last.</summary>
+    public void AddStore() => Stores.Add(new FaultyStore(Path.Combine(_place, $"added{++_countAddedStores}")));
+
     /// <summary>Writes the configuration, which programs read when they start.</summary>
     public void Configure(ArchivePolicy policy)
     {
         var json = policy.ToJson();
         Log.Note($"configure {json.ToJsonString()}");
         json["volume"] = _volume!.MountPoint;
-        json["store"] = new JsonObject { ["directory"] = Store.Root };
+        if (Stores is [{ Name: FirstStore } only])
+        {
+            json["store"] = new JsonObject { ["directory"] = only.Root };
+        }
+        else
+        {
+            var stores = Stores.Select(store => new JsonObject { ["name"] = store.Name, ["directory"] = store.Root });
+            json["stores"] = new JsonArray([.. stores]);
+        }
+
         File.WriteAllText(_configuration, json.ToJsonString());
         if (OperatingSystem.IsLinux())
             File.SetUnixFileMode(_configuration, UnixFileMode.UserRead | UnixFileMode.UserWrite);

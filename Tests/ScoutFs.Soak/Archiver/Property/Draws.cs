@@ -1,3 +1,4 @@
+using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Volume.Primitives;
@@ -9,6 +10,9 @@ internal static class Draws
 {
     /// <summary>True in one of so many cases.</summary>
     public static bool OneIn(this Prng prng, int count) => prng.NextInt32(count) == 0;
+
+    /// <summary>A duration below a limit.</summary>
+    public static TimeSpan Milliseconds(this Prng prng, int limit) => TimeSpan.FromMilliseconds(prng.NextInt32(limit));
 
     /// <summary>One element of a list that is not empty.</summary>
     public static T Pick<T>(this Prng prng, IReadOnlyList<T> values) => values[prng.NextInt32(values.Count)];

@@ -23,6 +23,16 @@ internal sealed class FaultyStore
 
     public string Root { get; }
 
+    /// <summary>Its name in the configuration.</summary>
+    public string Name => Path.GetFileName(Root);
+
+    /// <summary>Deletes all of it, as when its disk is replaced.</summary>
+    public void Erase()
+    {
+        Directory.Delete(Root, recursive: true);
+        _ = Directory.CreateDirectory(Root);
+    }
+
     /// <summary>Swaps it with an empty directory, as when its disk is unmounted, or mounted again.</summary>
     public void Toggle()
     {
@@ -50,13 +60,13 @@ internal sealed class FaultyStore
             if (deletes && bytes.Length == contents.Size)
             {
                 found.Delete();
-                return $"deleted {key}";
+                return $"deleted {key} in {Name}";
             }
 
             offset += (int)(contents.Size / 2);
             bytes[offset] ^= 1;
             File.WriteAllBytes(found.FullName, bytes);
-            return $"changed byte {offset} of {key}";
+            return $"changed byte {offset} of {key} in {Name}";
         }
 
         throw new SoakFailure($"{Root} has no copy of the file, although \"run --once\" succeeded.");

@@ -26,4 +26,13 @@ internal enum Features
 
     /// <summary>Changes of archive.exclude.</summary>
     Exclusions = 32,
+
+    /// <summary>Changes of the size limit for containers.</summary>
+    Containers = 64,
+
+    /// <summary>Several stores, and policies for directories.</summary>
+    Stores = 128,
+
+    /// <summary>The commands for single files.</summary>
+    Commands = 256,
 }

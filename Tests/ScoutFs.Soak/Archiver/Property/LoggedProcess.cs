@@ -36,12 +36,13 @@ internal sealed class LoggedProcess : IDisposable
     public string Output => File.Exists(_log) ? File.ReadAllText(_log) : "";
 
     /// <summary>Waits for its end, and returns its output.</summary>
+    /// <param name="statuses">The exit statuses that are allowed; none: 0.</param>
     /// <exception cref="SoakFailure">Its exit status is another one, or it printed a raw escape character.</exception>
-    public string Finish(int expectedStatus = 0)
+    public string Finish(params int[] statuses)
     {
         _process.WaitForExit();
-        if (_process.ExitCode != expectedStatus)
-            throw new SoakFailure($"Expected status {expectedStatus}. {DescribeExit()}");
+        if (!statuses.DefaultIfEmpty(0).Contains(_process.ExitCode))
+            throw new SoakFailure(DescribeExit());
         string output = Output;
         return output.Contains('\x1b', StringComparison.Ordinal)
             ? throw new SoakFailure($"{Command} printed a file name without escaping it; see {_log}.")

@@ -33,6 +33,8 @@ internal sealed class ModelInode(InodeKind kind)
 
     public bool IsRetained { get; set; }
 
+    public bool IsPinned { get; set; }
+
     public ulong ProjectId { get; set; }
 
     /// <summary>Its first path, relative to the root; "." for the root.</summary>
@@ -47,4 +49,7 @@ internal sealed class ModelInode(InodeKind kind)
     /// <summary>Whether it is a directory, or somewhere below it.</summary>
     public bool IsWithin(ModelInode directory) =>
         this == directory || Links.Any(link => link.Directory.IsWithin(directory));
+
+    /// <inheritdoc/>
+    public override string ToString() => $"inode {Ino} ({ByteStrings.Quote(Path)})";
 }

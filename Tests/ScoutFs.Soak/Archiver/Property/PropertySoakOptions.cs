@@ -34,7 +34,7 @@ internal sealed record PropertySoakOptions
         OptionPairs.Parse<PropertySoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
 
     /// <summary>Whether the generator uses a feature.</summary>
-    public bool Has(Features feature) => !Without.HasFlag(feature);
+    public bool Has(Features feature) => (Without & feature) == 0;
 
     private PropertySoakOptions? With(string option, string value)
     {

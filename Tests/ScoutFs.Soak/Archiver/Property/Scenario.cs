@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
-using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Volume.Primitives;
 
@@ -10,44 +9,51 @@ namespace ScoutFs.Soak.Archiver.Property;
 
 /// <summary>The life of one archive, drawn from a seed.</summary>
 /// <remarks>In each round users work beside the archiver service and through incidents; then the administrator stops
-/// the service and works alone. Every few rounds the volume is lost, and work continues on the rebuilt one.</remarks>
+/// the service and does a chore. Every few rounds the volume is lost, and work continues on the rebuilt one.</remarks>
 internal sealed class Scenario
 {
     private const int MaxRounds = 12;
-    private const int RoundsOfVolume = 3;
-    private const int IncidentsOfRound = 3;
-    private const int StepsOfBatch = 12;
+    private const int RoundsOfVolume = 4;
+    private const int IncidentsOfRound = 4;
+    private const int StepsOfBatch = 10;
 
-    private readonly PropertySoakOptions _options;
     private readonly ArchiveSite _site;
     private readonly Prng _prng;
     private readonly ModelTree _model = new();
     private readonly TreeOracle _oracle;
-    private readonly TreeEditor _editor;
     private readonly Users _users;
+    private readonly Administrator _administrator;
     private readonly IEnumerator<Action> _incidents;
     private readonly IEnumerator<Action> _chores;
-    private ArchivePolicy _policy = new();
-    private int _countVictims;
 
     public Scenario(PropertySoakOptions options, ArchiveSite site, ulong seed)
     {
-        (_options, _site, _prng) = (options, site, new Prng(seed));
+        (_site, _prng) = (site, new Prng(seed));
         _oracle = new TreeOracle(site, _model);
-        _editor = new TreeEditor(site, _model, _oracle);
-        _users = new Users(options, site, _model, _oracle, _editor, _prng.Fork("users"));
-        List<Action> incidents = [TakeStoreAway, () => WorkBeside("verify"), () => WorkBeside("clean")];
-        List<Action> chores = [ReleaseByHand];
-        if (options.Has(Features.Kills))
-        {
-            incidents.AddRange([KillService, KillNodeUnderService]);
-            chores.Add(InterruptArchiving);
-        }
+        var editor = new TreeEditor(site, _model, _oracle);
+        _users = new Users(options, site, _model, _oracle, editor, _prng.Fork("users"));
+        _administrator = new Administrator(options, site, _model, _oracle, editor, _users, _prng.Fork("administrator"));
+        var commands = new FileCommands(site, _model, _oracle, editor, _users, _prng.Fork("commands"));
+        _incidents = Deal(
+            "incidents",
+            (Features.None, TakeStoreAway),
+            (Features.None, VerifyBesideUsers),
+            (Features.None, () => RunBesideUsers("clean").Finish()),
+            (Features.Kills, KillService),
+            (Features.Kills, KillNode),
+            (Features.Commands, () => commands.ArchiveAndRelease(_administrator.Policy)),
+            (Features.Commands, () => commands.RecallOrPin(_administrator.Policy)),
+            (Features.Commands, () => commands.Restore(_administrator.Policy)));
+        _chores = Deal(
+            "chores",
+            (Features.None, _administrator.ReleaseByHand),
+            (Features.Kills, _administrator.InterruptArchiving),
+            (Features.Damage, _administrator.DamageCopies),
+            (Features.Stores, _administrator.ChangeStores));
 
-        if (options.Has(Features.Damage))
-            chores.Add(DamageCopies);
-        _incidents = _prng.Fork("incidents").Deal(incidents).GetEnumerator();
-        _chores = _prng.Fork("chores").Deal(chores).GetEnumerator();
+        IEnumerator<Action> Deal(string name, params (Features Needs, Action Step)[] steps) => _prng.Fork(name)
+            .Deal([.. steps.Where(step => options.Has(step.Needs)).Select(static step => step.Step)])
+            .GetEnumerator();
     }
 
     /// <summary>Sampled while users work.</summary>
@@ -60,29 +66,26 @@ internal sealed class Scenario
     /// <summary>Runs at least one round, and always ends with a rebuild of which every file is read.</summary>
     public void Run(Func<bool> hasTime)
     {
-        _site.ReplaceVolume();
-        _site.Configure(_policy);
-        _ = _site.Archiver("init").Finish();
+        _administrator.Install();
         _users.Populate();
-        ArchiveAndRelease();
-        while (true)
+        do
         {
+            _administrator.ArchiveAndRelease();
             Work();
             if (++CountRounds == MaxRounds || !hasTime())
                 break;
             _chores.Next()();
             if (CountRounds % RoundsOfVolume == 0 && hasTime())
                 LoseVolume(readsOneIn: 4);
-            ArchiveAndRelease();
         }
+        while (hasTime());
 
         LoseVolume(readsOneIn: 1);
     }
 
     private void Work()
     {
-        _policy = ArchivePolicy.Draw(_prng, _options.Has(Features.Exclusions));
-        _site.Configure(_policy);
+        _administrator.ChangePolicy();
         _site.StartService();
         for (int i = 0; i < IncidentsOfRound; i++)
         {
@@ -100,42 +103,63 @@ internal sealed class Scenario
         Offline.Sample(_site.Probe.GetAll(_model.Files).Values);
     }
 
-    private void WorkBeside(string command)
+    private void LoseVolume(int readsOneIn)
     {
-        using var process = _site.Archiver(command);
-        process.WaitForWork(DrawMs(600));
-        WorkBatch();
-        _ = process.Finish();
+        _administrator.LoseAndRebuild();
+        _site.StartService();
+        _model.Files.FindAll(_ => _prng.OneIn(readsOneIn)).ForEach(_users.Read);
+        _site.StopService(isKilled: false);
+        CountRebuilds++;
     }
 
-    // Readers must wait, and get their data when the store is back.
+    private LoggedProcess RunBesideUsers(string command)
+    {
+        var process = _site.Archiver(command);
+        process.WaitForWork(_prng.Milliseconds(1000));
+        WorkBatch();
+        return process;
+    }
+
+    // A file that is no longer excluded gets its copy only after a delay. Until then verify reports it.
+    private void VerifyBesideUsers()
+    {
+        var verify = RunBesideUsers("verify");
+        string report = verify.Finish(0, 1);
+        int count = _administrator.HadExclusions ? report.AsSpan().Count("It has no copy") : 0;
+        _ = verify.Finish(count == 0 ? 0 : 1);
+        if (!report.Contains($" {count} wrong", StringComparison.Ordinal))
+            throw new SoakFailure(verify.DescribeExit());
+    }
+
+    // Readers get their data from another store. If there is none, they wait until this one is back.
     private void TakeStoreAway()
     {
-        // The service has started once it has recalled a file.
-        Join(StartReader());
-        _site.Log.Note("take the store away");
-        _site.Store.Toggle();
+        var store = _prng.Pick(_site.Stores);
+        _site.Log.Note($"take the store {store.Name} away");
+        store.Toggle();
         var reader = StartReader();
-        Thread.Sleep(DrawMs(1000));
+        Thread.Sleep(_prng.Milliseconds(1000));
+        if (_site.Stores.Count > 1)
+            Join(reader);
         _site.Log.Note("bring the store back");
-        _site.Store.Toggle();
+        store.Toggle();
         Join(reader);
     }
 
     private void KillService()
     {
         var reader = StartReader();
-        Thread.Sleep(DrawMs(40));
+        Thread.Sleep(_prng.Milliseconds(40));
         _site.StopService(isKilled: true);
         _site.StartService();
         Join(reader);
     }
 
-    private void KillNodeUnderService()
+    private void KillNode()
     {
         _site.Probe.Sync();
         var reader = StartReader();
-        Thread.Sleep(DrawMs(40));
+        Thread.Sleep(_prng.Milliseconds(40));
         _site.KillNode();
         Join(reader, mayFail: true);
         _site.Remount();
@@ -156,133 +180,4 @@ internal sealed class Scenario
         if (reader.Failure is { } failure && !(mayFail && failure is ProgramFailure))
             throw failure;
     }
-
-    // The manual allows it for files whose current data is in the archive.
-    private void ReleaseByHand()
-    {
-        var files = _prng.Shuffle(_model.Files.Where(file => !file.IsRetained && _policy.Archives(file)))[..3];
-        foreach (var file in files)
-        {
-            _editor.Resize(file, 0);
-            _editor.Write(file, 0, 2 * AwkwardValues.BlockBytes + AwkwardValues.Size(_prng));
-        }
-
-        Archive();
-        foreach (var file in files)
-        {
-            using var handle = _site.Tree.Open(file.Path, OpenFlags.O_RDONLY);
-            string[] range = _prng.OneIn(3) ? ["-o", "4096", "-l", "4096"] : [];
-            string version = $"{_site.Probe.Get(file.Ino).Version.DataVersion}";
-            string path = $"/proc/{Environment.ProcessId}/fd/{handle.DangerousGetHandle()}";
-            _ = _site.Scoutfs(["release", "-V", version, .. range, path]).Finish();
-        }
-
-        _site.StartService();
-        _users.Read(files[0]);
-        _users.ChangeData(files[1]);
-        _site.StopService(isKilled: false);
-    }
-
-    private void InterruptArchiving()
-    {
-        _site.Configure(_policy with { Releases = true });
-        _site.Probe.Sync();
-        using var run = _site.Archiver("run", "--once");
-        run.WaitForWork(DrawMs(2000));
-        if (_prng.OneIn(2))
-        {
-            _site.Log.Note("kill it");
-            return;
-        }
-
-        _site.KillNode();
-        run.Dispose();
-        _site.Remount();
-    }
-
-    // The files are online, so verify or the next release must repair their copies.
-    private void DamageCopies()
-    {
-        ModelInode[] victims = [CreateVictim(5000), CreateVictim(5 << 20)];
-        Archive();
-        foreach (var victim in victims)
-            _site.Log.Note($"inode {victim.Ino}: {_site.Store.Damage(victim.Contents, deletes: _prng.OneIn(2))}");
-        if (_prng.OneIn(2))
-        {
-            string report = _site.Archiver("verify").Finish(expectedStatus: 1);
-            if (victims.FirstOrDefault(victim => !report.Contains(victim.Path, StringComparison.Ordinal)) is { } missed)
-                throw new SoakFailure($"verify does not name {missed.Path}:\n{report}");
-        }
-        else
-        {
-            // The first run makes the copies again, and a later one releases the files.
-            _site.Configure(_policy with { Releases = true });
-            _ = _site.Archiver("run", "--once").Finish();
-        }
-
-        ModelInode CreateVictim(int size)
-        {
-            var file = _editor.Create(_model.Root, $"victim-{++_countVictims}", InodeKind.File);
-            _editor.Write(file, 0, size);
-            return file;
-        }
-    }
-
-    private void Archive()
-    {
-        _site.Configure(_policy with { Releases = false });
-        _ = _site.Archiver("run", "--once").Finish();
-    }
-
-    private void ArchiveAndRelease()
-    {
-        _site.Configure(_policy with { Releases = true });
-        var before = _site.Probe.GetAll(_model.Files);
-        _ = _site.Archiver("run", "--once").Finish();
-        _oracle.CheckReleased(_policy, before);
-    }
-
-    private void LoseVolume(int readsOneIn)
-    {
-        // Excluded files would come back empty.
-        _policy = _policy with { ExcludesSuffix = false, ExcludesDirectory = false };
-        Archive();
-        if (_prng.OneIn(2))
-        {
-            _ = _site.Archiver("clean").Finish();
-            _model.ForgetDeleted();
-        }
-
-        string fsid = $"{_site.Probe.Fsid:x16}";
-        _site.ReplaceVolume();
-        string[] arguments = [_site.Tree.Full(""), "--from", fsid];
-        for (int kills = _options.Has(Features.Kills) ? _prng.NextInt32(3) : 0; kills > 0; kills--)
-            InterruptRebuild(arguments);
-        _ = _site.Archiver("rebuild", arguments).Finish();
-        _oracle.CheckRebuilt();
-        _site.Configure(_policy with { Releases = false });
-        _site.StartService();
-        _model.Files.FindAll(_ => _prng.OneIn(readsOneIn)).ForEach(_users.Read);
-        _site.StopService(isKilled: false);
-        CountRebuilds++;
-    }
-
-    private void InterruptRebuild(string[] arguments)
-    {
-        using var rebuild = _site.Archiver("rebuild", arguments);
-        rebuild.WaitUntil(() => _site.Tree.List(".").Count > 0);
-        rebuild.WaitForWork(DrawMs(900));
-        if (_prng.OneIn(3))
-        {
-            _site.KillNode();
-            rebuild.Dispose();
-            _site.Remount();
-        }
-        else
-        {
-            _site.Log.Note("kill it");
-        }
-    }
-
-    private TimeSpan DrawMs(int limit) => TimeSpan.FromMilliseconds(_prng.NextInt32(limit));
 }

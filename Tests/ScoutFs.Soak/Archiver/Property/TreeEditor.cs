@@ -12,6 +12,7 @@ internal sealed class TreeEditor(ArchiveSite site, ModelTree model, TreeOracle o
 
     // Each write has other data than all earlier ones.
     private ulong _seed;
+    private int _countUnique;
 
     public ModelInode Create(ModelInode directory, string name, InodeKind kind, string target = "")
     {
@@ -26,6 +27,14 @@ internal sealed class TreeEditor(ArchiveSite site, ModelTree model, TreeOracle o
         inode.ProjectId = site.Probe.Get(inode.Ino).ProjectId;
         oracle.Observe(inode);
         return inode;
+    }
+
+    /// <summary>Creates a file in the root whose data no other file has, and which no policy excludes.</summary>
+    public ModelInode CreateUnique(long size)
+    {
+        var file = Create(model.Root, $"unique-{++_countUnique}-file", InodeKind.File);
+        Write(file, 0, size);
+        return file;
     }
 
     public void Write(ModelInode file, long offset, long length) => Change($"write {length} at {offset}", [file], () =>

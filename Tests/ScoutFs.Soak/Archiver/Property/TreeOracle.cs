@@ -57,31 +57,36 @@ internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
         }
     }
 
-    /// <summary>Checks the result of <c>run --once</c> with a policy that releases.</summary>
-    /// <param name="policy">The policy.</param>
-    /// <param name="before">The files before that run.</param>
-    public void CheckReleased(ArchivePolicy policy, Dictionary<ulong, FileState> before)
+    /// <summary>Checks that nothing was released against the policy, and finds what should have been released.
+    /// </summary>
+    /// <param name="policy">A policy that releases.</param>
+    /// <param name="before">The files before the release.</param>
+    /// <returns>The files that the policy releases and that are still online.</returns>
+    public List<ModelInode> ListUnreleased(ArchivePolicy policy, Dictionary<ulong, FileState> before)
     {
         var after = site.Probe.GetAll(model.Files);
+        var online = new List<ModelInode>();
         foreach (var file in model.Files)
         {
             var (old, now) = (before[file.Ino], after[file.Ino]);
-            if (file.Paths.All(policy.Excludes) || now.Size < policy.MinSize)
+            if (file.IsPinned || file.Paths.All(policy.Keeps) || now.Size < policy.MinSize)
             {
                 if (now.OfflineBytes > old.OfflineBytes)
-                    throw new SoakFailure($"{ByteStrings.Quote(file.Path)} was released against the policy.");
+                    throw new SoakFailure($"{file} was released against the policy.");
             }
-            else if (policy.Archives(file) && now is { Size: > 0, OnlineBytes: > 0 })
+            else if (!file.Paths.Any(policy.Keeps) && now is { Size: > 0, OnlineBytes: > 0 })
             {
-                throw new SoakFailure($"{ByteStrings.Quote(file.Path)} is still online: {now}");
+                online.Add(file);
             }
         }
+
+        return online;
     }
 
     private static void Require<T>(ModelInode inode, string what, T expected, T found)
     {
         if (!EqualityComparer<T>.Default.Equals(expected, found))
-            throw new SoakFailure($"Wrong {what} of {ByteStrings.Quote(inode.Path)}:\n  {found}, not\n  {expected}");
+            throw new SoakFailure($"Wrong {what} of {inode}:\n  {found}, not\n  {expected}");
     }
 
     private void CheckRebuilt(ModelInode inode)
