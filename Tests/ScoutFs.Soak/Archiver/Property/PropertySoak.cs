@@ -16,6 +16,7 @@ internal static class PropertySoak
     /// <summary>Runs the test, and returns the exit code.</summary>
     public static int Run(PropertySoakOptions options)
     {
+        ShortLivedPrograms.ReduceCompilation();
         var clock = Stopwatch.StartNew();
         for (ulong seed = options.Seed; clock.Elapsed < options.Limit; seed++)
         {

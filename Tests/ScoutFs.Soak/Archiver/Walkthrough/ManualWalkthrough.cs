@@ -22,6 +22,7 @@ internal static partial class ManualWalkthrough
     /// <summary>Runs the test, and returns the exit code.</summary>
     public static int Run(string directory)
     {
+        ShortLivedPrograms.ReduceCompilation();
         string place = Path.GetFullPath(Path.Combine(directory, $"scoutfs-manual-{Environment.ProcessId}"));
         _ = Directory.CreateDirectory(place);
         try
