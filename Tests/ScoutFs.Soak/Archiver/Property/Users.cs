@@ -20,9 +20,9 @@ internal sealed class Users(
     {
         model.Root.Ino = site.Tree.Stat(".").Ino;
         oracle.Observe(model.Root);
-        _ = editor.Create(model.Root, ArchivePolicy.ExcludedDirectory, InodeKind.Directory);
         for (int i = 0; i < MaxDirectories / 2; i++)
             _ = Create(InodeKind.Directory);
+        _ = editor.Create(model.Root, ArchivePolicy.ExcludedDirectory, InodeKind.Directory);
         editor.Write(Create(InodeKind.File), 0, Near(prng, PieceBytes));
         for (int i = 0; i < FirstFiles; i++)
             CreateFile(shape: i);

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
@@ -11,7 +12,7 @@ namespace ScoutFs.Soak.Archiver.Walkthrough;
 /// <summary>Runs the commands of docs/ARCHIVER.md unchanged, from the first steps to the recovery of a lost volume.
 /// </summary>
 /// <remarks>walkthrough.sh does what the manual says in prose, and checks the results. Each line <c>manual "HEADING"
-/// </c> in it is replaced by the commands in the code blocks of that section.</remarks>
+/// </c> in it is replaced by the code blocks of that section.</remarks>
 internal static partial class ManualWalkthrough
 {
     /// <summary>Its name on the command line.</summary>
@@ -54,17 +55,26 @@ internal static partial class ManualWalkthrough
         }
     }
 
-    // Blocks of JSON and listings are not commands.
     private static string Extract(string page, string heading)
     {
         string section = Heading().Split(page)
             .FirstOrDefault(section => section.StartsWith(heading + "\n", StringComparison.Ordinal)) ?? "";
-        string[] commands = [.. section.Split("```")
-            .Where(static (block, index) => index % 2 == 1 && Command().IsMatch(block))
-            .SelectMany(static block => block.Split('\n', StringSplitOptions.RemoveEmptyEntries))];
-        return commands.Length > 0
-            ? string.Join('\n', commands.Select(static line => $"enter {ByteStrings.Quote(ByteStrings.Of(line))}"))
-            : throw new SoakFailure($"docs/ARCHIVER.md has no commands under the heading \"{heading}\".");
+        string[] steps = [.. section.Split("```").Where(static (_, index) => index % 2 == 1).SelectMany(ListSteps)];
+        return steps.Length > 0
+            ? string.Join('\n', steps)
+            : throw new SoakFailure($"docs/ARCHIVER.md has no code block under the heading \"{heading}\".");
+    }
+
+    // A block holds settings, or commands, or a session whose commands follow a prompt.
+    private static IEnumerable<string> ListSteps(string block)
+    {
+        string[] lines = block.Split('\n')[1..^1];
+        if (lines[0][0] is '{' or '"')
+            return [Call("configure", string.Join('\n', lines))];
+        var commands = lines[0][0] == '$' ? lines.Where(static line => line.StartsWith('$')) : lines;
+        return commands.Select(static line => Call("enter", line.TrimStart('$', ' ')));
+
+        static string Call(string function, string text) => $"{function} {ByteStrings.Quote(ByteStrings.Of(text))}";
     }
 
     [GeneratedRegex("^manual \"(.+)\"$", RegexOptions.Multiline)]
@@ -72,7 +82,4 @@ internal static partial class ManualWalkthrough
 
     [GeneratedRegex("^#{2,} ", RegexOptions.Multiline)]
     private static partial Regex Heading();
-
-    [GeneratedRegex("^(scoutfs|scoutfs-archiver|systemctl) ", RegexOptions.Multiline)]
-    private static partial Regex Command();
 }

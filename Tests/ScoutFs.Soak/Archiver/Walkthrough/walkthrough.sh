@@ -1,5 +1,5 @@
 # The administrator of `soak archiver-manual`. ManualWalkthrough runs this in new mount, network and PID namespaces,
-# after replacing each line `manual "HEADING"` by the commands of that section of docs/ARCHIVER.md.
+# after replacing each line `manual "HEADING"` by the code blocks of that section of docs/ARCHIVER.md.
 [ $$ = 1 ] || { echo "Run this only through soak archiver-manual." >&2; exit 2; }
 set -euo pipefail
 place=$1 PATH=$2:$PATH sources=$3
@@ -28,7 +28,8 @@ pivot_root . host
 umount -l /host
 cd "$place"
 
-# Runs a command line. A plain `run` works until it is stopped, so it goes to the background.
+# Runs a command line. A plain `run` works until it is stopped, so it goes to the background. The version number in the
+# manual's example stands for a real one.
 enter() {
   echo "\$ $1"
   if [[ $1 =~ ^scoutfs-archiver\ run\ *(#.*)?$ ]]; then
@@ -36,21 +37,51 @@ enter() {
     archiver=$!
     until [ -s run.log ]; do kill -0 "$archiver"; sleep 0.1; done
   else
-    eval "$1"
+    eval "${1/--version 1042.9/--version ${version-}}" >output.log 2>&1 || { cat output.log; exit 1; }
+    show output.log
   fi
+}
+
+# Runs a command that the manual quotes in its text.
+enter_quoted() {
+  grep -qF "\`$1\`" "$sources/docs/ARCHIVER.md" || { echo "The manual no longer has: $1"; exit 1; }
+  enter "$1"
+}
+
+# Merges keys, with or without their braces, into the configuration.
+configure() {
+  echo "configure $1"
+  python3 - "$1" <<'END'
+import json, pathlib, sys
+file, keys = pathlib.Path("/etc/scoutfs/archiver.json"), sys.argv[1]
+file.write_text(json.dumps(json.loads(file.read_text()) | json.loads(keys if keys[0] == "{" else "{%s}" % keys)))
+END
+}
+
+# Starts the packaged unit's command. Tests/installer/debian has the package under a real systemd.
+systemctl() {
+  [ "$*" = "enable --now scoutfs-archiver" ]
+  $(sed -n 's,^ExecStart=/usr/bin/,,p' "$sources/Installer/Debian/scoutfs-archiver.service") >run.log 2>&1 &
+  archiver=$!
 }
 
 stop_archiver() {
   kill "$archiver"
   wait "$archiver"
-  cat run.log
+  show run.log
   rm run.log
+}
+
+# One file's name has an escape character, which must never reach a terminal.
+show() {
+  cat -v "$1"
+  if grep -q $'\e' "$1"; then echo "A file name was printed without escaping."; exit 1; fi
 }
 
 mount_new_volume() {
   rm -f meta.img data.img
-  truncate -s 4G meta.img data.img
-  scoutfs mkfs -A -Q 0,127.0.0.1,5000 meta.img data.img >/dev/null
+  truncate -s 64G meta.img data.img
+  scoutfs mkfs -Q 0,127.0.0.1,5000 meta.img data.img >/dev/null
   mkdir -p "$1"
   scoutfs mount meta.img data.img "$1"
 }
@@ -58,24 +89,47 @@ mount_new_volume() {
 list() { (cd "$1" && find . -mindepth 1 -printf '%p %y %m %U %G %T@\n' | sort); }
 
 mount_new_volume /mnt/archive
-cp -a "$sources/docs" /mnt/archive
+mkdir /mnt/archive/{home,projects}
+seq 1000 >/mnt/archive/report.odt
+seq 2000 >/mnt/archive/home/notes
+seq 300000 >/mnt/archive/projects/results
+seq 3000 >/mnt/archive/projects/$'clear\e[2J\nscreen'
 sync /mnt/archive
 
 manual "First steps"
 stop_archiver
+manual "Configuration"
 
-# The table of commands.
-enter "scoutfs-archiver run --once"
-enter "scoutfs-archiver explain /mnt/archive/docs/ARCHIVER.md"
-enter "scoutfs-archiver verify"
-enter "scoutfs-archiver clean"
+# The manual's second store is a bucket at Amazon, so a directory of that name stands in.
+mkdir /backup/offsite
+configure '"stores": [ { "name": "offsite", "directory": "/backup/offsite" } ]'
+manual "Policies"
+enter_quoted "scoutfs-archiver init"
+enter_quoted "systemctl enable --now scoutfs-archiver"
+
+enter "scoutfs-archiver archive /mnt/archive"
+enter "scoutfs-archiver explain /mnt/archive/report.odt /mnt/archive/projects/clear*"
+version=$(sed -En '/inode/ { s/.*inode +([0-9]+), data_version ([0-9]+).*/\1.\2/p; q }' output.log)
+seq 4000 >report.new
+mv report.new /mnt/archive/report.odt
+manual "Single files"
+seq 1000 | cmp - /mnt/archive/report-old.odt
 
 cp -a /mnt/archive expected
+enter "scoutfs-archiver release /mnt/archive/projects"
+grep -q '^2 released' output.log
+enter "scoutfs-archiver status"
+diff -r expected /mnt/archive
+stop_archiver
+
+# What was deleted after the last cleaning would come back.
+enter "scoutfs-archiver run --once"
+enter "scoutfs-archiver clean"
 scoutfs umount /mnt/archive
 mount_new_volume /mnt/new
 
 manual "After a loss"
-sed -i 's,/mnt/archive,/mnt/new,' /etc/scoutfs/archiver.json
+configure '"volume": "/mnt/new"'
 enter "scoutfs-archiver run"
 diff <(list expected) <(list /mnt/new)
 diff -r expected /mnt/new
