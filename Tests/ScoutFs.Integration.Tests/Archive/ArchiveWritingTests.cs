@@ -167,6 +167,19 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
     }
 
     [Test]
+    public async Task Link_WithANameThatTheKernelCachedAsMissing_IsVisible()
+    {
+        string folder = Directory.CreateDirectory(At("linked")).FullName;
+        var (first, second) = (Path.Combine(folder, "first"), Path.Combine(folder, "second"));
+        await File.WriteAllTextAsync(first, "text");
+        Assert.That(File.Exists(second), Is.False);
+        Assert.That(Directory.GetFiles(folder), Is.EqualTo([first]));
+        _ = await PrintAsync("link", first, second);
+        Assert.That(File.Exists(second));
+        Assert.That(Directory.GetFiles(folder), Is.EqualTo([first, second]));
+    }
+
+    [Test]
     public async Task Recalls_Asked_WaitUntilAllIsThere()
     {
         string file = At("asked");
