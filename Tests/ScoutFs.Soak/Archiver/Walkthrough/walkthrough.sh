@@ -122,15 +122,17 @@ enter "scoutfs-archiver status"
 diff -r expected /mnt/archive
 stop_archiver
 
-# What was deleted after the last cleaning would come back.
 enter "scoutfs-archiver run --once"
-enter "scoutfs-archiver clean"
 scoutfs umount /mnt/archive
 mount_new_volume /mnt/new
 
 manual "After a loss"
 configure '"volume": "/mnt/new"'
 enter "scoutfs-archiver run"
+
+# The first report was deleted after the last cleaning, and another file has its name.
+seq 1000 | cmp - /mnt/new/lost+found/*
+rm -r /mnt/new/lost+found
 diff <(list expected) <(list /mnt/new)
 diff -r expected /mnt/new
 stop_archiver
