@@ -492,7 +492,9 @@ internal sealed class ChangeArchiver
         if (plan.Step == FileStep.Leave)
             return (record, null);
         bool isSame = copy is not null && old?.Copy?.Key == copy.Key;
-        long used = isSame ? old!.Used : Math.Min(inode.Mtime.Seconds, record.Time);
+
+        // A rebuilt file starts with its mtime, which may be in the future.
+        long used = Math.Min(isSame ? old!.Used : inode.Mtime.Seconds, record.Time);
         used = FilePlan.LastUse(inode, used, _time.GetUtcNow());
         ulong dataSeq = busy is null ? inode.DataSeq : FileTag.OpenDataSeq;
         var tag = new FileTag { Copy = copy, DataSeq = dataSeq, Record = digest, Used = used };

@@ -8,8 +8,10 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Tests.Moving;
 
@@ -86,6 +88,21 @@ internal sealed class OddFileTests
     {
         var archive = new SimulatedArchive();
         archive.Volume.Write(10, "old", [1], mtime: -70_000_000_000);
+        await archive.ArchiveAsync();
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task File_RebuiltWithAnMtimeInTheFuture_IsReleased()
+    {
+        const long Future = 1L << 33;
+        var archive = new SimulatedArchive();
+        archive.Volume.Write(10, "future", [1], mtime: Future);
+        await archive.ArchiveAsync();
+        var tag = (await archive.Volume.FindTagAsync(10, CancellationToken.None))!;
+        var rebuilt = new FileTag { Copy = tag.Copy, Used = Future };
+        _ = await archive.Volume.SetTagsAsync(
+            [new TagChange(10, rebuilt, null, ReleaseIndex.AttributeOf(tag))], CancellationToken.None);
         await archive.ArchiveAsync();
         Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
     }
