@@ -5,6 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Commands;
@@ -42,7 +43,11 @@ internal sealed class HistorySearch
     public static async Task<HistorySearch> OpenAsync(
         ArchiverSession session, ulong? from, CancellationToken cancellationToken)
     {
-        ulong own = await session.FindNumberAsync(cancellationToken);
+        // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
+        var life = await VolumeLife.FindAsync(session.Volume, session.Store, cancellationToken);
+        if (life.Notice is { } notice)
+            await Console.Error.WriteLineAsync(notice);
+        ulong own = life.Number;
         return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own);
     }
 

@@ -1,8 +1,11 @@
 using System;
+using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Volumes;
@@ -11,8 +14,11 @@ namespace ScoutFs.Archiver.Files;
 
 /// <summary>Archives inodes now, without their quiet time. A mover finds them done when it reaches them.</summary>
 internal sealed class FileArchiving(
-    IArchiveVolume volume, VolumeLife life, ChangeArchiver archiver, ExcludedPaths excluded) : IFileOperation
+    IArchiveVolume volume, VolumeLife life, ChangeArchiver archiver, ContentsArchive contents, ExcludedPaths excluded)
+    : IFileOperation
 {
+    private const int CountParallel = 8;
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
@@ -20,6 +26,7 @@ internal sealed class FileArchiving(
         // The root is recorded as the parent of the others.
         var before = inodes.Where(found => found.Inode.Ino != InodeState.RootIno)
             .ToDictionary(found => found.Inode.Ino);
+        var repaired = await RepairAsync(before.Values, cancellationToken);
         ulong committed = await CommitAsync(cancellationToken);
         ulong reached = await life.ReachAsync(committed, committed, cancellationToken);
         var positions = new ChangePositions();
@@ -44,6 +51,8 @@ internal sealed class FileArchiving(
         {
             if (causes.TryGetValue(ino, out string? cause))
                 finish(ino, FileResult.Failed(cause));
+            else if (repaired.TryGetValue(ino, out var repair))
+                finish(ino, repair);
             else if (old.Inode.IsFile)
                 finish(ino, after.TryGetValue(ino, out var now) ? await JudgeAsync(old, now) : FileResult.Deleted);
         }
@@ -67,6 +76,32 @@ internal sealed class FileArchiving(
     // A later version will do: it includes what was written before the command.
     private static bool HasCopy(InodeDescription file, ulong version) =>
         InodeRecords.TagOf(file) is { Copy: { } copy, IsBorrowed: false } && copy.Version >= version;
+
+    // A file whose copy is missing from the first store must not be reported as archived. Checksums are for "verify".
+    private async Task<IReadOnlyDictionary<ulong, FileResult>> RepairAsync(
+        IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+    {
+        var results = new ConcurrentDictionary<ulong, FileResult>();
+        var copied = files.Where(file => HasCopy(file, file.Inode.DataVersion)).ToList();
+        if (copied.Count == 0)
+            return results;
+        var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
+        var repair = new CopyRepair(volume, life.Number, contents);
+        var options = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = CountParallel,
+            CancellationToken = cancellationToken,
+        };
+        await Parallel.ForEachAsync(copied, options, async (file, cancellation) =>
+        {
+            var copy = InodeRecords.TagOf(file)!.Copy!;
+            var found = await check.InspectAsync(check.Stores.First, copy, isQuick: true, cancellation);
+            var (faults, _) = await repair.RepairAsync(check, file.Inode.Ino, copy, [found], cancellation);
+            foreach (var (message, isRepaired) in faults)
+                results[file.Inode.Ino] = isRepaired ? FileResult.Done : FileResult.Failed(message);
+        });
+        return results;
+    }
 
     private async Task<Dictionary<ulong, InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) =>

@@ -215,8 +215,11 @@ internal sealed class ArchiveCheck
             || (last is not null && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record)))
             return null;
 
-        // A mover may have recorded a later change since the catalogue was listed.
-        if (inode.MetaSeq <= _committedSeq)
+        // Not faults: two archivers have copied the same data, and the last record names the other copy; or a mover
+        // has recorded a later change since the catalogue was listed.
+        bool isTwin = last?.Copy is { } twin && (twin.Version, twin.Sha256) == (copy?.Version, copy?.Sha256)
+            && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record with { Copy = twin });
+        if (!isTwin && inode.MetaSeq <= _committedSeq)
         {
             _ = Interlocked.Increment(ref _countRepaired);
             await ReportAsync(inode.Ino, "The catalogue lacks its state. It is recorded again.", cancellationToken);

@@ -61,6 +61,36 @@ internal sealed class FileOperationTests
     }
 
     [Test]
+    public async Task Archive_WhileAMoverPacksTheSameFile_LeavesNoFault()
+    {
+        _archive.Archive = _archive.Archive with { SmallFileSize = 8192 };
+        _ = await StoreMark.MakeAsync(_archive.Store, CancellationToken.None);
+        _archive.Volume.Write(Ino + 1, "neighbor", Data);
+        await _archive.ArchiveAsync();
+
+        // The command has the later record, but the mover writes its tag last.
+        var movers = (await _archive.Volume.FindTagAsync(Ino, CancellationToken.None))!;
+        _archive.Volume.SetTag(Ino, new FileTag());
+        Assert.That(await RunAsync(await MakeArchivingAsync()), Is.EqualTo(FileResult.Done));
+        var commands = (await _archive.Volume.FindTagAsync(Ino, CancellationToken.None))!;
+        Assert.That(commands.Copy, Is.Not.EqualTo(movers.Copy));
+        _archive.Volume.SetTag(Ino, movers);
+        Assert.That(await _archive.VerifyAsync(), Is.EqualTo((0L, 0L)));
+    }
+
+    [TestCase(false, FileOutcome.Done)]
+    [TestCase(true, FileOutcome.Failed)]
+    public async Task Archive_WithAMissingCopy_CopiesAgainIfItCan(bool isOffline, FileOutcome expected)
+    {
+        await _archive.ArchiveAsync();
+        if (isOffline)
+            _ = await _archive.ReleaseAsync();
+        await _archive.Store.DeleteAsync(_archive.KeysIn("contents").Single(), CancellationToken.None);
+        Assert.That((await RunAsync(await MakeArchivingAsync())).Outcome, Is.EqualTo(expected));
+        Assert.That(_archive.KeysIn("contents"), Has.Length.EqualTo(isOffline ? 0 : 1));
+    }
+
+    [Test]
     public async Task Archive_OfAFileThatKeepsChanging_Fails()
     {
         _archive.Volume.Busy = Ino;
@@ -185,6 +215,7 @@ internal sealed class FileOperationTests
         await VolumeLife.FindAsync(_archive.Volume, _archive.Store, CancellationToken.None),
         new ChangeArchiver(
             _archive.Volume, _archive.Store, _archive.Archive, _archive.Contents, _archive.Report, _archive.Time),
+        _archive.Contents,
         Excluded);
 
     private async Task<FileResult> RunAsync(IFileOperation operation, string path = "file")
