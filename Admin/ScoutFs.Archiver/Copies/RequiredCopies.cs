@@ -18,8 +18,11 @@ namespace ScoutFs.Archiver.Copies;
 /// <param name="fsid">The volume's number in the archive.</param>
 internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, ContentsArchive contents, ulong fsid)
 {
-    // The stores that replication has not caught up with.
-    private HashSet<ArchiveStore>? _behind;
+    // Pending parts that are read at most. With a longer backlog the data is usually not there either.
+    private const int MaxPendingRead = 4;
+
+    // The stores that replication has not caught up with, and the files in the parts that it copies next.
+    private Dictionary<ArchiveStore, HashSet<ulong>>? _behind;
 
     /// <summary>Reads copies until enough have the right checksum. Bad ones are repaired, for next time.</summary>
     /// <param name="ino">The file.</param>
@@ -42,7 +45,7 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
         var left = new Queue<ArchiveStore>(check.Stores.All.OrderBy(store =>
             !available.Contains(store) ? 0
             : policy.Copies < available.Count && !IsNamed(store) ? 3
-            : _behind.Contains(store) ? 1
+            : _behind.ContainsKey(store) ? 1
             : 2));
         int good = 0;
         while ((good < policy.Copies || left.Any(IsNamed)) && left.TryDequeue(out var store))
@@ -59,6 +62,10 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
 
         async Task<string?> WhyNotCountAsync(ArchiveStore store)
         {
+            // Data arrives before its records, without which that store alone could not rebuild the file.
+            string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
+            if (_behind.TryGetValue(store, out var pending) && pending.Contains(ino))
+                return waiting;
             var found = await check.InspectAsync(store, copy, isQuick: false, cancellationToken);
             if (found.State == CopyState.Good)
                 return null;
@@ -66,12 +73,12 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
                 return found.Message;
             if (found.State == CopyState.Unavailable)
                 return $"It needs a copy in the store \"{store.Label.Name}\", which is unavailable: {found.Message}";
-            if (_behind.Contains(store) && !await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
-                return $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
+            if (_behind.ContainsKey(store) && !await contents.ForStore(store).IsThereAsync(copy, cancellationToken))
+                return waiting;
 
             // Other stores may have the same damage.
             var findings = new List<CopyFinding> { found };
-            foreach (var other in check.Available.Except(_behind).Where(other => other != store))
+            foreach (var other in check.Available.Except(_behind.Keys).Where(other => other != store))
                 findings.Add(await check.InspectAsync(other, copy, isQuick: false, cancellationToken));
             var (faults, _) = await repair.RepairAsync(check, ino, copy, findings, cancellationToken);
             foreach (var (message, _) in faults)
@@ -81,15 +88,25 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
     }
 
     // The files were described before this, so the parts that name their copies are listed.
-    private async Task<HashSet<ArchiveStore>> FindBehindAsync(CancellationToken cancellationToken)
+    private async Task<Dictionary<ArchiveStore, HashSet<ulong>>> FindBehindAsync(CancellationToken cancellationToken)
     {
-        var behind = new HashSet<ArchiveStore>();
+        var behind = new Dictionary<ArchiveStore, HashSet<ulong>>();
         foreach (var store in check.Available.Skip(1))
         {
             try
             {
-                if ((await CatalogueReplicas.ListPendingAsync(store, fsid, cancellationToken)).Count > 0)
-                    _ = behind.Add(store);
+                var pending = await CatalogueReplicas.ListPendingAsync(store, fsid, cancellationToken);
+                if (pending.Count == 0)
+                    continue;
+                behind[store] = [];
+                string[] next = [.. pending.Where(part => ArchiveKeys.LevelOf(part) == 0).Take(MaxPendingRead)];
+                var records = CatalogueReader.ReadAsync(contents.Store, next, _ => { }, cancellationToken);
+                await foreach (var record in records)
+                    _ = behind[store].Add(record.Ino);
+            }
+            catch (StoreException exception) when (exception.IsMissing)
+            {
+                // A merge has replaced the part.
             }
             catch (Exception exception) when (exception is StoreException or IOException)
             {

@@ -16,11 +16,13 @@ namespace ScoutFs.Archiver.Tests.Copies;
 internal sealed class CopyCheckTests(bool hasContainers)
 {
     [Test]
-    public async Task Release_BeforeReplication_Waits()
+    public async Task Release_BeforeReplication_Waits([Values] bool isDataThere)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers);
         site.Write(13);
-        await site.ArchiveAsync();
+        site.Disks['b'].Accepts = key => isDataThere && !Tombstones.IsPart(key);
+        Assert.That(await site.RunOnceAsync(), Is.False);
+        site.Disks['b'].Accepts = _ => true;
         Assert.That(await site.ReleaseAsync(), Is.EqualTo(3));
         Assert.That(site.Said, Has.Some.Contain("has not reached"));
         _ = await site.RunOnceAsync();

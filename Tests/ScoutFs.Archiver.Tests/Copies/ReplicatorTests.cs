@@ -41,14 +41,12 @@ internal sealed class ReplicatorTests(bool hasContainers)
         {
             restore();
             site.Disks['b'].CallsLeft = calls;
-            using var replicator = new Replicator(
-                site.Volume, SimulatedVolume.Fsid, site.Contents, site.Archive, site.Said.Add, site.Time);
-            var faults = await replicator.SyncAsync(None);
+            bool isDone = await site.ReplicateAsync();
             site.Disks['b'].CallsLeft = int.MaxValue;
             bool hasParts = !site.KeysOf('a').Where(Tombstones.IsPart).Except(site.KeysOf('b')).Any();
-            if (hasParts || faults.Count == 0)
+            if (hasParts || isDone)
                 Assert.That(await site.ListIntactAsync('b'), Is.EqualTo(Four));
-            if (faults.Count == 0)
+            if (isDone)
                 break;
         }
     }

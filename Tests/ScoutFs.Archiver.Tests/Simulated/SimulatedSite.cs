@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Tests.Simulated;
 
@@ -19,6 +20,8 @@ internal sealed class SimulatedSite
     private static readonly CancellationToken None = CancellationToken.None;
 
     private string _archiveId = "";
+    private int _callsUntilWork;
+    private Func<Task>? _work;
 
     public SimulatedVolume Volume { get; } = new() { CommitsByItself = true };
 
@@ -36,7 +39,7 @@ internal sealed class SimulatedSite
 
     public ReleaseSettings Release { get; set; } = new(0, 0, TimeSpan.Zero, 0, false);
 
-    public MoverReport Report => new(Time, Said.Add);
+    public MoverReport Report => new(Time, Say);
 
     /// <summary>The first store, as a new process has it.</summary>
     public ContentsArchive Contents =>
@@ -99,13 +102,26 @@ internal sealed class SimulatedSite
         return !mover.Copies.IsIncomplete;
     }
 
+    /// <summary>Replicates, and returns whether all stores are up to date.</summary>
+    public async Task<bool> ReplicateAsync()
+    {
+        using var replicator = new Replicator(Volume, Fsid, Contents, Archive, Say, Time);
+        return (await replicator.SyncAsync(None)).Count == 0;
+    }
+
     /// <summary>Archives into the first store only.</summary>
     public async Task ArchiveAsync()
     {
         var away = Names.Skip(1).Select(name => (Disk: Disks[name], Disks[name].CallsLeft)).ToList();
         away.ForEach(store => store.Disk.CallsLeft = 0);
-        _ = await RunOnceAsync();
-        away.ForEach(store => store.Disk.CallsLeft = store.CallsLeft);
+        try
+        {
+            _ = await RunOnceAsync();
+        }
+        finally
+        {
+            away.ForEach(store => store.Disk.CallsLeft = store.CallsLeft);
+        }
     }
 
     public Task<int> ReleaseAsync() =>
@@ -132,8 +148,8 @@ internal sealed class SimulatedSite
     public async Task<(long Faults, long Repaired)> VerifyAsync()
     {
         var contents = Contents;
-        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Said.Add, Time);
-        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Said.Add, Time) { Replicator = replicator };
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
+        var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Say, Time) { Replicator = replicator };
         await check.RunAsync((await MoverGroup.ReadAllAsync(contents.Store, Fsid, None)).Positions, None);
         return (check.CountFaults, check.CountRepaired);
     }
@@ -142,7 +158,7 @@ internal sealed class SimulatedSite
     public async Task<ScrubState> ScrubAsync(int inodes = int.MaxValue)
     {
         var contents = Contents;
-        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Said.Add, Time);
+        using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
         var scrubber = new Scrubber(Volume, Fsid, contents, replicator, new(TimeSpan.FromDays(1), 0), Report, Time);
         _ = await scrubber.StepAsync(() => inodes-- > 0, None);
         return await ScrubState.ReadAsync(contents.Store, Fsid, None);
@@ -177,7 +193,28 @@ internal sealed class SimulatedSite
 
     public async Task<CopyRecord> CopyOfAsync(ulong ino) => (await Volume.FindTagAsync(ino, None))!.Copy!;
 
-    private SimulatedStore Open(StoreSettings settings) => Disks[settings.Name[0]];
+    /// <summary>Runs the work of another process before a later call to any store; null: cancels that.</summary>
+    public void Interleave(int calls, Func<Task>? work) => (_callsUntilWork, _work) = (calls, work);
+
+    private void Say(string message)
+    {
+        lock (Said)
+            Said.Add(message);
+    }
+
+    private Interleaved Open(StoreSettings settings) => new(this, Disks[settings.Name[0]]);
+
+    private sealed class Interleaved(SimulatedSite site, SimulatedStore disk) : ForwardingStore
+    {
+        public override string Name => disk.Name;
+
+        protected override async ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken)
+        {
+            if (Interlocked.Decrement(ref site._callsUntilWork) == 0 && site._work is { } work)
+                await work();
+            return disk;
+        }
+    }
 
     private sealed class NoPauses(TimeProvider clock) : TimeProvider
     {
