@@ -23,8 +23,7 @@ internal sealed class CopyCheck
     private readonly ConcurrentDictionary<(ArchiveStore, string), bool> _indexes = new();
 
     // Parallel repairs of one container would each write all of it.
-    private readonly ConcurrentDictionary<(ArchiveStore, string), Lazy<Task<IReadOnlyList<CopyRecord>>>> _repairs =
-        new();
+    private readonly ConcurrentDictionary<(ArchiveStore, string), Task> _repairs = new();
 
     private CopyCheck(
         ContentsArchive contents,
@@ -110,31 +109,28 @@ internal sealed class CopyCheck
     {
         if (Stores.All.Count == 1)
             return new CopyFinding(store, CopyState.Bad);
+        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
             // The repair for another member has most likely repaired this one.
-            var own = new Lazy<Task<IReadOnlyList<CopyRecord>>>(TransferAsync);
-            var repair = copy.IsMember ? _repairs.GetOrAdd((store, copy.Key), own) : own;
-            var lost = await repair.Value;
-            if (repair != own)
+            if (copy.IsMember && _repairs.GetOrAdd((store, copy.Key), own.Task) is var first && first != own.Task)
             {
-                lost = await _contents.ForStore(store).FindFaultAsync(copy, cancellationToken) is null
-                    ? []
-                    : await TransferAsync();
+                await first.WaitAsync(cancellationToken);
+                if (await _contents.ForStore(store).FindFaultAsync(copy, cancellationToken) is null)
+                    return new CopyFinding(store, CopyState.Good);
             }
 
+            var lost = await new CopyTransfer(_contents, readsBack: true).CopyAsync(store, [copy], cancellationToken);
+            await store.FlushAsync(cancellationToken);
             return new CopyFinding(store, lost.Count == 0 ? CopyState.Good : CopyState.Bad);
         }
         catch (Exception exception) when (exception is StoreException or IOException)
         {
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }
-
-        async Task<IReadOnlyList<CopyRecord>> TransferAsync()
+        finally
         {
-            var lost = await new CopyTransfer(_contents, readsBack: true).CopyAsync(store, [copy], cancellationToken);
-            await store.FlushAsync(cancellationToken);
-            return lost;
+            own.SetResult();
         }
     }
 

@@ -22,7 +22,8 @@ internal static class CopyText
         if (stores.Count == 1)
         {
             bool isThere = await contents.IsThereAsync(copy, cancellationToken);
-            return [$"copy     {copy.Key}{(isThere ? "" : " IS MISSING: run verify")}"];
+            string key = (await contents.FindKeysAsync(copy, cancellationToken))[0];
+            return [$"copy     {key}{(isThere ? "" : " IS MISSING: run verify")}"];
         }
 
         string[] states = await Task.WhenAll(stores.Select(async store =>

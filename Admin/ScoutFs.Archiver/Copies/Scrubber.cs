@@ -56,6 +56,7 @@ internal sealed class Scrubber(
         {
             _state = new ScrubState { Started = now, Finished = _state.Finished, NextIno = 1 };
             Count(await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken), "");
+            await _state.WriteAsync(_store, fsid, cancellationToken);
         }
 
         bool isFinished = await WalkAsync(check, isNew, mayContinue, cancellationToken);

@@ -9,7 +9,7 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Copies;
 
-/// <summary>Copies the small objects that a store needs to serve as the archive alone.</summary>
+/// <summary>Copies the small objects that a store needs to be usable without the others.</summary>
 internal static class StoreNotes
 {
     private const string Index = "index/";
