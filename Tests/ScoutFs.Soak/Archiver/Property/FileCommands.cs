@@ -51,7 +51,9 @@ internal sealed class FileCommands(
     {
         var file = Pick(model.Files.Where(policy.Archives)
             .Where(static file => file is { IsRetained: false, IsPinned: false, Links.Count: 1, Contents.Size: > 0 }));
-        Run("archive", file);
+
+        // Its path must be in the catalogue, too, and a directory may have just been renamed.
+        Run("archive", model.Root);
         string path = site.Tree.Full(file.Path);
         string version = site.Probe.Get(file.Ino).Version.ToString();
         var restored = new ModelInode(InodeKind.File) { Contents = file.Contents, Attributes = file.Attributes };
