@@ -72,13 +72,11 @@ internal sealed class Scenario
         {
             _administrator.ArchiveAndRelease();
             Work();
-            if (++CountRounds == MaxRounds || !hasTime())
-                break;
             _chores.Next()();
-            if (CountRounds % RoundsOfVolume == 0 && hasTime())
+            if (++CountRounds % RoundsOfVolume == 0 && CountRounds < MaxRounds && hasTime())
                 LoseVolume(readsOneIn: 4);
         }
-        while (hasTime());
+        while (CountRounds < MaxRounds && hasTime());
 
         LoseVolume(readsOneIn: 1);
     }
