@@ -3,6 +3,7 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
+using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using System.Threading;
 using ScoutFs.Soak.Mounted;
@@ -10,8 +11,8 @@ using ScoutFs.Soak.Mounted;
 namespace ScoutFs.Soak.Archiver.Property;
 
 /// <summary>The installation under test: a mounted volume, its stores and the real programs.</summary>
-/// <remarks>A watchdog kills all of it when a step hangs or the archiver service exits. That ends the blocked call.
-/// </remarks>
+/// <remarks>A watchdog kills all of it when a step hangs, the archiver service exits or the test gets a signal. That
+/// ends the blocked call.</remarks>
 internal sealed class ArchiveSite : IDisposable
 {
     private const string FirstStore = "primary";
@@ -25,6 +26,7 @@ internal sealed class ArchiveSite : IDisposable
     private readonly string _configuration;
     private readonly ConcurrentQueue<LoggedProcess> _started = [];
     private readonly Timer _watchdog;
+    private readonly PosixSignalRegistration[] _signals;
     private volatile SoakVolume? _volume;
     private volatile LoggedProcess? _service;
     private volatile string? _verdict;
@@ -42,6 +44,8 @@ internal sealed class ArchiveSite : IDisposable
         Log = new StepLog(Path.Combine(place, "steps.log"));
         Stores = [new FaultyStore(Path.Combine(place, FirstStore))];
         _watchdog = new Timer(_ => Watch(), null, WatchInterval, WatchInterval);
+        _signals = [.. new[] { PosixSignal.SIGINT, PosixSignal.SIGTERM }.Select(signal =>
+            PosixSignalRegistration.Create(signal, got => (got.Cancel, _verdict) = (true, $"Stopped by {signal}.")))];
     }
 
     public StepLog Log { get; }
@@ -141,6 +145,7 @@ internal sealed class ArchiveSite : IDisposable
     public void Dispose()
     {
         _watchdog.Dispose();
+        Array.ForEach(_signals, static signal => signal.Dispose());
         Disconnect();
         KillAll();
     }
