@@ -164,7 +164,7 @@ internal sealed class Administrator(
         }
 
         string[] arguments = [site.Tree.Full(""), "--from", fsid];
-        for (int kills = options.Has(Features.Kills) ? prng.NextInt32(3) : 0; kills > 0; kills--)
+        for (int kills = options.Has(Features.Kills) ? 1 + prng.NextInt32(2) : 0; kills > 0; kills--)
         {
             var rebuild = site.Archiver("rebuild", arguments);
             rebuild.WaitUntil(() => site.Tree.List(".").Count > 0);
