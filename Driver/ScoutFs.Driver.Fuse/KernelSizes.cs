@@ -23,6 +23,9 @@ internal sealed class KernelSizes(FileSystem fs, FuseNotifier notifier, OwnFiles
     // The kernel may block our stat(2) on a page or a directory that waits for the request that we are handling.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
 
+    // For the same reason, other nodes wait no longer than this for a lock that is kept for such a call.
+    private static readonly TimeSpan LongestLoan = TimeSpan.FromMilliseconds(500);
+
     // Inodes that may be longer than the kernel knows; locked by itself, as is the limit.
     private readonly HashSet<ulong> _doubted = [];
     private int _limit = FewInodes;
@@ -77,19 +80,16 @@ internal sealed class KernelSizes(FileSystem fs, FuseNotifier notifier, OwnFiles
     public async ValueTask CorrectAsync(ulong ino, bool isLocked, ILockBorrower borrower)
     {
         long start = Stopwatch.GetTimestamp();
-        for (bool refreshes = false; Stopwatch.GetElapsedTime(start) < Timeout; refreshes = true)
+        bool isDone = await CompareAsync(ino, isLocked, refreshes: false);
+        while (!isDone && Stopwatch.GetElapsedTime(start) < Timeout)
         {
-            // A loan keeps the lock here for some milliseconds, in which no invalidation can cross the reply.
-            if (refreshes && await fs.BorrowAsync(ino, LockMode.Read, borrower, default) is (_, { } loan))
+            // While the loan keeps the lock here, no invalidation can cross a reply.
+            var (_, loan) = await fs.BorrowAsync(ino, LockMode.Read, borrower, default);
+            var refreshed = RefreshAsync(ino, isLocked);
+            _ = await Task.WhenAny(refreshed, Task.Delay(LongestLoan));
+            if (loan is not null)
                 fs.EndFetch(loan);
-            long doubt = LastDoubtOf(ino);
-            if (await ReadCachedAsync(ino, refreshes) is not { } cached)
-                return;
-            if (!await IsTrueAsync(ino, cached))
-                continue;
-            if (isLocked)
-                MarkVerified(ino, doubt);
-            return;
+            isDone = await refreshed;
         }
     }
 
@@ -127,6 +127,23 @@ internal sealed class KernelSizes(FileSystem fs, FuseNotifier notifier, OwnFiles
         {
             file.Sizing.Leave();
         }
+    }
+
+    // The first GETATTR after a lock handoff raises the size by a notification, so the kernel discards its reply.
+    private async Task<bool> RefreshAsync(ulong ino, bool isLocked) =>
+        await CompareAsync(ino, isLocked, refreshes: true) || await CompareAsync(ino, isLocked, refreshes: true);
+
+    // False: the kernel has a wrong size.
+    private async Task<bool> CompareAsync(ulong ino, bool isLocked, bool refreshes)
+    {
+        long doubt = LastDoubtOf(ino);
+        if (await ReadCachedAsync(ino, refreshes) is not { } cached)
+            return true;
+        if (!await IsTrueAsync(ino, cached))
+            return false;
+        if (isLocked)
+            MarkVerified(ino, doubt);
+        return true;
     }
 
     private long LastDoubtOf(ulong ino)
