@@ -236,7 +236,6 @@ internal sealed class MountedClients
 
     private async ValueTask<FsError> ReclaimOneAsync(ulong rid)
     {
-        _peers.DropLocks(rid);
         var error = await _commit.RunAsync(
             async transaction =>
             {
@@ -248,6 +247,10 @@ internal sealed class MountedClients
             CancellationToken.None);
         if (error != FsError.None)
             return error;
+
+        // Not earlier: the mount's last commit may still have been in progress. The next holder of its locks would
+        // read the roots from before that commit, and then overwrite its items with stale ones.
+        _peers.DropLocks(rid);
         _peers.DropOpenMap(rid);
         _recovery.Finish(rid);
         return FsError.None;

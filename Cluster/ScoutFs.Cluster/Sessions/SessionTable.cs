@@ -158,13 +158,14 @@ public sealed class SessionTable
             Send(rid, WireCommand.SyncLogTrees, default);
     }
 
-    /// <summary>Ends a mount's session: it is fenced, or did not come back in time.</summary>
+    /// <summary>Ends the session of a fenced mount, and refuses to resume it.</summary>
     public void Close(ulong rid)
     {
         LeaderSession? session;
         lock (_latch)
         {
             _sessions.Remove(rid, out session);
+            _reclaimed.Add(rid);
             _notices.Skip(rid);
         }
 

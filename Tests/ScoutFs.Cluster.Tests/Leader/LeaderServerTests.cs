@@ -1,6 +1,8 @@
+using System;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
@@ -131,6 +133,30 @@ internal sealed class LeaderServerTests
         Assert.That(error, Is.EqualTo(FsError.None));
         Assert.That(none.Nr.Value, Is.Zero);
         await world.CheckAsync();
+    }
+
+    [Test]
+    public void Reclaim_WhileTheMountsLastCommitIsBeingWritten_KeepsItsLocksUntilThatIsVisible()
+    {
+        var scheduler = new SimScheduler(new Prng(1));
+        scheduler.Run(async () =>
+        {
+            await using var world = await LeaderWorld.CreateAsync(scheduler: scheduler);
+            var mount = await world.MountAsync(Rid);
+            Assert.That(await mount.OpenAsync(world.Leader), Is.EqualTo(FsError.None));
+            await mount.WriteAsync(world.Leader, 50, 0);
+            long before = world.Counters[Counter.ServerCommitQueue];
+            var commit = mount.CommitAsync(world.Leader);
+            while (world.Counters[Counter.ServerCommitQueue] == before)
+                await Task.Delay(TimeSpan.FromTicks(100), new SimTime(scheduler));
+
+            var reclaim = world.Leader.ReclaimAsync(Rid).AsTask();
+            Assert.That(world.LastLog(Rid).InodeCountDelta.Value, Is.Zero, "the commit is not visible yet");
+            Assert.That(world.Calls, Is.Empty);
+            Assert.That((await commit, await reclaim), Is.EqualTo((FsError.None, FsError.None)));
+            Assert.That(world.LastLog(Rid).InodeCountDelta.Value, Is.Positive);
+            Assert.That(world.Calls, Does.Contain("locks 1111"));
+        });
     }
 
     [Test]
