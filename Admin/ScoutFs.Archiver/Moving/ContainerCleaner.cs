@@ -207,8 +207,11 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
         result.BytesForgotten += candidate.Members.Except(live).Sum(member => (long)member.Bytes);
         if (IsDry)
             return;
-        foreach (string key in stored.Generations.Select(one => ContainerKey.WithGeneration(stored.First, one)))
+
+        // The earliest one last, or a crash could leave readers with an unverified one.
+        foreach (int generation in stored.Generations.Reverse())
         {
+            string key = ContainerKey.WithGeneration(stored.First, generation);
             await store.DeleteAsync(key, cancellationToken);
             await store.DeleteAsync(ContainerKey.IndexOf(key), cancellationToken);
         }

@@ -185,12 +185,15 @@ internal sealed class ContainerTests
     }
 
     [Test]
-    public async Task Clean_InterruptedAtAnyRequest_LosesNothingAndIsCompletedLater()
+    public async Task Clean_InterruptedAtAnyRequest_LosesNothingAndIsCompletedLater([Values] bool hasBadLeftover)
     {
         for (int calls = 0; ; calls++)
         {
             var archive = await MakeReleasedAsync();
             await DeleteAsync(archive, All[..8]);
+            string next = ContainerKey.WithGeneration(archive.KeysIn("contents").Single(), 1);
+            if (hasBadLeftover)
+                await archive.Store.WriteTextAsync(next, "failed its read-back", None);
             archive.Store.CallsLeft = calls;
             try
             {
