@@ -42,6 +42,9 @@ internal sealed class NodeChannel : IDisposable
 
                 // One has a hundred calls, and those that follow a list never end.
                 EnableMultipleHttp2Connections = true,
+
+                // The default of 64 KiB grows only with the round-trip time, of which a local socket has none.
+                InitialHttp2StreamWindowSize = 1 << 20,
                 ConnectCallback = (_, cancellationToken) => ConnectAsync(socketPath, cancellationToken),
             },
             DisposeHttpClient = true,

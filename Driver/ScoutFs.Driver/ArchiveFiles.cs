@@ -101,21 +101,21 @@ public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
     /// (archive §9.16).</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(ulong ino, CancellationToken cancellationToken) =>
-        ClaimAsync(ino, isWrittenBack: false, cancellationToken);
+        ClaimAsync(ino, skipsHold: false, cancellationToken);
 
-    /// <summary>The same; after <see cref="IFileCaches.TryWriteBackAsync"/> without waiting for writers. The version
-    /// may then be one from the middle of a write(2), whose remainder makes another one.</summary>
+    /// <summary>The same, optionally without <see cref="IFileCaches.HoldAsync"/>. The version may then lack changes in
+    /// mappings or the remainder of a write(2), which will make another one.</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(
-        ulong ino, bool isWrittenBack, CancellationToken cancellationToken)
+        ulong ino, bool skipsHold, CancellationToken cancellationToken)
     {
         var (error, inode) = await fs.GetAttributesAsync(ino, cancellationToken);
         if (error != FsError.None || !InodeAccess.IsRegular(inode))
             return (error, inode);
         var claim = default(VersionClaim);
-        if (isWrittenBack)
+        if (skipsHold)
             (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken);
-        for (bool isDone = isWrittenBack; !isDone && error == FsError.None;)
+        for (bool isDone = skipsHold; !isDone && error == FsError.None;)
         {
             isDone = await caches.HoldAsync(
                 ino, async () => (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken));

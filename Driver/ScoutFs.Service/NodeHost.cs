@@ -140,8 +140,13 @@ internal sealed class NodeHost : IAsyncDisposable
                     File.SetUnixFileMode(endPoint.ToString()!, PrivateSocket);
                 return socket;
             });
+
+        // File data passes through here. With the default of 64 KiB, threads would hand it over 16 times as often.
+        const int SendBufferBytes = 1 << 20;
+        builder.Services.Configure<SocketTransportOptions>(options => options.MaxWriteBufferSize = SendBufferBytes);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
         {
+            options.Limits.MaxResponseBufferSize = SendBufferBytes;
             options.AddServerHeader = false;
             if (OperatingSystem.IsWindows())
                 options.ListenNamedPipe(NodePipes.NameOf(boundPath), listen => listen.Protocols = HttpProtocols.Http2);

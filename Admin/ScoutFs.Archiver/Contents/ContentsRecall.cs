@@ -90,7 +90,8 @@ internal sealed class ContentsRecall
             var files = await _volume.DescribeEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
             var online = files.Where(file => file.Inode.OfflineBlocks == 0).Select(file => file.Inode.Ino).ToList();
             online.ForEach(ino => done(new RecallOutcome(ino, 0, null)));
-            var members = files.Where(file => file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) is { IsMember: true })
+            var members = files
+                .Where(file => file.Inode.OfflineBlocks > 0 && OfflineCopy.Of(file) is { IsMember: true })
                 .ToList();
             var others = batch.Except(online).Except(members.Select(file => file.Inode.Ino));
             var jobs = members.GroupBy(file => OfflineCopy.Of(file)!.Key)

@@ -281,10 +281,15 @@ internal sealed class DirectoryStore : IObjectStore
 
     private sealed class Writer : IObjectWriter
     {
+        // A long file is flushed while it is written, so that little is left for the end.
+        private const long FlushEveryBytes = 64 << 20;
+
         private readonly DirectoryStore _store;
         private readonly string _path;
         private readonly string _unfinished;
         private FileStream? _file;
+        private Task _flushing = Task.CompletedTask;
+        private long _unflushedBytes;
 
         public Writer(DirectoryStore store, string path)
         {
@@ -297,7 +302,16 @@ internal sealed class DirectoryStore : IObjectStore
         {
             try
             {
-                await Open().WriteAsync(bytes, cancellationToken);
+                var file = Open();
+                await file.WriteAsync(bytes, cancellationToken);
+                _unflushedBytes += bytes.Length;
+                if (_unflushedBytes < FlushEveryBytes || !_flushing.IsCompleted)
+                    return;
+
+                // A failure is reported only once, so none may be dropped.
+                await _flushing;
+                var handle = file.SafeFileHandle;
+                (_flushing, _unflushedBytes) = (Task.Run(() => DurableFiles.Flush(handle), CancellationToken.None), 0);
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
@@ -310,6 +324,7 @@ internal sealed class DirectoryStore : IObjectStore
             try
             {
                 var file = Open();
+                await _flushing;
                 await file.FlushAsync(cancellationToken);
                 await Task.Run(() => DurableFiles.Flush(file.SafeFileHandle), cancellationToken);
                 await file.DisposeAsync();
@@ -331,6 +346,7 @@ internal sealed class DirectoryStore : IObjectStore
         {
             if (_file is null)
                 return;
+            await _flushing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _file.DisposeAsync();
             _file = null;
             try

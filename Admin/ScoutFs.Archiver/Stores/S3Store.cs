@@ -336,11 +336,16 @@ internal sealed class S3Store : IObjectStore
 
     private sealed class Writer : IObjectWriter
     {
+        // Parts of the least size that are uploaded while the next one is filled.
+        private const int MaxSending = 3;
+
         private readonly S3Store _store;
         private readonly string _key;
         private readonly int _partBytes;
-        private readonly MemoryStream _part = new();
+        private readonly CancellationTokenSource _ending = new();
+        private readonly Queue<(Task<PartETag> Upload, MemoryStream Part)> _sending = new();
         private readonly List<PartETag> _sent = [];
+        private MemoryStream _part = new();
         private string? _uploadId;
 
         public Writer(S3Store store, string key, int partBytes)
@@ -356,7 +361,14 @@ internal sealed class S3Store : IObjectStore
             {
                 // A full part goes when more follows: a short object is sent in one call.
                 if (_part.Length == _partBytes)
-                    await SendPartAsync(cancellationToken);
+                {
+                    await BeginPartAsync(cancellationToken);
+
+                    // The first part goes alone: some services date an upload only by its parts.
+                    bool hasRoom = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * LeastPartBytes;
+                    _part = hasRoom ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
+                }
+
                 int count = Math.Min(bytes.Length, _partBytes - (int)_part.Length);
                 _part.Write(bytes.Span[..count]);
                 bytes = bytes[count..];
@@ -377,14 +389,16 @@ internal sealed class S3Store : IObjectStore
                     InputStream = _part,
                     AutoCloseStream = false,
                     ContentType = "application/octet-stream",
-                    MD5Digest = DigestOfPart(),
+                    MD5Digest = DigestOf(_part),
                     UseChunkEncoding = false,
                 };
                 _ = await _store.UploadAsync(_key, end => _store._client.PutObjectAsync(whole, end), cancellationToken);
                 return;
             }
 
-            await SendPartAsync(cancellationToken);
+            await BeginPartAsync(cancellationToken);
+            while (_sending.Count > 0)
+                _ = await EndPartAsync(cancellationToken);
             var request = new CompleteMultipartUploadRequest
             {
                 BucketName = bucket,
@@ -403,6 +417,10 @@ internal sealed class S3Store : IObjectStore
 
         public async ValueTask DisposeAsync()
         {
+            await _ending.CancelAsync();
+            Task uploads = Task.WhenAll(_sending.Select(sending => sending.Upload));
+            await uploads.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _ending.Dispose();
             await _part.DisposeAsync();
             if (_uploadId is null)
                 return;
@@ -417,7 +435,11 @@ internal sealed class S3Store : IObjectStore
             }
         }
 
-        private async Task SendPartAsync(CancellationToken cancellationToken)
+        [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
+        private static string DigestOf(MemoryStream part) =>
+            Convert.ToBase64String(MD5.HashData(part.GetBuffer().AsSpan(0, (int)part.Length)));
+
+        private async Task BeginPartAsync(CancellationToken cancellationToken)
         {
             string bucket = _store._place.Bucket;
             string key = _store._place.Prefix + _key;
@@ -429,27 +451,36 @@ internal sealed class S3Store : IObjectStore
                 _uploadId = begun.UploadId;
             }
 
-            _part.Position = 0;
-            int number = _sent.Count + 1;
-            var request = new UploadPartRequest
+            var (part, number) = (_part, _sent.Count + _sending.Count + 1);
+            _sending.Enqueue((Task.Run(SendAsync, CancellationToken.None), part));
+
+            async Task<PartETag> SendAsync()
             {
-                BucketName = bucket,
-                Key = key,
-                UploadId = _uploadId,
-                PartNumber = number,
-                PartSize = _part.Length,
-                InputStream = _part,
-                MD5Digest = DigestOfPart(),
-                UseChunkEncoding = false,
-            };
-            var answer = await _store.UploadAsync(
-                _key, end => _store._client.UploadPartAsync(request, end), cancellationToken);
-            _sent.Add(new PartETag(number, answer.ETag));
-            _part.SetLength(0);
+                part.Position = 0;
+                var request = new UploadPartRequest
+                {
+                    BucketName = bucket,
+                    Key = key,
+                    UploadId = _uploadId,
+                    PartNumber = number,
+                    PartSize = part.Length,
+                    InputStream = part,
+                    MD5Digest = DigestOf(part),
+                    UseChunkEncoding = false,
+                };
+                var answer = await _store.UploadAsync(
+                    _key, end => _store._client.UploadPartAsync(request, end), _ending.Token);
+                return new PartETag(number, answer.ETag);
+            }
         }
 
-        [SuppressMessage("Security", "CA5351", Justification = "Buckets with Object Lock require Content-MD5.")]
-        private string DigestOfPart() =>
-            Convert.ToBase64String(MD5.HashData(_part.GetBuffer().AsSpan(0, (int)_part.Length)));
+        // Waits for the oldest upload, and returns its buffer.
+        private async Task<MemoryStream> EndPartAsync(CancellationToken cancellationToken)
+        {
+            _sent.Add(await _sending.Peek().Upload.WaitAsync(cancellationToken));
+            var part = _sending.Dequeue().Part;
+            part.SetLength(0);
+            return part;
+        }
     }
 }

@@ -360,14 +360,19 @@ internal sealed class MountedVolume : IArchiveVolume
     public Task ReadAsync(
         ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        return RunAsync(ReadAllAsync());
+        // The node reads from the device and sends in turn, so several calls keep both busy.
+        const int CallBytes = 8 << 20;
+        return Task.WhenAll(Enumerable.Range(0, (buffer.Length + CallBytes - 1) / CallBytes)
+            .Select(call => call * CallBytes)
+            .Select(start => RunAsync(ReadAllAsync(
+                (long)offset + start, buffer[start..Math.Min(buffer.Length, start + CallBytes)]))));
 
-        async Task<bool> ReadAllAsync()
+        async Task<bool> ReadAllAsync(long start, Memory<byte> part)
         {
             await using var contents = version is { } wanted
-                ? _volume.OpenContents(new FileVersion(ino, wanted), (long)offset, buffer.Length)
-                : _volume.OpenChangingContents(ino, (long)offset, buffer.Length);
-            await contents.ReadExactlyAsync(buffer, cancellationToken);
+                ? _volume.OpenContents(new FileVersion(ino, wanted), start, part.Length)
+                : _volume.OpenChangingContents(ino, start, part.Length);
+            await contents.ReadExactlyAsync(part, cancellationToken);
 
             // They are good when the end has come.
             return await contents.ReadAsync(new byte[1], cancellationToken) == 0;

@@ -17,6 +17,11 @@ internal sealed partial class ArchiveService
 {
     private const int ContentsPieceBytes = 1 << 20;
 
+    // A .NET client allocates each message, and from 85,000 bytes on that is on the large object heap.
+    private const int MessageBytes = 1 << 16;
+
+    private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
+
     /// <inheritdoc/>
     public override Task ReadContents(
         ReadRequest request, IServerStreamWriter<ContentsPiece> responseStream, ServerCallContext context) =>
@@ -41,13 +46,20 @@ internal sealed partial class ArchiveService
                     break;
 
                 // The buffer is free again when the piece is written.
-                var piece = new ContentsPiece { Contents = UnsafeByteOperations.UnsafeWrap(buffer[..read]) };
-                await responseStream.WriteAsync(piece, volume.Cancelled);
+                for (int sent = 0; sent < read; sent += MessageBytes)
+                {
+                    var bytes = buffer[sent..Math.Min(read, sent + MessageBytes)];
+                    responseStream.WriteOptions = sent + MessageBytes < read ? Buffered : null;
+                    await responseStream.WriteAsync(
+                        new ContentsPiece { Contents = UnsafeByteOperations.UnsafeWrap(bytes) }, volume.Cancelled);
+                }
+
                 at += (ulong)read;
             }
 
-            // What was read while somebody wrote may be of neither version.
-            var after = await volume.Files.ClaimAsync(request.Ino, volume.Cancelled);
+            // What was read while somebody wrote may be of neither version. Looking for changes in mappings takes time
+            // in proportion to the whole file, so it is left to the read that reaches the end.
+            var after = await volume.Files.ClaimAsync(request.Ino, skipsHold: end < size, volume.Cancelled);
             return RequireVersion(after.Error, after.Item, request);
         }));
 
