@@ -114,15 +114,26 @@ internal static class InitCommand
         string? owner = volume is null ? null : await ArchiveAccess.FindOwnerAsync(volume, cancellationToken);
         if (owner is not null && !takesOver)
             throw new NodeException(ArchiveAccess.DescribeOwner(owner, settings.Store.Location));
-        foreach (var (location, isNew) in await setup.ApplyAsync(cancellationToken))
+        var stores = await setup.ApplyAsync(cancellationToken);
+        foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");
-        if (owner is not null)
+
+        // A new archive claims its volume now, so that a second one is refused before it is created.
+        if (volume is not null && (owner is not null || stores.All(store => store.IsNew)))
         {
-            using var first = settings.Store.Open();
-            await ArchiveAccess.TakeOverAsync(volume!, first, cancellationToken);
-            Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
+            try
+            {
+                using var first = settings.Store.Open();
+                await ArchiveAccess.TakeOverAsync(volume, first, cancellationToken);
+            }
+            catch (VolumeCallException) when (owner is null)
+            {
+                // This user or mount cannot write to the volume. The first "run" claims it.
+            }
         }
 
+        if (owner is not null)
+            Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
         foreach (string fault in setup.Unavailable)
             await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
         Console.WriteLine($"The configuration is {file}. \"scoutfs-archiver run\" archives.");

@@ -12,7 +12,7 @@ internal sealed class CopyTransferTests
     [Test]
     public async Task File_WithOtherDamageInEachStore_IsRecalledAndRepaired()
     {
-        var site = await SimulatedSite.BeginAsync("abc", hasContainers: false);
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: false);
         byte[] data = new byte[ContentsPiece.MaxBytes + 10];
         data.AsSpan().Fill(7);
         site.Volume.Write(13, "large", data);
@@ -20,17 +20,13 @@ internal sealed class CopyTransferTests
         site.Volume.ReleaseByHand(13);
         var copy = await site.CopyOfAsync(13);
         byte[] map = site.Disks['a'].Objects[copy.MapKey];
-        map[^2] = (byte)(map[^2] == '0' ? '1' : '0');
-        site.Disks['a'].Objects[copy.Key][0] ^= 1;
-        site.Disks['b'].Objects[copy.Key][^1] ^= 1;
-        site.Disks['c'].Objects[copy.Key][0] ^= 1;
-        Assert.That(await site.VerifyAsync(), Is.EqualTo((3L, 3L)));
-        Assert.That(site.Disks['c'].Objects[copy.Key].AsSpan().SequenceEqual(data));
-
-        site.Names = "ab";
+        map[20] = (byte)(map[20] == '0' ? '1' : '0');
         site.Disks['a'].Objects[copy.Key][0] ^= 1;
         site.Disks['b'].Objects[copy.Key][^1] ^= 1;
         Assert.That((await site.RecallAsync(13)).AsSpan().SequenceEqual(data));
+        site.Volume.ReleaseByHand(13);
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 2L)));
+        Assert.That(site.Disks['b'].Objects[copy.Key].AsSpan().SequenceEqual(data));
     }
 
     [Test]

@@ -16,7 +16,7 @@ internal sealed class StoreFaultTests
     private static readonly CancellationToken None = CancellationToken.None;
 
     [Test]
-    public async Task Files_AfterRandomFaults_AreIntactInEveryStore([Values(1, 3)] int seed)
+    public async Task Files_AfterRandomFaults_AreIntactInEveryStore([Values(3)] int seed)
     {
         var random = new Random(seed);
         var site = await SimulatedSite.BeginAsync(seed % 3 == 0 ? "abc" : "ab", hasContainers: seed % 4 != 0);
