@@ -57,7 +57,7 @@ internal sealed partial class ArchiveService
                 at += (ulong)read;
             }
 
-            // What was read while somebody wrote may be of neither version. Looking for changes in mappings takes time
+            // Data that was read during a write may be of neither version. Looking for changes in mappings takes time
             // in proportion to the whole file, so it is left to the read that reaches the end.
             var after = await volume.Files.ClaimAsync(request.Ino, skipsHold: end < size, volume.Cancelled);
             return RequireVersion(after.Error, after.Item, request);
