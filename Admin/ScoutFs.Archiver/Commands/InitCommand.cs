@@ -150,6 +150,7 @@ internal static class InitCommand
         }
         catch (VolumeCallException) when (!isNeeded)
         {
+            PlaceChecks.RequireMountPoint(mountPoint);
             return null;
         }
     }

@@ -13,6 +13,16 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary>Refuses places for an archive or a rebuild that would cost data.</summary>
 internal static class PlaceChecks
 {
+    /// <summary>Refuses a mount point that does not exist. The volume need not be mounted there yet.</summary>
+    public static void RequireMountPoint(string volume)
+    {
+        if (!Directory.Exists(volume))
+        {
+            throw new NodeException(
+                $"There is no directory {volume}. Mount the volume there, or correct its path.", ExitCodes.Usage);
+        }
+    }
+
     /// <summary>Refuses a store directory on the archived volume, through any of its mounts.</summary>
     public static async Task RequireOffVolumeAsync(string store, string volume, CancellationToken cancellationToken)
     {

@@ -5,6 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Tests.Commands;
 
@@ -42,4 +43,9 @@ internal sealed class PlaceChecksTests
         Task RequireAsync() =>
             PlaceChecks.RequireRebuildTargetAsync(volume.FullName, store, 1, 2, CancellationToken.None);
     }
+
+    [Test]
+    public void MountPoint_ThatDoesNotExist_IsRefused() => Assert.That(
+        () => PlaceChecks.RequireMountPoint(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())),
+        Throws.TypeOf<NodeException>().With.Message.Contain("no directory"));
 }

@@ -205,7 +205,7 @@ internal sealed class ReplicatorTests(bool hasContainers)
 
     [Test]
     [CancelAfter(300_000)]
-    public async Task RunningArchiver_ReplicatesInTheBackground(CancellationToken cancellationToken)
+    public async Task Archiver_WhileRunning_ReplicatesInTheBackground(CancellationToken cancellationToken)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers);
         site.Write(13);
