@@ -153,7 +153,7 @@ internal sealed class ArchiveSoak
 
     private void Prepare()
     {
-        _volume?.Create(_other is null ? [] : ["0,127.0.0.1,5000", "1,127.0.0.1,5001"]);
+        _volume?.Create(_other is null ? [] : ["0,127.0.0.1,5100", "1,127.0.0.1,5101"]);
         Mount();
         _ = Directory.CreateDirectory(_files);
         foreach (var file in _board.Files)
