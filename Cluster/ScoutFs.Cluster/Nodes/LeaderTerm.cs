@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Numerics;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
@@ -97,6 +98,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         _host.Track(_parts.Admission.CheckForLinuxAsync(_host.Stopping).AsTask());
         _host.Track(AwaitMountsAsync(leader));
         _host.Track(WatchMountsAsync(leader));
+        if (BitOperations.PopCount(_parts.Slots) == 2)
+            _host.Track(WatchRivalAsync());
         return "";
     }
 
@@ -239,6 +242,24 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 if (_parts.Fencing.IsDead(rid) || _parts.Time.GetElapsedTime(absent[rid]) >= _parts.Timing.Reconnect)
                     StartRemoval(rid, FenceReason.LostConnection);
             }
+        }
+    }
+
+    // With two slots the other node can elect itself unheard, and crash before it fences this leader or gives up. Mounts
+    // would follow its record for ever, and only a later term supersedes that.
+    private async Task WatchRivalAsync()
+    {
+        using var records = _parts.OpenRecords();
+        QuorumLeader? seen = null;
+        while (await DelayAsync(_parts.Timing.StepDown + _parts.Timing.LeaderFence))
+        {
+            var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
+            if (error != FsError.None)
+                continue;
+            QuorumLeader? rival = snapshot.TryFindLeader(out var leader) && leader.Rid != _parts.Rid ? leader : null;
+            if (rival is not null && rival == seen)
+                End($"the quorum blocks name mount {leader.Rid:x16} as the leader of term {leader.Term}");
+            seen = rival;
         }
     }
 

@@ -53,6 +53,14 @@ public sealed class ClusterMachineTests
     }
 
     [Test]
+    public void Leader_WhoseRivalCrashedRightAfterItsElection_IsReplaced()
+    {
+        var options = new ClusterOptions { HasFaults = true, CountOperations = 10, CountRounds = 1 };
+
+        Assert.That(new ClusterMachine(options).Run(2453).Failure, Is.Null);
+    }
+
+    [Test]
     public void MixedClusters_ThatFailedOnce_AnswerAsTheModel(
         [Values(121, 1669, 2817, 4321, 4627, 4833, 4864)] int seed)
     {
