@@ -40,10 +40,14 @@ internal static class CatalogueReader
                 await AdvanceAsync(open[^1]);
             }
 
+            // Records of one place differ if two archivers have each put the file into a container.
             var last = default((ulong, ulong, long, ulong));
+            var keys = new HashSet<string?>();
             while (next.TryDequeue(out var source, out var place))
             {
                 if (place != last)
+                    keys.Clear();
+                if (keys.Add(source.Current.Copy?.Key))
                     yield return source.Current;
                 last = place;
                 await AdvanceAsync(source);

@@ -9,48 +9,38 @@ namespace ScoutFs.Archiver.Catalogue;
 /// one after the other, and the object <see cref="MapKey"/> says where in the file they belong. From format 2 on
 /// a small file may be a member of a tar container, at <see cref="Offset"/>.
 /// </remarks>
+[JsonConverter(typeof(CopyJson.Converter))]
 internal sealed record CopyRecord
 {
     /// <summary>Name of the object.</summary>
-    [JsonPropertyName("key")]
     public required string Key { get; init; }
 
     /// <summary>data_version of the file that the copy is of.</summary>
-    [JsonPropertyName("version")]
     public required ulong Version { get; init; }
 
     /// <summary>Length of the file.</summary>
-    [JsonPropertyName("size")]
     public required ulong Size { get; init; }
 
     /// <summary>Length of the object.</summary>
-    /// <remarks>0 for a file that is all hole. Always written, since older programs require it; they omit it.</remarks>
-    [JsonPropertyName("bytes")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
+    /// <remarks>0 for a file that is all hole.</remarks>
     public ulong Bytes { get; init; }
 
     /// <summary>SHA-256 of the object, hexadecimal: what sha256sum prints.</summary>
-    [JsonPropertyName("sha256")]
     public required string Sha256 { get; init; }
 
     /// <summary>There is a map.</summary>
-    [JsonPropertyName("mapped")]
     public bool IsMapped { get; init; }
 
     /// <summary>Where the data begins in its container; 0: the object is not a container.</summary>
     /// <remarks>Of a member, <see cref="Bytes"/> and <see cref="Sha256"/> describe its data only.</remarks>
-    [JsonPropertyName("offset")]
     public ulong Offset { get; init; }
 
     /// <summary>It shares its object with other files, so only cleaning of containers may delete that.</summary>
-    [JsonIgnore]
     public bool IsMember => Offset != 0;
 
     /// <summary>Name of the map.</summary>
-    [JsonIgnore]
     public string MapKey => Key + ".map";
 
     /// <summary>The objects that were written for it: data and map, or container and index.</summary>
-    [JsonIgnore]
     public IReadOnlyList<string> Keys => IsMember ? [Key, ContainerKey.IndexOf(Key)] : IsMapped ? [Key, MapKey] : [Key];
 }

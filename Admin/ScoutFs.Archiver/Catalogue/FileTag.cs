@@ -25,8 +25,13 @@ internal sealed record FileTag
 
     /// <summary>The file was restored from another inode's copy, which <c>clean</c> may delete. It needs its
     /// own.</summary>
-    [JsonPropertyName("borrowed")]
+    [JsonIgnore]
     public bool IsBorrowed { get; init; }
+
+    /// <summary>Only in the stored form: the <see cref="Copy"/> that is borrowed. Under "copy" an older archiver would
+    /// take it for the file's own.</summary>
+    [JsonPropertyName("borrowed")]
+    public CopyRecord? Borrowed { get; init; }
 
     /// <summary>The file's data_seq when the copy was current; 0: unknown.</summary>
     [JsonPropertyName("data_seq")]
@@ -47,6 +52,8 @@ internal sealed record FileTag
         try
         {
             var tag = JsonSerializer.Deserialize(value, CatalogueJson.Default.FileTag);
+            if (tag?.Borrowed is { } borrowed)
+                tag = tag with { Copy = borrowed, IsBorrowed = true, Borrowed = null };
             return tag?.Copy is null || ArchiveKeys.IsOfContents(tag.Copy.Key) ? tag : null;
         }
         catch (JsonException)
@@ -56,5 +63,6 @@ internal sealed record FileTag
     }
 
     /// <summary>The value of the attribute.</summary>
-    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(this, CatalogueJson.Default.FileTag);
+    public byte[] ToBytes() => JsonSerializer.SerializeToUtf8Bytes(
+        IsBorrowed ? this with { Copy = null, Borrowed = Copy } : this, CatalogueJson.Default.FileTag);
 }

@@ -18,8 +18,9 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
     /// 1970.</param>
     public static InodeHistory Of(IReadOnlyList<InodeRecord> records, long since)
     {
-        // A state was the current one until the next came.
-        var kept = records.Where((_, i) => i + 1 == records.Count || records[i + 1].Time >= since).ToList();
+        // A state was the current one until the next came. If two archivers have copied the last state, the file's tag
+        // may name either copy.
+        var kept = records.Where((record, i) => record.Seq == records[^1].Seq || records[i + 1].Time >= since).ToList();
         if (kept is [{ IsGone: true } gone] && gone.Time < since - RememberedSeconds)
             kept.Clear();
         var keys = kept.Select(record => record.Copy?.Key).ToHashSet();

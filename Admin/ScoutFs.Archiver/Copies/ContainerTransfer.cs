@@ -124,7 +124,18 @@ internal sealed class ContainerTransfer(ArchiveStore target, string container, b
         if (intact.Count == 0)
             return intact;
         var (image, placed) = ContainerImage.Build(files);
-        await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken);
+        bool isNew = await target.FindLengthAsync(key, cancellationToken) is null;
+        try
+        {
+            await new ContainerStore(target).WriteAsync(key, image, placed, readsBack, cancellationToken);
+        }
+        catch (StoreException) when (isNew)
+        {
+            // The next pass would accept it by its length, although its read-back failed.
+            await ((IObjectStore)target).DiscardAsync(key, cancellationToken);
+            throw;
+        }
+
         return intact;
     }
 

@@ -194,8 +194,8 @@ internal sealed class ArchiveCheck
         var copy = inode.OfflineBlocks > 0 ? OfflineCopy.Of(file)
             : plan.Step == FileStep.Record && inode.IsFile && inode.Size > 0 ? tag?.Copy
             : null;
-        if (last?.Copy is { } other && other.Key != copy?.Key)
-            _ = await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken);
+        bool hasOther = last?.Copy is { } other && other.Key != copy?.Key
+            && !(await CheckCopyAsync(inode.Ino, other, isRecorded: true, cancellationToken)).IsLost;
         if (inode.OfflineBlocks > 0 && copy is null)
             await ReportAsync(inode.Ino, "It is offline, and this archive does not have its data.", cancellationToken);
 
@@ -203,8 +203,13 @@ internal sealed class ArchiveCheck
         bool isDue = isDone
             || (inode.IsFile ? tag?.Record == InodeRecords.DigestOf(_fsid, record) : inode.MetaSeq <= RecordedSeq);
         bool isRecorded = last?.Copy == copy;
+        bool isLost = false;
         if (copy is not null)
-            record = record with { Copy = await CheckCopyAsync(inode.Ino, copy, isRecorded, cancellationToken) };
+        {
+            (var current, isLost) = await CheckCopyAsync(inode.Ino, copy, isRecorded, cancellationToken);
+            record = record with { Copy = current };
+        }
+
         if (plan.Step == FileStep.Copy && isDone)
         {
             _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);
@@ -219,6 +224,14 @@ internal sealed class ArchiveCheck
         // has recorded a later change since the catalogue was listed.
         bool isTwin = last?.Copy is { } twin && (twin.Version, twin.Sha256) == (copy?.Version, copy?.Sha256)
             && InodeRecords.DigestOf(_fsid, last) == InodeRecords.DigestOf(_fsid, record with { Copy = twin });
+        if (isTwin && isLost && hasOther)
+        {
+            var intact = tag! with { Copy = last!.Copy, Record = "" };
+            _ = await _volume.SetTagsAsync([new TagChange(inode.Ino, intact, null, null)], cancellationToken);
+            _say($"{await _volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
+            return null;
+        }
+
         if (!isTwin && inode.MetaSeq <= _committedSeq)
         {
             _ = Interlocked.Increment(ref _countRepaired);
@@ -234,7 +247,7 @@ internal sealed class ArchiveCheck
     }
 
     // Returns the copy that the file has afterwards. One that the catalogue lacks has not been replicated.
-    private async Task<CopyRecord> CheckCopyAsync(
+    private async Task<(CopyRecord Copy, bool IsLost)> CheckCopyAsync(
         ulong ino, CopyRecord copy, bool isRecorded, CancellationToken cancellationToken)
     {
         var findings = isRecorded && Replicator is not null
@@ -245,7 +258,7 @@ internal sealed class ArchiveCheck
         var (faults, current) = await _repair.RepairAsync(_copies, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
             Report($"{await _volume.NameAsync(ino, cancellationToken)}: {message}", isRepaired);
-        return current;
+        return (current, faults.Any(fault => !fault.IsRepaired));
     }
 
     private async Task<IReadOnlyDictionary<ArchiveStore, string>> SyncAsync(CancellationToken cancellationToken) =>

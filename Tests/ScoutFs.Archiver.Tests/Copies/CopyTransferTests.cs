@@ -1,6 +1,8 @@
 using System;
+using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -27,6 +29,45 @@ internal sealed class CopyTransferTests
         site.Volume.ReleaseByHand(13);
         Assert.That(await site.VerifyAsync(), Is.EqualTo((2L, 2L)));
         Assert.That(site.Disks['b'].Objects[copy.Key].AsSpan().SequenceEqual(data));
+    }
+
+    [Test]
+    public async Task Container_CorruptedOnItsWayToAStore_IsReplicatedAgain()
+    {
+        var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
+        site.Write(13);
+        site.Write(14);
+        await site.ArchiveAsync();
+        var (disk, copy) = (site.Disks['b'], await site.CopyOfAsync(13));
+        disk.Opening = key =>
+        {
+            if (key == copy.Key && disk.Objects.TryGetValue(key, out byte[]? bytes))
+                bytes[copy.Offset] = 0;
+        };
+        Assert.That(await site.ReplicateAsync(), Is.False);
+        disk.Opening = _ => { };
+        Assert.That(await site.ReplicateAsync(), Is.True);
+        Assert.That(await site.ListIntactAsync('b'), Does.Contain(13UL));
+    }
+
+    [Test]
+    public async Task Verify_WhenTheTagNamesALostTwinOfTheRecordedCopy_UsesTheRecordedOne()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        var tag = (await site.Volume.FindTagAsync(10, default))!;
+        site.Volume.ReleaseByHand(10);
+        site.Volume.SetTag(10, tag with { Copy = tag.Copy! with { Key = tag.Copy.Key + "0" } });
+        _ = await site.RunOnceAsync();
+        var parts = await CatalogueReader.ListAsync(site.Disks['a'], SimulatedVolume.Fsid, default);
+        var last = await CatalogueReader.ReadAsync(site.Disks['a'], parts, default).LastAsync(one => one.Ino == 10);
+        await CatalogueWriter.WriteAsync(
+            site.Disks['a'],
+            ArchiveKeys.NewSegment(SimulatedVolume.Fsid, 0, site.Time.GetUtcNow()),
+            [last with { Time = last.Time + 1, Copy = tag.Copy }],
+            default);
+
+        _ = await site.VerifyAsync();
+        Assert.That(await site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
     }
 
     [Test]
