@@ -245,8 +245,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    // With two slots the other node can elect itself unheard, and crash before it fences this leader or gives up. Mounts
-    // would follow its record for ever, and only a later term supersedes that.
+    // With two slots the other node can elect itself unheard, and crash before it fences this leader or gives up.
+    // Mounts would follow its record forever, and only a later term supersedes that.
     private async Task WatchRivalAsync()
     {
         using var records = _parts.OpenRecords();
