@@ -112,8 +112,8 @@ internal sealed unsafe partial class RandomCalls
         const uint noReplace = 1, exchange = 2;
         bool isDirectory = !OneIn(3);
         var (from, to, flags) = (PickPlace(isDirectory), PickPlace(isDirectory), Pick(0U, 0U, noReplace, exchange));
-        _ = Run($"rename({from}, {to}, {flags})", side =>
-            Reply.Of(Libc.RenameAt2(from.In(side), from.Path, to.In(side), to.Path, flags)));
+        _ = Run($"rename({from}, {to}, {flags})", side => AllowForRemoved(
+            to, Errno.EINVAL, Reply.Of(Libc.RenameAt2(from.In(side), from.Path, to.In(side), to.Path, flags))));
     }
 
     private void Link()
@@ -126,8 +126,19 @@ internal sealed unsafe partial class RandomCalls
         }
 
         var (from, to) = (PickPlace(isDirectory: false), PickPlace(isDirectory: false));
-        _ = Run($"link({from}, {to})", side =>
-            Reply.Of(Libc.LinkAt(from.In(side), from.Path, to.In(side), to.Path, 0)));
+        _ = Run($"link({from}, {to})", side => AllowForRemoved(
+            to, Errno.EPERM, Reply.Of(Libc.LinkAt(from.In(side), from.Path, to.In(side), to.Path, 0))));
+    }
+
+    // POSIX allows either of two errors that both apply. The kernel does not know that another node has removed the
+    // target's directory, and so finds the other one first, without a request.
+    private Reply AllowForRemoved(Place target, Errno other, Reply reply) =>
+        reply.Error == other && IsRemoved(target.Directory) ? reply with { Error = Errno.ENOENT } : reply;
+
+    private bool IsRemoved(int directory)
+    {
+        _ = Status.Get(Expected.Directories[directory], "", out var status);
+        return status.Links == 0;
     }
 
     private void LinkOpenFile(int file)
@@ -178,8 +189,7 @@ internal sealed unsafe partial class RandomCalls
     private void Locate()
     {
         int directory = PickDirectory();
-        _ = Status.Get(Expected.Directories[directory], "", out var status);
-        if (status.Links > 0)
+        if (!IsRemoved(directory))
             _ = Run($"getcwd(dir{directory})", side => side.Locate(directory));
     }
 
