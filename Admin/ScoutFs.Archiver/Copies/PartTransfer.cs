@@ -62,6 +62,7 @@ internal sealed class PartTransfer(
         {
             var (source, hash) = await CatalogueReplicas.FindIntactAsync(holders, part, cancellationToken);
             var failures = new ConcurrentQueue<Exception>();
+            var lost = new ConcurrentQueue<(ulong Ino, CopyRecord Copy)>();
             var options = new ParallelOptions
             {
                 MaxDegreeOfParallelism = settings.CountParallel,
@@ -74,7 +75,8 @@ internal sealed class PartTransfer(
             {
                 try
                 {
-                    await CopyDataAsync(source, target, part, files, cancellation);
+                    foreach (var file in await CopyDataAsync(target, files, cancellation))
+                        lost.Enqueue(file);
                 }
                 catch (StoreException exception) when (exception.IsCold || failures.Count < MaxFailures)
                 {
@@ -83,6 +85,10 @@ internal sealed class PartTransfer(
                         failures.Enqueue(exception);
                 }
             });
+
+            // Cleaning deletes a part before the data that only that part names.
+            if (!lost.IsEmpty && await source.FindLengthAsync(part, cancellationToken) is not null)
+                await RepairAsync(source, target, part, [.. lost], cancellationToken);
             await target.FlushAsync(cancellationToken);
             if (failures.TryPeek(out var failure))
                 throw new StoreException(failure.Message, inner: failure);
@@ -135,25 +141,39 @@ internal sealed class PartTransfer(
         }
     }
 
-    private async Task CopyDataAsync(
-        ArchiveStore source,
-        ArchiveStore target,
-        string part,
-        List<(ulong Ino, CopyRecord Copy)> files,
-        CancellationToken cancellationToken)
+    // Returns the copies that no store has intact.
+    private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> CopyDataAsync(
+        ArchiveStore target, List<(ulong Ino, CopyRecord Copy)> files, CancellationToken cancellationToken)
     {
         CopyRecord[] copies = [.. files.Select(file => file.Copy)];
         if (await _transfer.HasAsync(target, copies, cancellationToken))
-            return;
+            return [];
         var lost = (await _transfer.CopyAsync(target, copies, cancellationToken)).ToHashSet();
         if (lost.Count < copies.Length)
             _ = Interlocked.Increment(ref _objectCount);
+        return files.Where(file => lost.Contains(file.Copy));
+    }
 
-        // Cleaning deletes a part before the data that only that part names.
-        if (lost.Count == 0 || await source.FindLengthAsync(part, cancellationToken) is null)
-            return;
-        bool isOwn = ArchiveKeys.FsidOf(part) == ownFsid;
-        foreach (var (ino, copy) in files.Where(file => lost.Contains(file.Copy)))
+    private async Task RepairAsync(
+        ArchiveStore source,
+        ArchiveStore target,
+        string part,
+        HashSet<(ulong Ino, CopyRecord Copy)> lost,
+        CancellationToken cancellationToken)
+    {
+        // A later copy of the same data is the repair of an earlier one, which is then no loss.
+        ulong fsid = ArchiveKeys.FsidOf(part) ?? ownFsid;
+        var parts = await CatalogueReader.ListAsync(source, fsid, cancellationToken);
+        await foreach (var records in CatalogueReader.ReadInodesAsync(source, parts, _ => { }, cancellationToken))
+        {
+            var copies = records.Select(record => record.Copy).OfType<CopyRecord>().ToList();
+            foreach (var replaced in copies.Except(copies.AsEnumerable().Reverse().DistinctBy(
+                copy => (copy.Version, copy.Sha256))))
+                _ = lost.Remove((records[0].Ino, replaced));
+        }
+
+        bool isOwn = fsid == ownFsid;
+        foreach (var (ino, copy) in lost)
         {
             string name = isOwn ? await volume.NameAsync(ino, cancellationToken) : $"Inode {ino} of another volume";
             string fault = $"{name}: {copy.Key} is missing or damaged in every store.";

@@ -71,6 +71,22 @@ internal sealed class CopyTransferTests
     }
 
     [Test]
+    public async Task NewStore_AfterADamagedMemberWasCopiedAgain_ReportsNoLoss()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: true);
+        await site.DamageAsync('a', 10);
+        Assert.That(await site.VerifyAsync(), Is.EqualTo((1L, 1L)));
+        _ = await site.RunOnceAsync();
+        site.Said.Clear();
+
+        (site.Disks['b'], site.Names) = (new SimulatedStore(), "ab");
+        _ = await site.InitAsync();
+        Assert.That(await site.RunOnceAsync(), Is.True);
+        Assert.That(site.Said, Has.None.Contain("damaged"));
+        Assert.That(await site.ListIntactAsync('b'), Does.Contain(10UL));
+    }
+
+    [Test]
     public async Task Index_Damaged_IsRepaired([Values('a', 'b')] char name)
     {
         var site = await SimulatedSite.BeginAsync("ab", hasContainers: true);
