@@ -25,7 +25,7 @@ const string Help = """
       test          run all tests; arguments go to the test programs: test --filter FullyQualifiedName~Btree
       format        rewrite the sources as .editorconfig asks
       format-check  fail when `format` would change something
-      format-doc    make the tables of docs/FORMAT.md and the help of cmdlets anew from the sources
+      format-doc    make the tables of docs/internals/format.md and the help of cmdlets anew from the sources
       bench         run benchmarks; arguments go to BenchmarkDotNet: bench --filter *Crc*
       soak          simulate until a seed fails; arguments go to it: soak crash --seeds 1-100
                     or kill nodes under programs that use a mounted volume: soak mount --load sqlite

@@ -95,7 +95,7 @@ $Steps['cmdlets'] = {
     }
 }
 
-# WinFsp's own suite, without the tests that exceed limits in docs/NTFS.md.
+# WinFsp's own suite, without the tests that exceed limits in docs/reference/ntfs-compatibility.md.
 $Steps['winfsp-tests'] = {
     Start-Drive
     Expand-Archive (Get-Download tests) "$Work\winfsp-tests"

@@ -1,4 +1,4 @@
-# The logic is in .ci/run and .ci/windows, so that it also runs outside GitHub: see docs/TESTING.md.
+# The logic is in .ci/run and .ci/windows, so that it also runs outside GitHub: see docs/internals/testing.md.
 name: CI
 
 on:

@@ -21,15 +21,15 @@ public class Crc32CBenchmarks
 
     /// <summary>Bytes that are hashed.</summary>
     [Params(24, 4092, 65532)]
-    public int CountBytes { get; set; }
+    public int ByteCount { get; set; }
 
-    private ReadOnlySpan<byte> Bytes => _block.AsSpan(_startBytes, CountBytes);
+    private ReadOnlySpan<byte> Bytes => _block.AsSpan(_startBytes, ByteCount);
 
     [GlobalSetup]
     public void Fill()
     {
         // As in the block pool: blocks are aligned to pages, and the checksum starts after its own four bytes.
-        _block = GC.AllocateUninitializedArray<byte>(CountBytes + (2 * Page), pinned: true);
+        _block = GC.AllocateUninitializedArray<byte>(ByteCount + (2 * Page), pinned: true);
         new Prng(1).Fill(_block);
         nint address = Marshal.UnsafeAddrOfPinnedArrayElement(_block, 0);
         _startBytes = (int)(-address & (Page - 1)) + sizeof(uint);

@@ -9,10 +9,10 @@ namespace ScoutFs.Benchmarks;
 /// <summary>Checksum variants that this CPU can run, over a large block: is the right one chosen?</summary>
 public class Crc32CVariantBenchmarks
 {
-    private const int CountBytes = 65536;
+    private const int ByteCount = 65536;
     private const int Page = 4096;
 
-    private readonly byte[] _block = GC.AllocateUninitializedArray<byte>(CountBytes + Page, pinned: true);
+    private readonly byte[] _block = GC.AllocateUninitializedArray<byte>(ByteCount + Page, pinned: true);
     private int _startBytes;
 
     /// <summary>Ways to compute the same value.</summary>
@@ -58,7 +58,7 @@ public class Crc32CVariantBenchmarks
     [Benchmark]
     public uint Append()
     {
-        var bytes = _block.AsSpan(_startBytes, CountBytes);
+        var bytes = _block.AsSpan(_startBytes, ByteCount);
         return Way switch
         {
             Variant.Interleaved => Crc32C.AppendInterleaved(Crc32C.Initial, bytes),

@@ -43,7 +43,7 @@ internal sealed class LockHolders : ILockServerPort
         while (_asked.TryDequeue(out var asked))
             _mounts[asked.Rid].Locks.OnRecover(requestId: 0, asked.From);
         Invariant.Require(!_server.IsRecovering);
-        return _server.CountLocks;
+        return _server.LockCount;
     }
 
     ulong ILockServerPort.NextSeq() => ++_seq;

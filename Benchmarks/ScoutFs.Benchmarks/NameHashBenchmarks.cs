@@ -12,12 +12,12 @@ public class NameHashBenchmarks
 
     /// <summary>Bytes of the name.</summary>
     [Params(5, 12, 24, 60, 255)]
-    public int CountBytes { get; set; }
+    public int ByteCount { get; set; }
 
     [GlobalSetup]
     public void Fill()
     {
-        _name = new byte[CountBytes];
+        _name = new byte[ByteCount];
         new Prng(1).Fill(_name);
     }
 

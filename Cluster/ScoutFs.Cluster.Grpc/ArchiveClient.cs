@@ -29,11 +29,11 @@ sealed class ArchiveClient
 {
     private const int PieceBytes = 1 << 20;
 
-    private readonly NodeChannel _channel;
+    private readonly AdminChannel _channel;
     private readonly VolumeArchive.VolumeArchiveClient _calls;
 
     /// <summary>Made by <see cref="NodeAdminClient"/>.</summary>
-    internal ArchiveClient(NodeChannel channel)
+    internal ArchiveClient(AdminChannel channel)
     {
         _channel = channel;
         _calls = new VolumeArchive.VolumeArchiveClient(channel.Calls);
@@ -394,7 +394,7 @@ sealed class ArchiveClient
 
     // They may wait for a commit, or for programs to hand over what they write.
     private Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellationToken) =>
-        _channel.CallAsync(start, patience: null, cancellationToken);
+        _channel.CallAsync(start, timeout: null, cancellationToken);
 
     private async IAsyncEnumerable<TEntry> ListAsync<TPiece, TEntry>(
         Func<CallOptions, AsyncServerStreamingCall<TPiece>> start,

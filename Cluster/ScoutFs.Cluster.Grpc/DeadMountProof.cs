@@ -21,7 +21,7 @@ namespace ScoutFs.Cluster.Grpc;
 /// <param name="time">Clock.</param>
 /// <param name="onWait">Receives a sentence when the wait for writes begins.</param>
 public sealed class DeadMountProof(
-    MountRecords records, IBlockDevice meta, bool areLocalImages, TimeProvider time, Action<string> onWait)
+    LocalMountRegistry records, IBlockDevice meta, bool areLocalImages, TimeProvider time, Action<string> onWait)
 {
     /// <summary>Environment variable. Its value 1 declares that the devices are a snapshot or copy, which the recorded
     /// mounts cannot write to although they are alive.</summary>
@@ -30,7 +30,7 @@ public sealed class DeadMountProof(
     /// <summary>Longer than the 10 seconds within which a mount commits its changes.</summary>
     public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(15);
 
-    private const int CountPolls = 5;
+    private const int PollCount = 5;
 
     private string? _activity;
     private string? _liveNode;
@@ -76,7 +76,7 @@ public sealed class DeadMountProof(
     /// any other volume.</summary>
     public async Task<IReadOnlyList<VolumeHolder>> FindRebootedAsync(CancellationToken cancellationToken)
     {
-        var (_, use) = await VolumeClaim.InspectAsync(meta, cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         if (use is not { IsComplete: true })
             return [];
         var unproven = use.Holders.Where(holder => !records.IsDead(holder.Rid, areLocalImages)).ToArray();
@@ -86,7 +86,7 @@ public sealed class DeadMountProof(
     }
 
     private async Task<string> FindLiveNodeAsync(CancellationToken cancellationToken) =>
-        await VolumeClaim.InspectAsync(meta, cancellationToken) is { Use: { } use }
+        await StandaloneOwnership.InspectAsync(meta, cancellationToken) is { Use: { } use }
         && await LiveNodeProbe.FindAsync(use.Quorum, cancellationToken) is { } slot
             ? $"the cluster node in slot {slot.Nr} is running: {slot.AddressText}:{slot.Port} accepts connections"
             : "";
@@ -97,9 +97,9 @@ public sealed class DeadMountProof(
         onWait($"This host rebooted with the volume mounted. Checking for {QuietTime.TotalSeconds:0} seconds that "
             + "nothing writes to the volume.");
         ulong[]? first = await ReadWriteCountsAsync(cancellationToken);
-        for (int poll = 0; poll < CountPolls; poll++)
+        for (int poll = 0; poll < PollCount; poll++)
         {
-            await Task.Delay(QuietTime / CountPolls, time, cancellationToken);
+            await Task.Delay(QuietTime / PollCount, time, cancellationToken);
             if (first is null || await ReadWriteCountsAsync(cancellationToken) is not { } now)
                 return "the superblock or a quorum block cannot be read";
             if (!now.SequenceEqual(first))
@@ -113,7 +113,7 @@ public sealed class DeadMountProof(
     private async Task<ulong[]?> ReadWriteCountsAsync(CancellationToken cancellationToken)
     {
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
-        var (_, use) = await VolumeClaim.InspectAsync(meta, cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         if (error != FsError.None || use is null)
             return null;

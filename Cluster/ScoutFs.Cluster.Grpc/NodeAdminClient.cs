@@ -18,12 +18,12 @@ public
 #endif
 sealed class NodeAdminClient : IDisposable
 {
-    private readonly NodeChannel _channel;
+    private readonly AdminChannel _channel;
     private readonly NodeAdmin.NodeAdminClient _calls;
 
     private NodeAdminClient(string socketPath, ulong? fsid = null, ulong? rid = null)
     {
-        _channel = new NodeChannel(socketPath, fsid, rid);
+        _channel = new AdminChannel(socketPath, fsid, rid);
         _calls = new NodeAdmin.NodeAdminClient(_channel.Calls);
         Archive = new ArchiveClient(_channel);
     }
@@ -36,7 +36,7 @@ sealed class NodeAdminClient : IDisposable
 
 #if !SCOUTFS_CLIENT
     /// <summary>All calls by their names, over the same connection.</summary>
-    public NodeCalls Calls => new(_channel);
+    public JsonAdminClient Calls => new(_channel);
 #endif
 
     /// <summary>A client of the node at a socket; connects with the first call.</summary>
@@ -80,7 +80,7 @@ sealed class NodeAdminClient : IDisposable
 
     /// <summary>The node as it is now.</summary>
     public Task<NodeStatus> GetStatusAsync(CancellationToken cancellationToken) => _channel.CallAsync(
-        options => _calls.GetStatusAsync(new StatusRequest(), options), NodeChannel.Patience, cancellationToken);
+        options => _calls.GetStatusAsync(new StatusRequest(), options), AdminChannel.WaitTimeout, cancellationToken);
 
     /// <summary>The node now, and again each interval; ends when the node has ended.</summary>
     /// <param name="interval">100 ms..60 s.</param>
@@ -99,7 +99,7 @@ sealed class NodeAdminClient : IDisposable
     /// it.</exception>
     public Task UnmountAsync(bool isForced, CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.UnmountAsync(new UnmountRequest { IsForced = isForced }, options),
-        patience: null,
+        timeout: null,
         cancellationToken);
 
     /// <summary>Counters by their names.</summary>
@@ -107,7 +107,7 @@ sealed class NodeAdminClient : IDisposable
     {
         var reply = await _channel.CallAsync(
             options => _calls.ListCountersAsync(new CountersRequest(), options),
-            NodeChannel.Patience,
+            AdminChannel.WaitTimeout,
             cancellationToken);
         return reply.Counters.ToDictionary(StringComparer.Ordinal);
     }
@@ -116,14 +116,14 @@ sealed class NodeAdminClient : IDisposable
     /// <exception cref="NodeAdminException">InvalidArgument, with what is possible.</exception>
     public Task SetOptionAsync(string name, string value, CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.SetOptionAsync(new OptionRequest { Name = name, Value = value }, options),
-        NodeChannel.Patience,
+        AdminChannel.WaitTimeout,
         cancellationToken);
 
     /// <summary>Confirms that a mount of another node can never write again.</summary>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.ConfirmFenceAsync(new FenceConfirmation { Rid = rid }, options),
-        NodeChannel.Patience,
+        AdminChannel.WaitTimeout,
         cancellationToken);
 
     /// <summary>Changes which nodes with the Linux module may take part.</summary>
@@ -133,7 +133,7 @@ sealed class NodeAdminClient : IDisposable
         LinuxNodesChange change, CancellationToken cancellationToken)
     {
         var reply = await _channel.CallAsync(
-            options => _calls.SetLinuxNodesAsync(change, options), NodeChannel.Patience, cancellationToken);
+            options => _calls.SetLinuxNodesAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
         return reply.Allowed;
     }
 
@@ -143,7 +143,7 @@ sealed class NodeAdminClient : IDisposable
     public async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken) =>
         (await _channel.CallAsync(
             options => _calls.ListSessionsAsync(new SessionsRequest(), options),
-            NodeChannel.Patience,
+            AdminChannel.WaitTimeout,
             cancellationToken)).Sessions;
 
     /// <summary>Has another node lead in place of this one, and returns when it does.</summary>
@@ -156,7 +156,7 @@ sealed class NodeAdminClient : IDisposable
         if (slot is { } wanted)
             request.Slot = wanted;
         return _channel.CallAsync(
-            options => _calls.MoveLeaderAsync(request, options), patience: null, cancellationToken);
+            options => _calls.MoveLeaderAsync(request, options), timeout: null, cancellationToken);
     }
 #endif
 

@@ -71,13 +71,13 @@ static class NodePipes
     /// <exception cref="UnauthorizedAccessException">Somebody else has made the pipe: anybody can, while no node
     /// has.</exception>
     [SupportedOSPlatform("windows")]
-    public static async Task<Stream> ConnectAsync(string path, TimeSpan patience, CancellationToken cancellationToken)
+    public static async Task<Stream> ConnectAsync(string path, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var pipe = new NamedPipeClientStream(
             ".", NameOf(path), PipeDirection.InOut, PipeOptions.Asynchronous, TokenImpersonationLevel.Identification);
         try
         {
-            await pipe.ConnectAsync(patience, cancellationToken);
+            await pipe.ConnectAsync(timeout, cancellationToken);
             var owner = pipe.GetAccessControl().GetOwner(typeof(SecurityIdentifier));
             if (!Trusted().Contains(owner))
                 throw new UnauthorizedAccessException($"{path} belongs to another user, {owner}.");

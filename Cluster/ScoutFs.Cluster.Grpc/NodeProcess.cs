@@ -108,13 +108,13 @@ public sealed class NodeProcess : IDisposable
     public static async Task WaitForEndAsync(int processId, CancellationToken cancellationToken)
     {
         // Of one in a container the number may be another's here.
-        var patience = TimeSpan.FromSeconds(5);
+        var timeout = TimeSpan.FromSeconds(5);
         if (processId == 0)
             return;
         try
         {
             using var process = Process.GetProcessById(processId);
-            await process.WaitForExitAsync(cancellationToken).WaitAsync(patience, cancellationToken);
+            await process.WaitForExitAsync(cancellationToken).WaitAsync(timeout, cancellationToken);
         }
         catch (Exception exception) when (exception is ArgumentException or TimeoutException or Win32Exception)
         {

@@ -21,13 +21,13 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
     private static readonly int CodeHandle = OperatingSystem.IsLinux() ? FuseNative.FindCodeHandle() : 0;
 
     [ThreadStatic]
-    private static HandleCompanion? _companionOfThread;
+    private static SharedFdThread? _companionOfThread;
 
     private readonly Lock _latch = new();
     private readonly List<Worker> _idle = [];
 
     /// <summary>Uses the open files of the calling thread, one of these, while it waits.</summary>
-    public static HandleCompanion Companion => _companionOfThread ??= new HandleCompanion();
+    public static SharedFdThread Companion => _companionOfThread ??= new SharedFdThread();
 
     /// <summary>Runs a call; what awaits it goes on elsewhere.</summary>
     public Task<T> RunAsync<T>(Func<T> call)

@@ -14,7 +14,7 @@ internal sealed class FuseCaller : IArchiveCaller
     private readonly FuseInHeader _header;
     private readonly bool _isOnDirectory;
     private readonly CallerFiles _files;
-    private CallerRights? _rights;
+    private CallerCapabilities? _rights;
 
     /// <summary>Describes the caller of a request.</summary>
     public FuseCaller(
@@ -50,7 +50,7 @@ internal sealed class FuseCaller : IArchiveCaller
     public bool HasOpenFor(OpenUses use) =>
         _isOnDirectory ? use == OpenUses.Read : _files.IsOpenFor(_header.Pid, _header.Node, use);
 
-    private CallerRights Rights => _rights ??= CallerRights.Of(_header);
+    private CallerCapabilities Rights => _rights ??= CallerCapabilities.Of(_header);
 
     /// <inheritdoc/>
     public ValueTask<bool> MayReadAsync(ulong ino, CancellationToken cancellationToken) =>

@@ -73,7 +73,7 @@ internal sealed partial class FuseConnection : IDisposable
     public void EndWaits()
     {
         _operations.Parked.GiveUp();
-        _operations.UnseenReads.End();
+        _operations.AtimeRefresher.End();
     }
 
     /// <summary>One more at work.</summary>
@@ -104,7 +104,7 @@ internal sealed partial class FuseConnection : IDisposable
             foreach (var request in list())
             {
                 if (request.TryDescribe(out var described) && inos.Contains(described.Ino))
-                    found.Add(CallerProgram.Name(described));
+                    found.Add(CallerProcessName.Name(described));
             }
         }
 

@@ -23,7 +23,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     private readonly FuseConnection _connection;
     private readonly FuseTransferBuffers _buffers = new();
     private readonly List<SafeFileHandle> _channels = [];
-    private FuseLookout? _lookout;
+    private FusePollScheduler? _pollScheduler;
 
     // Guarded by _latch. Every request that was ever made is in _all, so that an interruption finds it.
     private readonly Lock _latch = new();
@@ -46,7 +46,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         while (_connection.Flags == 0)
         {
             int channel = (int)_connection.Device.DangerousGetHandle();
-            var turn = default(LookoutTurn);
+            var turn = default(PollerState);
             if (!ReadRequest(channel, request, ref buffer, ref turn))
                 throw new FuseException("The kernel ended the connection before the mount began; see its log.");
             if (request.Header.Opcode != FuseOpcode.Init)
@@ -65,7 +65,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     /// <param name="isBusy">Whether most requests come this way.</param>
     public void Start(int workers, bool isBusy)
     {
-        _lookout = new FuseLookout(isBusy && Environment.ProcessorCount > 1);
+        _pollScheduler = new FusePollScheduler(isBusy && Environment.ProcessorCount > 1);
         for (int i = 0; i < workers; i++)
         {
             var channel = i == 0 ? _connection.Device : Clone();
@@ -107,7 +107,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         int channel = (int)handle.DangerousGetHandle();
         var buffer = _buffers.Rent();
         var request = TakeIdle();
-        var turn = default(LookoutTurn);
+        var turn = default(PollerState);
         while (ReadRequest(channel, request, ref buffer, ref turn))
         {
             var task = _connection.HandleAsync(request);
@@ -127,7 +127,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         _buffers.Return(ref buffer);
 
         // Nobody waits for them any more.
-        _lookout?.End();
+        _pollScheduler?.End();
         InterruptAll();
         _connection.EndWaits();
         _connection.Leave();
@@ -143,7 +143,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
 
     // False when the connection has ended.
     private unsafe bool ReadRequest(
-        int channel, FuseDeviceRequest request, ref Memory<byte> buffer, ref LookoutTurn turn)
+        int channel, FuseDeviceRequest request, ref Memory<byte> buffer, ref PollerState turn)
     {
         // What a write brings begins at a page.
         const int start = FuseTransferBuffers.HeadBytes - FuseWire.WriteHeadBytes;
@@ -158,7 +158,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
                 // ENOENT: the caller was gone before the request was read.
                 int errno = Marshal.GetLastPInvokeError();
                 if (errno == ErrnoMap.Again)
-                    _lookout?.OnEmpty(ref turn, channel);
+                    _pollScheduler?.OnEmpty(ref turn, channel);
                 if (errno is ErrnoMap.NoEntry or ErrnoMap.Interrupted or ErrnoMap.Again)
                     continue;
                 if (errno is not (ErrnoMap.NoDevice or ErrnoMap.ConnectionAborted))
@@ -168,7 +168,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
 
             var header = MemoryMarshal.Read<FuseInHeader>(room);
             int headerBytes = Unsafe.SizeOf<FuseInHeader>();
-            _lookout?.OnFound(ref turn, DurationOf(header, room[headerBytes..(int)received]));
+            _pollScheduler?.OnFound(ref turn, DurationOf(header, room[headerBytes..(int)received]));
             bool hasXattrExt = (_connection.Flags & FuseFlags.SetXattrExt) != 0;
             int argumentBytes = FuseWire.ArgumentBytes(header.Opcode, hasXattrExt);
             int headBytes = headerBytes + Math.Min(argumentBytes, (int)received - headerBytes);

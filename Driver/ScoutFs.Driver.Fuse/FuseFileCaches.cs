@@ -16,7 +16,7 @@ namespace ScoutFs.Driver.Fuse;
 /// <para>A program that waits for the archive keeps the file meanwhile. Then the engine knows of it, and nobody else
 /// writes.</para>
 /// </remarks>
-internal sealed class FuseFileCaches : IFileCaches
+internal sealed class FuseFileCaches : IPageCacheControl
 {
     // A program that changes a file through a mapping is taken to be at work with it for so long.
     private const int AtWorkMs = 10_000;
@@ -25,20 +25,20 @@ internal sealed class FuseFileCaches : IFileCaches
     private const int MaxInodes = 1 << 12;
 
     // How long a file that is being written to is waited for before the engine is asked whether its writer waits.
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     // So often, only those are looked for who are known to have the file.
-    private const int MaxLooks = 4;
+    private const int MaxPolls = 4;
 
     // How long an agent waits until refused changes are out of sight; else it learns of no version.
-    private static readonly TimeSpan RefusalPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
 
     // A writeback that takes longer may be behind a writer that waits for the archive.
     private static readonly TimeSpan WriteBackTimeout = TimeSpan.FromSeconds(5);
 
     private readonly FileSystem _fs;
-    private readonly OwnFiles _files;
-    private readonly ParkedWrites _parked;
+    private readonly SelfMountFiles _files;
+    private readonly DeferredWriteback _parked;
     private readonly FuseNotifier _notifier;
 
     // Contents with refused changes that are being taken from everybody, or were since an agent asked, by inode.
@@ -48,7 +48,7 @@ internal sealed class FuseFileCaches : IFileCaches
     private readonly Dictionary<ulong, long> _writtenBack = [];
 
     /// <summary>Creates it for a mount.</summary>
-    public FuseFileCaches(FileSystem fs, OwnFiles files, ParkedWrites parked, FuseNotifier notifier)
+    public FuseFileCaches(FileSystem fs, SelfMountFiles files, DeferredWriteback parked, FuseNotifier notifier)
     {
         _fs = fs;
         _files = files;
@@ -57,7 +57,7 @@ internal sealed class FuseFileCaches : IFileCaches
     }
 
     /// <summary>Pages that the kernel has under locks; null: no other node has the volume.</summary>
-    public SharedPages? Pages { get; init; }
+    public PageCacheCoherence? Pages { get; init; }
 
     /// <inheritdoc/>
     public void DropAttributes(ulong ino) => _ = _notifier.DropAttributes(ino);
@@ -100,7 +100,7 @@ internal sealed class FuseFileCaches : IFileCaches
     /// <inheritdoc/>
     public async ValueTask<bool> HoldAsync(ulong ino, Func<ValueTask> step)
     {
-        var result = await RunHeldAsync(ino, new FileHold(async () =>
+        var result = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
             await SettleParkedAsync(ino);
             await step();
@@ -120,11 +120,11 @@ internal sealed class FuseFileCaches : IFileCaches
     /// <inheritdoc/>
     /// <remarks>Whoever is at work with the file through a mapping keeps what is cached, and does not have to wait for
     /// it.</remarks>
-    public async ValueTask ForgetAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
+    public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
         var (from, bytes) = RangeOf(offset, length);
         bool isSuperfluous = false;
-        _ = await RunHeldAsync(ino, new FileHold(async () =>
+        _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
             await SettleParkedAsync(ino);
             isSuperfluous = await (Pages is null ? step() : Pages.ReleaseAsync(ino, step))
@@ -141,7 +141,7 @@ internal sealed class FuseFileCaches : IFileCaches
 
     /// <inheritdoc/>
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step) =>
-        _ = await RunHeldAsync(ino, new FileHold(async () =>
+        _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
             await SettleParkedAsync(ino);
             await step();
@@ -151,7 +151,7 @@ internal sealed class FuseFileCaches : IFileCaches
         });
 
     /// <inheritdoc/>
-    public bool TakeRefusal(ulong ino)
+    public bool TakeWriteError(ulong ino)
     {
         lock (_refusals)
         {
@@ -242,7 +242,7 @@ internal sealed class FuseFileCaches : IFileCaches
             _ = await _parked.TryDrainAsync(ino);
     }
 
-    private async ValueTask<HoldResult> RunHeldAsync(ulong ino, FileHold hold)
+    private async ValueTask<HoldResult> RunHeldAsync(ulong ino, WriteExclusion hold)
     {
         ulong waiter = FindWaiter(ino, hold.IsOfWriters);
         if (waiter != 0 && hold.TryBegin())
@@ -251,11 +251,11 @@ internal sealed class FuseFileCaches : IFileCaches
             ino,
             handle => _files.Hold(handle, hold),
             hold.Range is null ? 0 : FuseNative.ReadWrite);
-        for (int looks = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(LookInterval)) != used; looks++)
+        for (int looks = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(PollInterval)) != used; looks++)
         {
             // Whoever has the file may wait for the archive, and that for this very call. Or he waits for a page,
             // before he asks us for anything, which is being read for somebody who waits for the archive.
-            hold.IsOfWriters &= looks < MaxLooks;
+            hold.IsOfWriters &= looks < MaxPolls;
             waiter = FindWaiter(ino, hold.IsOfWriters);
             if (waiter != 0 && hold.TryBegin())
                 return await RunBesideAsync(ino, hold, waiter);
@@ -269,7 +269,7 @@ internal sealed class FuseFileCaches : IFileCaches
         return HoldResult.Held;
     }
 
-    private async ValueTask<HoldResult> RunBesideAsync(ulong ino, FileHold hold, ulong waiter)
+    private async ValueTask<HoldResult> RunBesideAsync(ulong ino, WriteExclusion hold, ulong waiter)
     {
         await hold.RunAsync();
         await hold.Ended;
@@ -286,7 +286,7 @@ internal sealed class FuseFileCaches : IFileCaches
         lock (_refusals)
             ended = _refusals.GetValueOrDefault(ino);
         if (ended is not null)
-            _ = await Task.WhenAny(ended, Task.Delay(RefusalPatience));
+            _ = await Task.WhenAny(ended, Task.Delay(RefusalTimeout));
     }
 
     private enum HoldResult

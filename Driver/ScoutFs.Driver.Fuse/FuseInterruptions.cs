@@ -17,9 +17,9 @@ namespace ScoutFs.Driver.Fuse;
 /// </remarks>
 internal sealed class FuseInterruptions
 {
-    private const int MaxLooksForUnknown = 40;
+    private const int MaxPollsForUnknown = 40;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Func<ulong, FuseRequest?> _find;
     private readonly Lock _latch = new();
@@ -43,7 +43,7 @@ internal sealed class FuseInterruptions
             _isLooking = true;
         }
 
-        _ = Task.Run(LookAsync);
+        _ = Task.Run(PollAsync);
     }
 
     /// <summary>Whether a thread is there and about to end.</summary>
@@ -72,7 +72,7 @@ internal sealed class FuseInterruptions
             && (pending & killed) != 0;
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         while (true)
         {
@@ -90,7 +90,7 @@ internal sealed class FuseInterruptions
                 }
             }
 
-            await Task.Delay(LookInterval);
+            await Task.Delay(PollInterval);
         }
     }
 
@@ -101,8 +101,8 @@ internal sealed class FuseInterruptions
         lock (_latch)
         {
             // One that was found and is gone has ended; one never found may not have been read yet.
-            int looks = request is null ? _noted[unique] + 1 : MaxLooksForUnknown;
-            if (isOver || (request is null && looks > MaxLooksForUnknown))
+            int looks = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;
+            if (isOver || (request is null && looks > MaxPollsForUnknown))
                 _ = _noted.Remove(unique);
             else
                 _noted[unique] = looks;

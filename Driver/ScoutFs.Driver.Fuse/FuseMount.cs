@@ -18,27 +18,27 @@ public sealed partial class FuseMount : IAsyncDisposable
     private readonly FuseOperations _operations;
     private readonly FuseConnection _connection;
     private readonly FuseDeviceTransport _device;
-    private readonly UmountNote? _umountNote;
-    private readonly AbortWatch? _abortWatch;
+    private readonly UtabEntry? _umountNote;
+    private readonly ConnectionWatchdog? _abortWatch;
     private FuseRingTransport? _ring;
 
     private FuseMount(FuseMountPoint point, FuseOptions options, FileSystem fs, SafeFileHandle device, ILogger log)
     {
         MountPoint = options.MountPoint;
         _point = point;
-        _abortWatch = options.IsShared ? AbortWatch.TryStart(point.FindAbortPath()) : null;
+        _abortWatch = options.IsShared ? ConnectionWatchdog.TryStart(point.FindAbortPath()) : null;
         if (options.IsShared && _abortWatch is null)
             LogUnwatched(log);
         _notifier = new FuseNotifier(device);
         _operations = new FuseOperations(fs, options, _notifier, point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
-        _umountNote = point.IsRoot ? new UmountNote(options) : null;
+        _umountNote = point.IsRoot ? new UtabEntry(options) : null;
         if (options.UsesIoUring == true)
             _ring = FuseRingTransport.TryCreate(_connection);
         _operations.OffersIoUring = _ring is not null;
         if (options.KeepsProcessorsAwake)
-            _operations.Processors = IdleProcessors.TryCreate();
+            _operations.Processors = CpuLatencyRequest.TryCreate();
     }
 
     /// <summary>The directory.</summary>
@@ -48,7 +48,7 @@ public sealed partial class FuseMount : IAsyncDisposable
     public string Transport { get; private set; } = "";
 
     /// <summary>What the kernel holds of files; valid until <see cref="Completion"/>, harmless afterwards.</summary>
-    public IFileCaches Caches => _operations.Caches;
+    public IPageCacheControl Caches => _operations.Caches;
 
     /// <summary>Completes when the kernel has ended the connection: after an unmount by whomever, or an
     /// abort.</summary>
@@ -122,7 +122,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _connection.Enter();
         try
         {
-            await _operations.UnseenReads.WatchAsync(interval);
+            await _operations.AtimeRefresher.WatchAsync(interval);
         }
         finally
         {

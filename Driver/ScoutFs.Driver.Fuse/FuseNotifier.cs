@@ -69,7 +69,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
 
     /// <summary>Has the kernel write out and drop pages of a file.</summary>
     /// <remarks>It waits for each page that is being read or written out, on a thread that has the connection open.
-    /// After a kill both would wait for ever without an <see cref="AbortWatch"/>.</remarks>
+    /// After a kill both would wait for ever without an <see cref="ConnectionWatchdog"/>.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="ranges">Whole pages, none empty.</param>
     public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(

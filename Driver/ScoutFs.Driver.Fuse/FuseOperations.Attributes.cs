@@ -11,7 +11,7 @@ internal sealed partial class FuseOperations
 {
     private const uint SmallBlocksToSectors = FormatConstants.SmallBlockBytes / 512;
 
-    private const int HolePatienceMs = 10;
+    private const int HoleTimeoutMs = 10;
 
     private static readonly byte[] CapabilityName = "security.capability"u8.ToArray();
 
@@ -29,7 +29,7 @@ internal sealed partial class FuseOperations
         ReplyAttributes(request, error, item);
     }
 
-    private static async ValueTask CorrectSizeAsync(SharedPages pages, ulong ino, CancellationToken interrupted)
+    private static async ValueTask CorrectSizeAsync(PageCacheCoherence pages, ulong ino, CancellationToken interrupted)
     {
         await pages.SettleSizeAsync(ino, interrupted);
         if (pages.Sizes.IsUnverified(ino) && !interrupted.IsCancellationRequested)
@@ -56,7 +56,7 @@ internal sealed partial class FuseOperations
             return (error, item);
 
         // Some who ask keep the file from being written to, and with it the kernel from writing it out.
-        _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HolePatienceMs));
+        _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs));
         return await _fs.GetAttributesAsync(ino, request.Interrupted);
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class FuseOperations
 
     private readonly ConcurrentBag<List<EntryInUse>> _inUseLists = [];
     private readonly ConcurrentBag<List<ListedEntry>> _lists = [];
-    private readonly ListingEnds _listingEnds = new();
+    private readonly ReaddirLimits _listingEnds = new();
 
     // Positions 0 and 1 are "." and ".."; the offset behind an entry is the position of the next (engine §7.3).
     private async ValueTask ReadDirAsync(FuseRequest request)
@@ -72,7 +72,7 @@ internal sealed partial class FuseOperations
             request.Header.Node,
             fromPos,
             entries,
-            new ListingRoom(DirentBytes, room.Length - used) { LastPos = lastPos },
+            new ReaddirBudget(DirentBytes, room.Length - used) { LastPos = lastPos },
             request.Interrupted);
         LinkDots(room.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)
@@ -97,7 +97,7 @@ internal sealed partial class FuseOperations
             request.Header.Node,
             fromPos,
             entries,
-            new ListingRoom(EntryBytes + DirentBytes, room.Length - used) { LastPos = lastPos },
+            new ReaddirBudget(EntryBytes + DirentBytes, room.Length - used) { LastPos = lastPos },
             request.Interrupted);
         LinkDots(room.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)

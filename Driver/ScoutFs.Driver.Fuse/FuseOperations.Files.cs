@@ -17,9 +17,9 @@ internal sealed partial class FuseOperations
     private const uint PunchHole = 2;
     private const uint ZeroRange = 16;
 
-    private readonly RefusedReads _refusedReads = new();
-    private readonly UntakenWrites _untaken = new();
-    private readonly ChangesAtWork _atWork = new();
+    private readonly ReadaheadRetries _refusedReads = new();
+    private readonly PendingWriteOverlay _untaken = new();
+    private readonly InFlightWrites _atWork = new();
 
     // Several pages for the cache are what the kernel reads ahead: nobody may have to wait for those (engine §8.4).
     private async ValueTask ReadAsync(FuseRequest request)
@@ -43,7 +43,7 @@ internal sealed partial class FuseOperations
         bool waits = !isAhead && _recalls.IsForAll;
         FsError error;
         int read;
-        UntakenWrite[]? untaken;
+        PendingWrite[]? untaken;
         do
         {
             untaken = _untaken.Find(ino);
@@ -176,10 +176,10 @@ internal sealed partial class FuseOperations
             bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
         if (bytes.IsEmpty)
             return FsError.None;
-        var traits = _keptTimes.AreOlder(ino) ? WriteTraits.KeepsTime : WriteTraits.None;
+        var traits = _keptTimes.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
         var error = _parked.Has(ino)
             ? FsError.Offline
-            : await _fs.WriteBackAsync(ino, offset, bytes, traits | WriteTraits.NeverWaits, default);
+            : await _fs.WriteBackAsync(ino, offset, bytes, traits | WriteFlags.NeverWaits, default);
         if (error == FsError.Offline)
         {
             error = _parked.TryAdd(ino, offset, bytes, traits)
@@ -271,7 +271,7 @@ internal sealed partial class FuseOperations
     private async ValueTask<bool> HasHolesAsync(ulong ino)
     {
         var (error, item) = await _fs.GetAttributesAsync(ino, default);
-        return error == FsError.None && item.OnlineBlocks + item.OfflineBlocks < DataPort.BlocksOf(item.Size);
+        return error == FsError.None && item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size);
     }
 
     private async ValueTask SyncAsync(FuseRequest request)

@@ -116,7 +116,7 @@ internal sealed partial class FuseOperations
         uint mode = (wanted.Mode & FileMode.PermissionMask) | FileMode.Regular;
         do
         {
-            ulong countGrants = _notices is null ? 0 : _fs.CountGrants;
+            ulong countGrants = _notices is null ? 0 : _fs.GrantCount;
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
@@ -130,7 +130,7 @@ internal sealed partial class FuseOperations
 
     // Another node created the name after the kernel's lookup. After ESTALE the kernel would retry only once, and could
     // lose the race again. Returns false if the name has been removed again.
-    private async ValueTask<bool> TryOpenExistingAsync(FuseRequest request, SharedPages pages)
+    private async ValueTask<bool> TryOpenExistingAsync(FuseRequest request, PageCacheCoherence pages)
     {
         var (error, ino, item, _) =
             await _fs.FindNameAsync(request.Header.Node, request.Name, isOpening: true, request.Interrupted);
@@ -151,7 +151,7 @@ internal sealed partial class FuseOperations
             error = await pages.OpenAsync(ino, AccessOf(request), request.Interrupted);
 
         // The kernel takes the size from this reply even if an invalidation crosses it.
-        pages.Sizes.Doubt(ino);
+        pages.Sizes.MarkStale(ino);
         ReplyEntry(request, error, ino, item);
         if (error == FsError.None)
             AddOpenOut(request);
@@ -182,7 +182,7 @@ internal sealed partial class FuseOperations
             FuseCreateIn.WriteOnly => write,
             _ => read | write,
         };
-        return error is FsError.None or FsError.NoXattr && CallerRights.Of(request.Header).May(item, acl, access);
+        return error is FsError.None or FsError.NoXattr && CallerCapabilities.Of(request.Header).May(item, acl, access);
     }
 
     private void AddOpenOut(FuseRequest request)

@@ -122,7 +122,7 @@ internal sealed partial class FuseOperations
         if (!_options.HasAcl && IsAcl(name))
             return FsError.Unsupported;
         bool isTagged = XattrName.TagsOf(name) != 0;
-        return isTagged && !CallerRights.Of(request.Header).IsAdministrator ? FsError.NotPermitted : FsError.None;
+        return isTagged && !CallerCapabilities.Of(request.Header).IsAdministrator ? FsError.NotPermitted : FsError.None;
     }
 
     private static bool IsAcl(ReadOnlySpan<byte> name) => name.StartsWith("system.posix_acl_"u8);

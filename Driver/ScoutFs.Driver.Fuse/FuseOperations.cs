@@ -15,7 +15,7 @@ namespace ScoutFs.Driver.Fuse;
 /// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
 /// <para>What the kernel caches stays valid for as long as this mount is the only one to change the volume. Of a volume
 /// that other nodes change as well it keeps attributes and mapped pages alone, and those until we tell it
-/// (<see cref="SharedInodes"/>, <see cref="SharedPages"/>).</para>
+/// (<see cref="AttributeInvalidator"/>, <see cref="PageCacheCoherence"/>).</para>
 /// <para>Any number of requests may be handled at a time. A request that finds everything in memory completes at once.
 /// </para>
 /// </remarks>
@@ -26,9 +26,9 @@ internal sealed partial class FuseOperations
     private readonly bool _syncsNames;
     private readonly ulong _entryValidSec;
     private readonly FuseFileCaches _caches;
-    private readonly ParkedWrites _parked;
-    private readonly KeptTimes _keptTimes;
-    private readonly SharedPages? _pages;
+    private readonly DeferredWriteback _parked;
+    private readonly MtimeGuard _keptTimes;
+    private readonly PageCacheCoherence? _pages;
     private readonly KernelNames? _names;
     private readonly KernelNotices? _notices;
     private readonly SharedWrites? _writes;
@@ -57,21 +57,21 @@ internal sealed partial class FuseOperations
         _entryValidSec = options.IsShared ? 0UL : 3600;
         _attributesValidSec = _entryValidSec;
         _callerFiles = new CallerFiles(device);
-        var files = new OwnFiles(fs, options.MountPoint, device);
-        _pages = options.IsShared ? new SharedPages(fs, notifier, files) : null;
+        var files = new SelfMountFiles(fs, options.MountPoint, device);
+        _pages = options.IsShared ? new PageCacheCoherence(fs, notifier, files) : null;
         _names = options.IsShared ? new KernelNames(fs) : null;
         if (_pages is not null)
         {
-            fs.SetCaches(new SharedInodes(fs, notifier, _pages, _names!));
+            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!));
             _notices = new KernelNotices(fs, _pages, files);
             _writes = new SharedWrites(fs, _pages, _notices);
             fs.Notices?.SetRecipient(_notices.ReceiveAsync);
         }
 
-        _parked = new ParkedWrites(fs, files, _untaken);
+        _parked = new DeferredWriteback(fs, files, _untaken);
         _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
-        _keptTimes = new KeptTimes(files);
-        UnseenReads = new UnseenReads(fs, files);
+        _keptTimes = new MtimeGuard(files);
+        AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
         _parked.Lost = (ino, offset, bytes, error) =>
         {
@@ -95,16 +95,16 @@ internal sealed partial class FuseOperations
     }
 
     /// <summary>What the kernel holds of files.</summary>
-    public IFileCaches Caches => _caches;
+    public IPageCacheControl Caches => _caches;
 
     /// <summary>Changes of mapped files that wait for the archive.</summary>
-    public ParkedWrites Parked => _parked;
+    public DeferredWriteback Parked => _parked;
 
     /// <summary>How long requests may take; after INIT.</summary>
     public RequestDeadline Deadline { get; } = new();
 
     /// <summary>Files whose reads the kernel answers alone.</summary>
-    public UnseenReads UnseenReads { get; }
+    public AtimeRefresher AtimeRefresher { get; }
 
     /// <summary>What kernel and front end agreed on; after INIT.</summary>
     public FuseFlags Flags => _flags;
@@ -117,7 +117,7 @@ internal sealed partial class FuseOperations
     public Action<ulong> Interrupted { get; set; } = _ => { };
 
     /// <summary>Told when requests come; null: nobody wants to know. Set by the connection.</summary>
-    public IdleProcessors? Processors { get; set; }
+    public CpuLatencyRequest? Processors { get; set; }
 
     /// <summary>There are rings for all processors; set before INIT.</summary>
     public bool OffersIoUring { get; set; }
@@ -151,7 +151,7 @@ internal sealed partial class FuseOperations
 
     private ValueTask HandleOnceAsync(FuseRequest request)
     {
-        if (Interlocked.Increment(ref _operations) % IdleProcessors.Stride == 0)
+        if (Interlocked.Increment(ref _operations) % CpuLatencyRequest.Stride == 0)
             Processors?.OnRequests();
         switch (request.Header.Opcode)
         {
@@ -327,7 +327,7 @@ internal sealed partial class FuseOperations
             request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.KeepCache | cacheDirectory });
     }
 
-    private async ValueTask OpenSharedAsync(FuseRequest request, SharedPages pages)
+    private async ValueTask OpenSharedAsync(FuseRequest request, PageCacheCoherence pages)
     {
         var access = AccessOf(request);
         var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);

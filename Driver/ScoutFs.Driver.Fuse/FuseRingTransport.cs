@@ -18,7 +18,7 @@ internal sealed partial class FuseRingTransport : IDisposable
     private const int MinDepth = 2;
     private const int MaxDepth = 8;
 
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly List<FuseRingQueue> _queues = [];
     private readonly FuseConnection _connection;
@@ -75,7 +75,7 @@ internal sealed partial class FuseRingTransport : IDisposable
         Decide(isStarted: true);
 
         // The kernel does not tell of a signal that comes just before it puts a request into a ring.
-        _look = new Timer(_ => _queues.ForEach(queue => queue.EndKilled()), null, LookInterval, LookInterval);
+        _look = new Timer(_ => _queues.ForEach(queue => queue.EndKilled()), null, PollInterval, PollInterval);
     }
 
     /// <inheritdoc/>

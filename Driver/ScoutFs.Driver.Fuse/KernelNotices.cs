@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.Fuse;
 /// <param name="fs">The filesystem.</param>
 /// <param name="pages">Open files.</param>
 /// <param name="files">Opens files of this mount.</param>
-internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles files)
+internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, SelfMountFiles files)
 {
     private const int PollMs = 10;
     private const int BlockedMs = 100;
@@ -31,11 +31,11 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
 
     /// <summary>This node has created a file.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="countGrants"><see cref="FileSystem.CountGrants"/> from before the creation.</param>
+    /// <param name="countGrants"><see cref="FileSystem.GrantCount"/> from before the creation.</param>
     public void OnCreated(ulong ino, ulong countGrants)
     {
         ulong grant = fs.WriteGrantOf(ino);
-        if (fs.CountGrants == countGrants)
+        if (fs.GrantCount == countGrants)
             MarkUnwatched(ino, grant);
     }
 
@@ -78,7 +78,7 @@ internal sealed class KernelNotices(FileSystem fs, SharedPages pages, OwnFiles f
         }
 
         if (notice.Kind is not (NoticeKind.Extended or NoticeKind.Truncated)
-            || pages.Files.FindOpen(notice.Ino) is not { CountReaders: > 0 })
+            || pages.Files.FindOpen(notice.Ino) is not { ReaderCount: > 0 })
         {
             return false;
         }

@@ -24,7 +24,7 @@ public sealed record RecallRules(bool IsOn, ImmutableArray<string> Never)
     {
         if (!IsOn || Never.IsEmpty)
             return IsOn;
-        return CallerProgram.Find((int)thread) is not { } caller || !Never.Any(name => IsSame(name, caller.Program));
+        return CallerProcessName.Find((int)thread) is not { } caller || !Never.Any(name => IsSame(name, caller.Program));
     }
 
     private static bool IsSame(string name, string program) => program.Length < NameBytes

@@ -22,7 +22,7 @@ internal sealed class RequestDeadline
 
     // What the kernel raises shorter ones to: it looks so often.
     private const int MinSec = 15;
-    private const int LookMs = 1000;
+    private const int PollMs = 1000;
 
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, (FuseRequest Request, long SinceMs)> _waiting = [];
@@ -32,7 +32,7 @@ internal sealed class RequestDeadline
     /// <summary>Seconds after which the kernel ends the connection; 0: never.</summary>
     public int LimitSec { get; private set; }
 
-    private long PatienceMs => (LimitSec - Math.Clamp(LimitSec / 4, 5, 60)) * 1000L;
+    private long TimeoutMs => (LimitSec - Math.Clamp(LimitSec / 4, 5, 60)) * 1000L;
 
     /// <summary>Chooses the limit to ask the kernel for.</summary>
     /// <param name="wantedSec">Seconds that the mount is to have; 0: none.</param>
@@ -71,7 +71,7 @@ internal sealed class RequestDeadline
             _isLooking = true;
         }
 
-        _ = Task.Run(LookAsync);
+        _ = Task.Run(PollAsync);
     }
 
     /// <summary>A request that had to wait has its answer.</summary>
@@ -81,11 +81,11 @@ internal sealed class RequestDeadline
             _ = _waiting.Remove(request.Header.Unique);
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         while (true)
         {
-            await Task.Delay(LookMs);
+            await Task.Delay(PollMs);
             long now = Environment.TickCount64;
             lock (_latch)
             {
@@ -98,7 +98,7 @@ internal sealed class RequestDeadline
                 _late.Clear();
                 foreach (var (unique, (request, since)) in _waiting)
                 {
-                    if (now - since >= PatienceMs)
+                    if (now - since >= TimeoutMs)
                         _late.Add((request, unique));
                 }
             }

@@ -14,7 +14,7 @@ namespace ScoutFs.Driver.Fuse;
 /// <param name="fs">The filesystem.</param>
 /// <param name="pages">Open files and their pages.</param>
 /// <param name="notices">Reports new sizes to other nodes.</param>
-internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotices notices)
+internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, KernelNotices notices)
 {
     // How often, and how long, a split append is checked for a caller that has died or hit a bad address.
     private const int PollMs = 100;
@@ -37,7 +37,7 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
     }
 
     // For an append the kernel states the size that it has cached as the offset.
-    private async ValueTask<Outcome> PlaceAsync(FuseRequest request, PagedFile file, ulong sizeBytes)
+    private async ValueTask<Outcome> PlaceAsync(FuseRequest request, OpenFileState file, ulong sizeBytes)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         uint thread = request.Header.Pid;
@@ -47,7 +47,7 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
         if (Volatile.Read(ref file.Append) is null)
         {
             if (!isAtEnd && !hasAppendFlag && !pages.Sizes.IsUnverified(file.Ino))
-                return await PutAsync(request, file, WriteTraits.None);
+                return await PutAsync(request, file, WriteFlags.None);
 
             // At EOF it makes no difference whether the call appends.
             if (isAtEnd && isKnownToEnd && await PutAtEndAsync(request, file) is { Error: not FsError.Stale } done)
@@ -73,11 +73,11 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
             return written;
         return !call.IsKnown && await MayLoseDataAsync(request, file)
             ? new Outcome(FsError.Stale)
-            : await PutAsync(request, file, WriteTraits.None);
+            : await PutAsync(request, file, WriteFlags.None);
     }
 
     // An unknown call at the kernel's outdated EOF may have RWF_APPEND. Holes and zeros are safe to overwrite.
-    private async ValueTask<bool> MayLoseDataAsync(FuseRequest request, PagedFile file)
+    private async ValueTask<bool> MayLoseDataAsync(FuseRequest request, OpenFileState file)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool continues = file.LastEnd == wanted.Offset;
@@ -98,17 +98,17 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
         return true;
     }
 
-    private async ValueTask<Outcome> PutAtEndAsync(FuseRequest request, PagedFile file)
+    private async ValueTask<Outcome> PutAtEndAsync(FuseRequest request, OpenFileState file)
     {
-        var outcome = await PutAsync(request, file, WriteTraits.OnlyAtEnd);
+        var outcome = await PutAsync(request, file, WriteFlags.OnlyAtEnd);
         if (outcome.Error == FsError.None)
             file.LastEnd = outcome.SizeBytes;
         return outcome;
     }
 
-    private async ValueTask<Outcome> PutAsync(FuseRequest request, PagedFile file, WriteTraits traits)
+    private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags traits)
     {
-        while (await file.Turns.EnterAsync(request.Interrupted) == FsError.None)
+        while (await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None)
         {
             try
             {
@@ -117,7 +117,7 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
             }
             finally
             {
-                file.Turns.Leave();
+                file.AsyncMutex.Leave();
             }
 
             if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
@@ -129,11 +129,11 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
 
     // With a loan, the caller has the turn already.
     private async ValueTask<Outcome> AppendAsync(
-        FuseRequest request, PagedFile file, WriteCall call, ulong remainingBytes, LockLoan? loan)
+        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? loan)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; loan is not null || await file.Turns.EnterAsync(request.Interrupted) == FsError.None; loan = null)
+        for (; loan is not null || await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None; loan = null)
         {
             SplitAppend? split = null;
             try
@@ -143,9 +143,9 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
                     (refusal, loan) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
                 if (refusal != FsError.None)
                     return new Outcome(refusal);
-                var outcome = await PutInTurnAsync(request, file, isAppend: true, WriteTraits.None);
+                var outcome = await PutInTurnAsync(request, file, isAppend: true, WriteFlags.None);
                 if (outcome.SizeBytes != wanted.Offset + (ulong)outcome.Written)
-                    pages.Sizes.Doubt(file.Ino);
+                    pages.Sizes.MarkStale(file.Ino);
                 if (outcome.Written == wanted.Length && remainingBytes > wanted.Length)
                 {
                     split = new SplitAppend(
@@ -172,15 +172,15 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
 
     // The kernel has dropped the pages of the range, but it may have read one again and would write that back later.
     private async ValueTask<Outcome> PutInTurnAsync(
-        FuseRequest request, PagedFile file, bool isAppend, WriteTraits traits)
+        FuseRequest request, OpenFileState file, bool isAppend, WriteFlags traits)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
         if (file.HasPages && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
-            await pages.DropAsync(file, PagedFile.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
+            await pages.DropAsync(file, OpenFileState.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
         var outcome = default(Outcome);
-        for (; outcome.Written < bytes.Length; traits = WriteTraits.None)
+        for (; outcome.Written < bytes.Length; traits = WriteFlags.None)
         {
             var (error, written, item) = await fs.WritePieceAsync(
                 file.Ino,
@@ -188,7 +188,7 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
                 bytes[outcome.Written..],
                 isAppend,
                 clearsSetId,
-                traits | WriteTraits.NeverWaits,
+                traits | WriteFlags.NeverWaits,
                 request.Interrupted);
             if (error != FsError.None)
                 return outcome.Written > 0 ? outcome : new Outcome(error);
@@ -204,11 +204,11 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
         var (error, _) = await fs.WriteAsync(
-            request.Header.Node, wanted.Offset, bytes, false, false, WriteTraits.OnlyWaits, request.Interrupted);
+            request.Header.Node, wanted.Offset, bytes, false, false, WriteFlags.OnlyWaits, request.Interrupted);
         return error;
     }
 
-    private async Task ExpireAsync(PagedFile file, SplitAppend split, ulong sizeBytes)
+    private async Task ExpireAsync(OpenFileState file, SplitAppend split, ulong sizeBytes)
     {
         bool hasLeft = false;
         for (int waitedMs = 0; waitedMs < TimeoutMs && !hasLeft; waitedMs += PollMs)
@@ -227,11 +227,11 @@ internal sealed class SharedWrites(FileSystem fs, SharedPages pages, KernelNotic
         await notices.OnExtendedAsync(file.Ino, sizeBytes);
     }
 
-    private void End(PagedFile file, LockLoan? loan)
+    private void End(OpenFileState file, PageCacheLease? loan)
     {
         if (loan is not null)
             fs.EndFetch(loan);
-        file.Turns.Leave();
+        file.AsyncMutex.Leave();
     }
 
     // SizeBytes is the size of the file after the write, 0 after an error.

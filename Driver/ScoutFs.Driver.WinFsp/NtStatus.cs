@@ -51,9 +51,9 @@ internal enum NtStatus : uint
 }
 
 /// <summary>What a call gives: a status, and a value where that is a success.</summary>
-internal readonly record struct Answer<T>(NtStatus Status, T Value = default!)
+internal readonly record struct NtResult<T>(NtStatus Status, T Value = default!)
 {
-    public static implicit operator Answer<T>(NtStatus status) => new(status);
+    public static implicit operator NtResult<T>(NtStatus status) => new(status);
 
-    public static implicit operator Answer<T>(T value) => new(NtStatus.Success, value);
+    public static implicit operator NtResult<T>(T value) => new(NtStatus.Success, value);
 }

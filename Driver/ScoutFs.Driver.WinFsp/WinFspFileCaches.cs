@@ -15,7 +15,7 @@ namespace ScoutFs.Driver.WinFsp;
 /// <param name="changed">Tells the system that a file has changed, by its path.</param>
 /// <param name="agent">The open file by which an agent calls, and through which it maps nothing; null: it has
 /// none.</param>
-internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, OpenFile? agent) : IFileCaches
+internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, OpenFile? agent) : IPageCacheControl
 {
     /// <inheritdoc/>
     public void DropAttributes(ulong ino)
@@ -32,7 +32,7 @@ internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, O
     }
 
     /// <inheritdoc/>
-    public async ValueTask ForgetAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
+    public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
         if (await step())
             DropAttributes(ino);
@@ -49,5 +49,5 @@ internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, O
     }
 
     /// <inheritdoc/>
-    public bool TakeRefusal(ulong ino) => open.IsOpenForWriting(ino, agent);
+    public bool TakeWriteError(ulong ino) => open.IsOpenForWriting(ino, agent);
 }

@@ -11,16 +11,16 @@ namespace ScoutFs.Driver.WinFsp;
 internal sealed partial class WinFspFileSystem
 {
     // Made once, since each costs an object.
-    private Action<ulong, Answer<int>> _sendRead = null!;
-    private Action<ulong, Answer<int>> _sendReadDirectory = null!;
-    private Action<ulong, Answer<WrittenBytes>> _sendWrite = null!;
+    private Action<ulong, NtResult<int>> _sendRead = null!;
+    private Action<ulong, NtResult<int>> _sendReadDirectory = null!;
+    private Action<ulong, NtResult<WrittenBytes>> _sendWrite = null!;
 
     private long _countTransfers;
 
     /// <summary>Requests so far.</summary>
-    public ulong CountRequests => (ulong)(_waits.CountBegun + Volatile.Read(ref _countTransfers));
+    public ulong RequestCount => (ulong)(_waits.BegunCount + Volatile.Read(ref _countTransfers));
 
-    private WaitingRequests Unanswered => _operations.Unanswered;
+    private PendingRequests Unanswered => _operations.Unanswered;
 
     private void PrepareAnswers()
     {
@@ -39,7 +39,7 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _countTransfers);
         var target = RequestMemory.Take(Buffer, Length);
-        int status = Answer(
+        int status = NtResult(
             FileOf(FileDesc).Ino,
             _operations.ReadAsync(FileOf(FileDesc), Offset, target.Memory, CancellationToken.None),
             target,
@@ -63,8 +63,8 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _countTransfers);
         var source = RequestMemory.Take(Buffer, Length);
-        var forms = (WriteToEndOfFile ? WriteForms.Appends : 0) | (ConstrainedIo ? WriteForms.KeepsSize : 0);
-        int status = Answer(
+        var forms = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
+        int status = NtResult(
             FileOf(FileDesc).Ino,
             _operations.WriteAsync(FileOf(FileDesc), Offset, source.Memory, forms, CancellationToken.None),
             source,
@@ -87,7 +87,7 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _countTransfers);
         var target = RequestMemory.Take(Buffer, Length);
-        int status = Answer(
+        int status = NtResult(
             FileOf(FileDesc).Ino,
             _operations.ListAsync(FileOf(FileDesc), Pattern, Marker, target.Memory, CancellationToken.None),
             target,
@@ -97,14 +97,14 @@ internal sealed partial class WinFspFileSystem
         return status;
     }
 
-    private int Answer<T>(
+    private int NtResult<T>(
         ulong ino,
-        ValueTask<Answer<T>> answer,
+        ValueTask<NtResult<T>> answer,
         RequestMemory memory,
-        Action<ulong, Answer<T>> send,
+        Action<ulong, NtResult<T>> send,
         out T value)
     {
-        if (!CompletedAnswer.TryTake(answer, out var done))
+        if (!CompletedResult.TryTake(answer, out var done))
         {
             if (Unanswered.TryBegin(ino))
             {
@@ -122,7 +122,7 @@ internal sealed partial class WinFspFileSystem
     }
 
     // Once the volume is being unmounted, later answers come too late: the memory of requests goes with it.
-    private Answer<T> WaitAtTheEnd<T>(ValueTask<Answer<T>> answer)
+    private NtResult<T> WaitAtTheEnd<T>(ValueTask<NtResult<T>> answer)
     {
 #pragma warning disable VSTHRD002 // The unmount waits for this thread, and the engine uses others.
         return ResultAsync(answer).AsTask().GetAwaiter().GetResult();
@@ -130,7 +130,7 @@ internal sealed partial class WinFspFileSystem
     }
 
     private async Task AnswerAsync<T>(
-        ulong ino, ValueTask<Answer<T>> answer, RequestMemory memory, ulong hint, Action<ulong, Answer<T>> send)
+        ulong ino, ValueTask<NtResult<T>> answer, RequestMemory memory, ulong hint, Action<ulong, NtResult<T>> send)
     {
         var result = await ResultAsync(answer);
         memory.GiveBack();
@@ -139,7 +139,7 @@ internal sealed partial class WinFspFileSystem
     }
 
     // The system waits for the answer whatever happens.
-    private async ValueTask<Answer<T>> ResultAsync<T>(ValueTask<Answer<T>> answer)
+    private async ValueTask<NtResult<T>> ResultAsync<T>(ValueTask<NtResult<T>> answer)
     {
         try
         {

@@ -305,7 +305,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         using var call = _waits.Begin(FileDesc as OpenFile);
         var (status, found) = call.Finish(_operations.FindEntryAsync(FileOf(FileDesc), FileName, call.Token));
         NormalizedName = found.Name;
-        return Tell(new Answer<FileFacts>(status, found.Facts), out FileInfo);
+        return Tell(new NtResult<FileStat>(status, found.Facts), out FileInfo);
     }
 
     /// <inheritdoc/>
@@ -348,11 +348,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out ulong StreamSize,
         out ulong StreamAllocationSize)
     {
-        if (Context is not Queue<StreamFacts> left)
+        if (Context is not Queue<StreamStat> left)
         {
             using var call = _waits.Begin(FileDesc as OpenFile);
             var streams = call.Finish(_operations.ListStreamsAsync(FileOf(FileDesc), call.Token));
-            Context = left = new Queue<StreamFacts>(streams.Value ?? []);
+            Context = left = new Queue<StreamStat>(streams.Value ?? []);
         }
 
         bool isFound = left.TryDequeue(out var stream);
@@ -443,7 +443,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         _operations.Close(file);
     }
 
-    private static int Tell(Answer<VolumeFacts> answer, out VolumeInfo info)
+    private static int Tell(NtResult<VolumeSizeAndLabel> answer, out VolumeInfo info)
     {
         const int maxLabelUnits = 32;
         info = new VolumeInfo { TotalSize = answer.Value.TotalBytes, FreeSize = answer.Value.FreeBytes };
@@ -457,7 +457,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     }
 
     private int Tell(
-        Answer<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
+        NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
     {
         if (opened.Status == NtStatus.Success && opened.Value.File.MayBeForAdministration)
             opened.Value.File.IsOfAdministrator = IsAdministrator();
@@ -465,7 +465,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             DisableCache();
         fileDesc = opened.Value.File;
         normalizedName = opened.Value.Path;
-        return Tell(new Answer<FileFacts>(Final(opened.Status), opened.Value.Facts), out info);
+        return Tell(new NtResult<FileStat>(Final(opened.Status), opened.Value.Facts), out info);
     }
 
     // WinFsp takes every status without the mark of an error for a success, and follows links when it looks for a file.
@@ -473,20 +473,20 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     private static NtStatus Final(NtStatus status) =>
         status == NtStatus.Reparse ? NtStatus.ReparsePointNotResolved : status;
 
-    private static int Tell(Answer<byte[]> answer, ref byte[]? target)
+    private static int Tell(NtResult<byte[]> answer, ref byte[]? target)
     {
         if (answer.Status == NtStatus.Success)
             target = answer.Value;
         return (int)Final(answer.Status);
     }
 
-    private static int Tell(Answer<FileFacts> answer, out FileInfo info)
+    private static int Tell(NtResult<FileStat> answer, out FileInfo info)
     {
         info = InfoOf(answer.Value);
         return (int)answer.Status;
     }
 
-    private static FileInfo InfoOf(in FileFacts facts) => new()
+    private static FileInfo InfoOf(in FileStat facts) => new()
     {
         FileAttributes = (uint)facts.Attributes,
         ReparseTag = facts.ReparseTag,

@@ -27,7 +27,7 @@ public sealed class WinFspMount : IAsyncDisposable
     private const int ThreadsPerProcessor = 4;
     private const int ThreadsNeverWaiting = 16;
 
-    private static readonly TimeSpan FlushPatience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan DirectoryInterval = TimeSpan.FromHours(1);
 
     // Enough to know what to close.
@@ -221,7 +221,7 @@ public sealed class WinFspMount : IAsyncDisposable
     }
 
     /// <summary>What Windows holds of files, for agents that have none of them open.</summary>
-    public IFileCaches Caches => _operations.Caches;
+    public IPageCacheControl Caches => _operations.Caches;
 
     /// <inheritdoc cref="WinFspOperations.SetRecalls"/>
     public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) =>
@@ -248,7 +248,7 @@ public sealed class WinFspMount : IAsyncDisposable
     public (ulong Requests, ulong ReadBytes, ulong WrittenBytes) ReadCounts()
     {
         var (read, written) = _operations.GetTransferred();
-        return (_files.CountRequests, read, written);
+        return (_files.RequestCount, read, written);
     }
 
     /// <summary>Says which programs have files open, in a sentence; empty: none.</summary>
@@ -314,7 +314,7 @@ public sealed class WinFspMount : IAsyncDisposable
             return;
         try
         {
-            await Task.Run(() => NativeCalls.Flush(MountPoint)).WaitAsync(FlushPatience);
+            await Task.Run(() => NativeCalls.Flush(MountPoint)).WaitAsync(FlushTimeout);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or TimeoutException)
         {

@@ -23,7 +23,7 @@ internal sealed partial class WinFspOperations
     /// <param name="attributes">All of them; or <see cref="WindowsAttributes.Unchanged"/>.</param>
     /// <param name="times">Times.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    public async ValueTask<Answer<FileFacts>> SetBasicAsync(
+    public async ValueTask<NtResult<FileStat>> SetBasicAsync(
         OpenFile file, WindowsAttributes attributes, NewTimes times, CancellationToken cancellationToken)
     {
         bool resumes = times.Write == ResumesUpdates;
@@ -76,7 +76,7 @@ internal sealed partial class WinFspOperations
 
     // What to keep with the attributes; 0: what is there. Samba knows the time of creation from them alone, and else
     // takes the earliest of the others, which programs set to any time.
-    private static ulong TimeOfCreation(NewTimes times, in InodeItem item, InodeTraits traits)
+    private static ulong TimeOfCreation(NewTimes times, in InodeItem item, WindowsMetadata traits)
     {
         if (IsTime(times.Creation))
             return times.Creation;
@@ -86,7 +86,7 @@ internal sealed partial class WinFspOperations
     // The xattr that keeps attributes and time of creation; null: it stays as it is. What says no more than its absence
     // is not stored.
     private XattrChange[]? ToXattrs(
-        OpenFile file, in InodeItem item, InodeTraits traits, WindowsAttributes wanted, ulong creationTime)
+        OpenFile file, in InodeItem item, WindowsMetadata traits, WindowsAttributes wanted, ulong creationTime)
     {
         bool hasUserXattrs = InodeAccess.IsDirectory(item) || InodeAccess.IsRegular(item);
         bool isDirectory = InodeAccess.IsDirectory(item) || (file.IsLink && file.AppearsAsDirectory);

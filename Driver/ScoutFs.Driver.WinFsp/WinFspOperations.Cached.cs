@@ -10,7 +10,7 @@ namespace ScoutFs.Driver.WinFsp;
 /// any effect if the request needs a wait, fails or is unusual; the asynchronous path then handles it.</content>
 internal sealed partial class WinFspOperations
 {
-    private bool TryGetSecurity(string path, bool wantsDescriptor, out SecurityFacts facts)
+    private bool TryGetSecurity(string path, bool wantsDescriptor, out FileSecurityView facts)
     {
         facts = default;
         if (path.Contains(':', StringComparison.Ordinal) || _paths.TryFollow(path, isOpening: false) is not { } last)
@@ -18,7 +18,7 @@ internal sealed partial class WinFspOperations
         ref readonly var item = ref last.Found.ItemRef;
         if (FindPlainTraits(last.Found.Ino, item) is not { } traits || CheckWaiting(last.Found.Ino) != NtStatus.Success)
             return false;
-        facts = new SecurityFacts(
+        facts = new FileSecurityView(
             AttributesOf(item, traits, InodeAccess.IsDirectory(item), last.Name[0] == '.', TagOf(item, traits) != 0),
             wantsDescriptor ? DescriptorOf(item, traits) : []);
         return true;
@@ -52,7 +52,7 @@ internal sealed partial class WinFspOperations
         return false;
     }
 
-    private bool TryGetFacts(OpenFile file, out FileFacts facts)
+    private bool TryGetFacts(OpenFile file, out FileStat facts)
     {
         facts = default;
         if (!file.IsPlain || !_fs.TryGetAttributes(file.Ino, out var item)
@@ -66,6 +66,6 @@ internal sealed partial class WinFspOperations
     }
 
     // Null for a symlink, whose description needs its target.
-    private InodeTraits? FindPlainTraits(ulong ino, in InodeItem item) =>
+    private WindowsMetadata? FindPlainTraits(ulong ino, in InodeItem item) =>
         InodeAccess.IsSymlink(item) ? null : _traits.Find(ino, item);
 }

@@ -15,7 +15,7 @@ namespace ScoutFs.Driver.WinFsp;
 
 /// <summary>Where a write goes.</summary>
 [Flags]
-internal enum WriteForms
+internal enum WriteMode
 {
     None = 0,
 
@@ -27,13 +27,13 @@ internal enum WriteForms
 }
 
 /// <summary>What a write has done.</summary>
-internal readonly record struct WrittenBytes(int Bytes, FileFacts Facts);
+internal readonly record struct WrittenBytes(int Bytes, FileStat Facts);
 
 /// <content>Contents of files.</content>
 internal sealed partial class WinFspOperations
 {
     // How long a thread of the system waits for the archive.
-    private static readonly TimeSpan ThreadPatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
 
     private long _readBytes;
     private long _writtenBytes;
@@ -46,7 +46,7 @@ internal sealed partial class WinFspOperations
     /// <returns>Bytes read, less than asked for at the end of the file; EndOfFile at its end and behind; FileIsOffline
     /// where the archive takes too long, or must not be asked.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Answer<int>> ReadAsync(
+    public async ValueTask<NtResult<int>> ReadAsync(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
@@ -63,16 +63,16 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Writes; the whole file must be online for that, and is brought from the archive.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<Answer<WrittenBytes>> WriteAsync(
+    public async ValueTask<NtResult<WrittenBytes>> WriteAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteForms forms,
+        WriteMode forms,
         CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
             return await WriteStreamAsync(file, offset, source, forms, cancellationToken);
-        bool keepsSize = (forms & WriteForms.KeepsSize) != 0;
+        bool keepsSize = (forms & WriteMode.KeepsSize) != 0;
         var error = FsError.None;
         if (keepsSize)
         {
@@ -83,12 +83,12 @@ internal sealed partial class WinFspOperations
         }
 
         // What programs have changed in memory is done: quota has no say in it, and a time that was set since holds.
-        var traits = WriteTraits.NeverWaits;
+        var traits = WriteFlags.NeverWaits;
         if (keepsSize)
-            traits |= WriteTraits.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteTraits.KeepsTime : 0);
+            traits |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
 
         // Programs expect all or an error, and the engine may stop between pieces.
-        bool isAppend = (forms & WriteForms.Appends) != 0;
+        bool isAppend = (forms & WriteMode.Appends) != 0;
         if (!keepsSize && source.Length > WriteOperation.MaxBytes)
             error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
         int written = 0;
@@ -118,13 +118,13 @@ internal sealed partial class WinFspOperations
         var (status, facts) = after.Version != 0UL
             ? await DescribeAsync(file, after, cancellationToken)
             : await GetFactsAsync(file, cancellationToken);
-        return new Answer<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
+        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
     }
 
     /// <summary>Sets a file's size.</summary>
     /// <returns>What the file is then; FileIsOffline when it needs contents that the archive does not bring at once:
     /// they are on their way then, and a later try succeeds.</returns>
-    public async ValueTask<Answer<FileFacts>> SetSizeAsync(
+    public async ValueTask<NtResult<FileStat>> SetSizeAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
         if (file.HasDataInXattr)
@@ -169,7 +169,7 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Takes space for a file ahead of its contents, or cuts contents that lie beyond the space.</summary>
-    public async ValueTask<Answer<FileFacts>> SetAllocationAsync(
+    public async ValueTask<NtResult<FileStat>> SetAllocationAsync(
         OpenFile file, ulong bytes, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
@@ -202,14 +202,14 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Makes a file durable; without one, everything.</summary>
-    public async ValueTask<Answer<FileFacts>> FlushAsync(OpenFile? file, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<FileStat>> FlushAsync(OpenFile? file, CancellationToken cancellationToken)
     {
         var error = file is null
             ? await _fs.SyncAsync(cancellationToken)
             : await _fs.SyncFileAsync(cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        return file is null ? default(FileFacts) : await GetFactsAsync(file, cancellationToken);
+        return file is null ? default(FileStat) : await GetFactsAsync(file, cancellationToken);
     }
 
     // A write of several pieces gets its blocks first, so that it cannot run out of space half-way. Null: at EOF.
@@ -259,7 +259,7 @@ internal sealed partial class WinFspOperations
         0,
         needsAll: true,
         token => _fs.TruncateAsync(file.Ino, size, token),
-        ThreadPatience,
+        ThreadTimeout,
         cancellationToken);
 
     private async ValueTask<(FsError Error, T Value)> RecallAsync<T>(
@@ -289,7 +289,7 @@ internal sealed partial class WinFspOperations
     }
 
     private TimeSpan LimitOf(OpenFile file) =>
-        IsAmong(_options.PatientPrograms, file.ProcessId) ? Timeout.InfiniteTimeSpan : _options.RecallLimit;
+        IsAmong(_options.AlwaysRecallPrograms, file.ProcessId) ? Timeout.InfiniteTimeSpan : _options.RecallLimit;
 
     private bool IsAmong(ImmutableArray<string> programs, int processId)
     {
@@ -342,7 +342,7 @@ internal sealed partial class WinFspOperations
     private async ValueTask<(FsError Error, bool HasSpace)> HasSpaceBehindAsync(
         ulong ino, ulong size, CancellationToken cancellationToken)
     {
-        ulong end = DataPort.BlocksOf(size) * FormatConstants.SmallBlockBytes;
+        ulong end = FileIoContext.BlocksOf(size) * FormatConstants.SmallBlockBytes;
         var extents = new List<DataExtent>(1);
         var (error, _) = await _fs.ListExtentsAsync(
             ino, end, long.MaxValue - end, extents, 1, cancellationToken);

@@ -61,7 +61,7 @@ internal enum ControlFunction
 internal sealed partial class WinFspOperations
 {
     private const uint DeviceType = 0xa5c0;
-    private const int CountBytes = sizeof(ulong);
+    private const int ByteCount = sizeof(ulong);
     private const int RangeBytes = 3 * sizeof(ulong);
     private const int MaxControlBytes = 4096;
     private const int AttributeFlagsOffset = sizeof(ulong);
@@ -72,7 +72,7 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] PinXattr = Pin.XattrName.ToArray();
 
     /// <summary>What Windows holds of files, for agents that have none of them open.</summary>
-    public IFileCaches Caches => new WinFspFileCaches(_open, Changed, agent: null);
+    public IPageCacheControl Caches => new WinFspFileCaches(_open, Changed, agent: null);
 
     /// <summary>Lists what programs wait for from the archive of some files.</summary>
     public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _recalls.List()
@@ -102,29 +102,29 @@ internal sealed partial class WinFspOperations
     /// <param name="outputBytes">Bytes that the caller takes.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>The answer; InvalidDeviceRequest for an unknown call; what the call ends with.</returns>
-    public async ValueTask<Answer<byte[]>> ControlAsync(
+    public async ValueTask<NtResult<byte[]>> ControlAsync(
         OpenFile file, uint code, ReadOnlyMemory<byte> input, int outputBytes, CancellationToken cancellationToken)
     {
         var function = (ControlFunction)((code >> 2) & 0xfff);
         if (code >> 16 != DeviceType || file.Stream is not null)
             return NtStatus.InvalidDeviceRequest;
-        if (outputBytes < CountBytes)
+        if (outputBytes < ByteCount)
             return NtStatus.BufferTooSmall;
         if (input.Length > MaxControlBytes)
             return NtStatus.InvalidParameter;
         int answerBytes = Math.Min(outputBytes, MaxControlBytes);
-        byte[] answer = new byte[Math.Max(answerBytes, CountBytes + input.Length)];
-        var memory = answer.AsMemory(CountBytes);
+        byte[] answer = new byte[Math.Max(answerBytes, ByteCount + input.Length)];
+        var memory = answer.AsMemory(ByteCount);
         input.CopyTo(memory);
         ArchiveRequest request;
         switch (function)
         {
             case ControlFunction.Version:
                 BinaryPrimitives.WriteUInt64LittleEndian(answer, 1);
-                return answer[..CountBytes];
+                return answer[..ByteCount];
             case ControlFunction.LastError:
                 BinaryPrimitives.WriteInt64LittleEndian(answer, file.LastError);
-                return answer[..CountBytes];
+                return answer[..ByteCount];
             case ControlFunction.ListRanges:
                 return await ListRangesAsync(file, answer, answerBytes, cancellationToken);
             case ControlFunction.AddLink:
@@ -160,14 +160,14 @@ internal sealed partial class WinFspOperations
 
         var archive = new ArchiveInterface(_fs, new WinFspFileCaches(_open, Changed, file));
         var (error, count) = await archive.HandleAsync(
-            (uint)request, file.Ino, 0, new ControlCaller(file, memory, answerBytes - CountBytes), cancellationToken);
+            (uint)request, file.Ino, 0, new ControlCaller(file, memory, answerBytes - ByteCount), cancellationToken);
         file.LastError = ErrnoMap.Of(error);
         BinaryPrimitives.WriteInt64LittleEndian(answer, count);
-        return new Answer<byte[]>(StatusMap.Of(error), answer[..answerBytes]);
+        return new NtResult<byte[]>(StatusMap.Of(error), answer[..answerBytes]);
     }
 
     // Of calls that have nothing to say but how they ended.
-    private static Answer<byte[]> Done(NtStatus status) => new(status, new byte[CountBytes]);
+    private static NtResult<byte[]> Done(NtStatus status) => new(status, new byte[ByteCount]);
 
     // Getting and setting are one call with one structure. Linux knows no such flag in it.
     private static bool TakeFlag(Span<byte> attributes)
@@ -215,22 +215,22 @@ internal sealed partial class WinFspOperations
         || (file.IsOfAdministrator && (file.Granted & AccessRights.WriteAttributes) != 0);
 
     // Of a range of bytes: offset, length, and what the range is.
-    private async ValueTask<Answer<byte[]>> ListRangesAsync(
+    private async ValueTask<NtResult<byte[]>> ListRangesAsync(
         OpenFile file, byte[] answer, int answerBytes, CancellationToken cancellationToken)
     {
-        if (answerBytes < CountBytes + RangeBytes)
+        if (answerBytes < ByteCount + RangeBytes)
             return NtStatus.BufferTooSmall;
         if ((file.Granted & AccessRights.ReadData) == 0)
             return NtStatus.AccessDenied;
-        ulong offset = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(CountBytes));
-        ulong length = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(CountBytes + sizeof(ulong)));
+        ulong offset = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount));
+        ulong length = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount + sizeof(ulong)));
         var extents = new List<DataExtent>();
-        int limit = (answerBytes - CountBytes) / RangeBytes;
+        int limit = (answerBytes - ByteCount) / RangeBytes;
         var (error, _) = await _fs.ListExtentsAsync(file.Ino, offset, length, extents, limit, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         BinaryPrimitives.WriteInt64LittleEndian(answer, extents.Count);
-        int at = CountBytes;
+        int at = ByteCount;
         foreach (var extent in extents)
         {
             var range = answer.AsSpan(at, RangeBytes);

@@ -60,7 +60,7 @@ internal sealed partial class WinFspOperations
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision when its name exists, whatever its case; ObjectNameInvalid for a name
     /// that the volume cannot have; InvalidSecurityDescriptor…</returns>
-    public async ValueTask<Answer<OpenedFile>> CreateAsync(Creation creation, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<OpenedFile>> CreateAsync(Creation creation, CancellationToken cancellationToken)
     {
         var list = new List<ExtendedAttribute>();
         var status = ExtendedAttributes.Read(creation.ExtendedAttributes.Span, list);
@@ -86,7 +86,7 @@ internal sealed partial class WinFspOperations
     /// <param name="extendedAttributes">List of its new extended attributes; empty: none.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <param name="allocatedBytes">Space that it is going to need; 0: unknown.</param>
-    public async ValueTask<Answer<FileFacts>> OverwriteAsync(
+    public async ValueTask<NtResult<FileStat>> OverwriteAsync(
         OpenFile file,
         WindowsAttributes attributes,
         bool replacesAttributes,
@@ -111,7 +111,7 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    private async ValueTask<Answer<FileFacts>> EmptyAsync(
+    private async ValueTask<NtResult<FileStat>> EmptyAsync(
         OpenFile file,
         WindowsAttributes attributes,
         bool replacesAttributes,
@@ -143,7 +143,7 @@ internal sealed partial class WinFspOperations
                 // Before the old data is destroyed.
                 error = InodeAccess.IsRegular(item)
                     ? await _fs.CheckAllocationAsync(file.Ino, 0, allocatedBytes, cancellationToken)
-                    : await _fs.CheckFreeSpaceAsync(DataPort.BlocksOf(allocatedBytes), cancellationToken);
+                    : await _fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(allocatedBytes), cancellationToken);
             }
 
             if (error == FsError.None && !InodeAccess.IsRegular(item))
@@ -202,7 +202,7 @@ internal sealed partial class WinFspOperations
         _fs.Close(ino, hasNoLinks: false);
     }
 
-    private async ValueTask<Answer<OpenedFile>> CreateAsync(
+    private async ValueTask<NtResult<OpenedFile>> CreateAsync(
         Creation creation,
         List<ExtendedAttribute> list,
         LinuxAttributes linux,
@@ -238,7 +238,7 @@ internal sealed partial class WinFspOperations
                 return NtStatus.ObjectNameInvalid;
             var space = allocatedBytes == 0
                 ? FsError.None
-                : await _fs.CheckFreeSpaceAsync(DataPort.BlocksOf(allocatedBytes), cancellationToken);
+                : await _fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(allocatedBytes), cancellationToken);
             if (space != FsError.None)
                 return StatusMap.Of(space);
             var now = _fs.Now;
@@ -257,7 +257,7 @@ internal sealed partial class WinFspOperations
             ulong pos = _options.IsCaseSensitive ? 0 : found.NextPos;
             var (error, ino, item, directoryVersion) = await _fs.CreateInUseAsync(
                 found.Directory, name.AsMemory(0, bytes), mode, linux.Device ?? 0, reparse.Target, creator,
-                cancellationToken, new CreationTerms(xattrs, pos, InheritsAcl: false, claimNew));
+                cancellationToken, new CreationOptions(xattrs, pos, InheritsAcl: false, claimNew));
             if (error == FsError.Stale)
                 continue;
             if (error != FsError.None)
@@ -314,12 +314,12 @@ internal sealed partial class WinFspOperations
         out Creator creator,
         out uint mode,
         out List<NewXattr> xattrs,
-        out InodeTraits traits)
+        out WindowsMetadata traits)
     {
         creator = default;
         mode = 0;
         xattrs = [];
-        traits = InodeTraits.None;
+        traits = WindowsMetadata.None;
         if (PlanRights(creation.Descriptor.Span, type, parent, linux) is not { } rights)
             return NtStatus.InvalidSecurityDescriptor;
         bool isDirectory = type == FileMode.Directory;
@@ -362,7 +362,7 @@ internal sealed partial class WinFspOperations
             }
         }
 
-        traits = new InodeTraits(0, 0)
+        traits = new WindowsMetadata(0, 0)
         {
             Dos = kept,
             IsDirectoryLink = isDirectoryLink,
@@ -424,7 +424,7 @@ internal sealed partial class WinFspOperations
 
     // What takes all streams and extended attributes away, and sets these.
     private async ValueTask<(FsError Error, List<XattrChange> Xattrs)> ReplaceExtrasAsync(
-        ulong ino, InodeTraits traits, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
+        ulong ino, WindowsMetadata traits, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
     {
         var xattrs = new List<XattrChange>();
         foreach (var attribute in attributes)
@@ -441,7 +441,7 @@ internal sealed partial class WinFspOperations
         foreach (var listed in names)
         {
             byte[] name = listed.Name;
-            if (TraitCache.IsExtra(name) && !xattrs.Exists(xattr => xattr.Name.AsSpan().SequenceEqual(name)))
+            if (WindowsMetadataCache.IsExtra(name) && !xattrs.Exists(xattr => xattr.Name.AsSpan().SequenceEqual(name)))
                 xattrs.Add(new XattrChange(name, null));
         }
 

@@ -20,7 +20,7 @@ internal sealed partial class WinFspOperations
     /// <param name="target">Receives the list.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>Bytes of the list, 0 for none; EaTooLarge when it does not fit.</returns>
-    public async ValueTask<Answer<int>> GetExtendedAttributesAsync(
+    public async ValueTask<NtResult<int>> GetExtendedAttributesAsync(
         OpenFile file, Memory<byte> target, CancellationToken cancellationToken)
     {
         int last = 0;
@@ -62,7 +62,7 @@ internal sealed partial class WinFspOperations
     }
 
     private async ValueTask<(FsError Error, byte[] List)> GetNeededAsync(
-        ulong ino, InodeTraits traits, CancellationToken cancellationToken)
+        ulong ino, WindowsMetadata traits, CancellationToken cancellationToken)
     {
         if (!traits.HasNeededEas)
             return (FsError.None, []);
@@ -72,7 +72,7 @@ internal sealed partial class WinFspOperations
 
     // Whether owner, group and mode are somebody's on Linux. Those of a file that Windows programs have made follow
     // from its descriptor; WSL shows such a file as the user's own, and programs that list attributes expect none.
-    private bool SaysMoreThanWindows(in InodeItem item, InodeTraits traits)
+    private bool SaysMoreThanWindows(in InodeItem item, WindowsMetadata traits)
     {
         bool isDirectory = InodeAccess.IsDirectory(item);
         if (traits.NtDescriptor is null || !(isDirectory || InodeAccess.IsRegular(item)))
@@ -84,7 +84,7 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Sets extended attributes, and removes those without a value.</summary>
     /// <returns>What the file is then; InvalidEaName, EaListInconsistent, EaTooLarge.</returns>
-    public async ValueTask<Answer<FileFacts>> SetExtendedAttributesAsync(
+    public async ValueTask<NtResult<FileStat>> SetExtendedAttributesAsync(
         OpenFile file, ReadOnlyMemory<byte> list, CancellationToken cancellationToken)
     {
         var attributes = new List<ExtendedAttribute>();
@@ -141,7 +141,7 @@ internal sealed partial class WinFspOperations
 
     // Owner, group and mode as a WSL program sets them. They say nothing to Windows: the descriptor stays.
     private AttributeChanges Own(
-        InodeItem item, InodeTraits traits, in LinuxAttributes linux, List<XattrChange> xattrs)
+        InodeItem item, WindowsMetadata traits, in LinuxAttributes linux, List<XattrChange> xattrs)
     {
         var before = (item.Uid, item.Gid, item.Mode);
         byte[] descriptor = DescriptorOf(item, traits);

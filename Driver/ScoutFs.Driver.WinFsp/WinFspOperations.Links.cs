@@ -97,7 +97,7 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Reads the reparse point that a path leads to.</summary>
     /// <returns>Its data; NotAReparsePoint; as for any path.</returns>
-    public async ValueTask<Answer<byte[]>> GetReparsePointAsync(string path, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<byte[]>> GetReparsePointAsync(string path, CancellationToken cancellationToken)
     {
         byte[] name = RentName();
         var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
@@ -108,7 +108,7 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Reads the reparse point that an open file is.</summary>
-    public async ValueTask<Answer<byte[]>> GetReparsePointAsync(OpenFile file, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<byte[]>> GetReparsePointAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         return error != FsError.None
@@ -200,7 +200,7 @@ internal sealed partial class WinFspOperations
         return NtStatus.Success;
     }
 
-    private async ValueTask<Answer<byte[]>> GetReparsePointAsync(
+    private async ValueTask<NtResult<byte[]>> GetReparsePointAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
         var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
@@ -269,7 +269,7 @@ internal sealed partial class WinFspOperations
         byte[] other = Encoding.ASCII.GetBytes($".scoutfs-link-{parent.NextReaddirPos.Value:x}");
         (error, ulong ino, _, _) = await _fs.CreateInUseAsync(
             entry.Directory, other, mode, 0, reparse.Target, creator, cancellationToken,
-            new CreationTerms(xattrs, 0, InheritsAcl: false));
+            new CreationOptions(xattrs, 0, InheritsAcl: false));
         if (error != FsError.None)
             return StatusMap.Of(error);
         error = await CopyStreamsAsync(file.Ino, ino, mode, cancellationToken);
@@ -277,7 +277,7 @@ internal sealed partial class WinFspOperations
         {
             error = await _fs.RenameAsync(
                 entry.Directory, other, entry.Directory, entry.Name, isNoReplace: false, cancellationToken,
-                new RenameTerms(ino, ReplacesDirectories: true));
+                new RenamePreconditions(ino, ReplacesDirectories: true));
         }
 
         if (error != FsError.None)

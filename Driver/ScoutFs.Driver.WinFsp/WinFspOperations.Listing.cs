@@ -28,7 +28,7 @@ internal sealed partial class WinFspOperations
     /// <param name="target">Receives entries as the system takes them.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>Bytes of the reply.</returns>
-    public async ValueTask<Answer<int>> ListAsync(
+    public async ValueTask<NtResult<int>> ListAsync(
         OpenFile file, string? pattern, string? marker, Memory<byte> target, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
@@ -64,7 +64,7 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Finds one entry of an open directory.</summary>
     /// <returns>Its own spelling, and what it is; ObjectNameNotFound.</returns>
-    public async ValueTask<Answer<(string Name, FileFacts Facts)>> FindEntryAsync(
+    public async ValueTask<NtResult<(string Name, FileStat Facts)>> FindEntryAsync(
         OpenFile file, string name, CancellationToken cancellationToken)
     {
         byte[] buffer = RentName();
@@ -74,11 +74,11 @@ internal sealed partial class WinFspOperations
         if (found.Error != FsError.None)
             return StatusMap.Of(found.Error);
         var (status, facts) = await DescribeAsync(found.Ino, found.Item, file.Ino, isDotName, cancellationToken);
-        return new Answer<(string, FileFacts)>(status, (found.Spelling ?? name, facts));
+        return new NtResult<(string, FileStat)>(status, (found.Spelling ?? name, facts));
     }
 
     // A directory link that is opened itself is an empty directory.
-    private async ValueTask<Answer<int>> ListLinkAsync(
+    private async ValueTask<NtResult<int>> ListLinkAsync(
         OpenFile file,
         InodeItem item,
         string? pattern,
@@ -88,11 +88,11 @@ internal sealed partial class WinFspOperations
     {
         var status = await AddDotsAsync(file, item, pattern, marker, reply, cancellationToken);
         reply.End();
-        return new Answer<int>(status, reply.Bytes);
+        return new NtResult<int>(status, reply.Bytes);
     }
 
     private async ValueTask<NtStatus> AddAllAsync(
-        OpenFile file, FoldIndex? index, ulong pos, DirectoryReply reply, CancellationToken cancellationToken)
+        OpenFile file, CaseFoldIndex? index, ulong pos, DirectoryReply reply, CancellationToken cancellationToken)
     {
         if (!_inUseLists.TryTake(out var entries))
             entries = [];
@@ -100,7 +100,7 @@ internal sealed partial class WinFspOperations
         bool isFull = false;
         while (!isFull && status == NtStatus.Success)
         {
-            var room = new ListingRoom(EntryBytes, reply.RoomBytes) { LastPos = file.LastListedPos };
+            var room = new ReaddirBudget(EntryBytes, reply.RoomBytes) { LastPos = file.LastListedPos };
             var (error, _) = await _fs.ListInUseAsync(file.Ino, pos, entries, room, cancellationToken);
             status = StatusMap.Of(error);
             if (entries.Count == 0)
@@ -132,14 +132,14 @@ internal sealed partial class WinFspOperations
     // Inodes are read of those alone that are wanted.
     private async ValueTask<NtStatus> AddMatchesAsync(
         OpenFile file,
-        FoldIndex? index,
+        CaseFoldIndex? index,
         string pattern,
         ulong pos,
         DirectoryReply reply,
         CancellationToken cancellationToken)
     {
         var entries = new List<ListedEntry>();
-        var room = ListingRoom.Unlimited with { LastPos = file.LastListedPos };
+        var room = ReaddirBudget.Unlimited with { LastPos = file.LastListedPos };
         bool isEnd = false;
         while (!isEnd)
         {

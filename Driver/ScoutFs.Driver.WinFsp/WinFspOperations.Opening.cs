@@ -14,14 +14,14 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.WinFsp;
 
 /// <summary>What WinFsp decides by whether somebody may open a file.</summary>
-internal readonly record struct SecurityFacts(WindowsAttributes Attributes, byte[] Descriptor);
+internal readonly record struct FileSecurityView(WindowsAttributes Attributes, byte[] Descriptor);
 
 /// <summary>An open file, what it is, and its path in its own spelling.</summary>
 /// <param name="File">The file.</param>
 /// <param name="Facts">What it is.</param>
 /// <param name="Path">Its path.</param>
 /// <param name="IsUncached">The system must not keep contents of it.</param>
-internal readonly record struct OpenedFile(OpenFile File, FileFacts Facts, string Path, bool IsUncached);
+internal readonly record struct OpenedFile(OpenFile File, FileStat Facts, string Path, bool IsUncached);
 
 /// <summary>How to open a file, by the bits of Windows.</summary>
 [Flags]
@@ -42,7 +42,7 @@ internal enum OpenOptions : uint
 internal sealed partial class WinFspOperations
 {
     // What a disk may take. A file whose requests take longer than that cannot be opened until they end.
-    private static readonly TimeSpan DiskPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(10);
 
     // The system knows longer ones in upper case.
     private const int MaxCachedPath = 1024;
@@ -50,7 +50,7 @@ internal sealed partial class WinFspOperations
     /// <summary>Finds out what a path leads to before it is opened.</summary>
     /// <returns>Attributes, and the descriptor where it is wanted; ObjectNameNotFound, ObjectPathNotFound; Reparse for
     /// a link on the way; FileIsOffline while the system would keep the open waiting.</returns>
-    public ValueTask<Answer<SecurityFacts>> GetSecurityByNameAsync(
+    public ValueTask<NtResult<FileSecurityView>> GetSecurityByNameAsync(
         string path, bool wantsDescriptor, CancellationToken cancellationToken)
     {
         if (Evictions.Find(path) is { } eviction)
@@ -60,7 +60,7 @@ internal sealed partial class WinFspOperations
             : GetSecuritySlowAsync(path, wantsDescriptor, cancellationToken);
     }
 
-    private async ValueTask<Answer<SecurityFacts>> GetSecuritySlowAsync(
+    private async ValueTask<NtResult<FileSecurityView>> GetSecuritySlowAsync(
         string path, bool wantsDescriptor, CancellationToken cancellationToken)
     {
         byte[] name = RentName();
@@ -88,7 +88,7 @@ internal sealed partial class WinFspOperations
         if (wantsDescriptor)
             (status, descriptor) = await GetDescriptorAsync(found.Ino, found.Item, cancellationToken);
         var attributes = stream.IsEmpty ? facts.Attributes : AttributesOfStream(facts.Attributes);
-        return new Answer<SecurityFacts>(status, new SecurityFacts(attributes, descriptor));
+        return new NtResult<FileSecurityView>(status, new FileSecurityView(attributes, descriptor));
     }
 
     /// <summary>Opens what exists.</summary>
@@ -100,7 +100,7 @@ internal sealed partial class WinFspOperations
     /// <param name="share">What programs of other nodes may do with it meanwhile.</param>
     /// <returns>The file; else as <see cref="GetSecurityByNameAsync"/>, and SharingViolation when the system would take
     /// it for another file that is open, or when an open on another node conflicts.</returns>
-    public ValueTask<Answer<OpenedFile>> OpenAsync(
+    public ValueTask<NtResult<OpenedFile>> OpenAsync(
         string path,
         OpenOptions options,
         AccessRights granted,
@@ -116,7 +116,7 @@ internal sealed partial class WinFspOperations
             : OpenSlowAsync(path, options, granted, processId, bits, cancellationToken);
     }
 
-    private async ValueTask<Answer<OpenedFile>> OpenSlowAsync(
+    private async ValueTask<NtResult<OpenedFile>> OpenSlowAsync(
         string path,
         OpenOptions options,
         AccessRights granted,
@@ -134,7 +134,7 @@ internal sealed partial class WinFspOperations
             ReturnName(buffer);
             if (found.Status != NtStatus.Success)
                 return found.Status;
-            Answer<OpenedFile> opened = CheckWaiting(found.Ino);
+            NtResult<OpenedFile> opened = CheckWaiting(found.Ino);
             if (opened.Status == NtStatus.Success)
                 opened = await OpenAsync(path, found, entry, stamp, options, granted, processId, cancellationToken);
             if (opened.Status == NtStatus.Success && bits != ShareBits.None)
@@ -180,10 +180,10 @@ internal sealed partial class WinFspOperations
     {
         if (_recalls.IsBlocked(ino))
             return NtStatus.FileIsOffline;
-        return Unanswered.HasWaited(ino, DiskPatience) ? NtStatus.IoTimeout : NtStatus.Success;
+        return Unanswered.HasWaited(ino, DiskTimeout) ? NtStatus.IoTimeout : NtStatus.Success;
     }
 
-    private async ValueTask<Answer<OpenedFile>> OpenAsync(
+    private async ValueTask<NtResult<OpenedFile>> OpenAsync(
         string path,
         FoundPath found,
         VolumeEntry? entry,
@@ -223,7 +223,7 @@ internal sealed partial class WinFspOperations
         return Opened(file, spelled, facts, _options.IsCached && !MayCache(found.Item, spelled));
     }
 
-    private static NtStatus CheckOptions(in InodeItem item, InodeTraits traits, bool isStream, OpenOptions options)
+    private static NtStatus CheckOptions(in InodeItem item, WindowsMetadata traits, bool isStream, OpenOptions options)
     {
         if (!isStream && !InodeAccess.IsSymlink(item))
         {
@@ -266,7 +266,7 @@ internal sealed partial class WinFspOperations
         };
 
     // After the file was registered.
-    private OpenedFile Opened(OpenFile file, string path, FileFacts facts, bool isUncached)
+    private OpenedFile Opened(OpenFile file, string path, FileStat facts, bool isUncached)
     {
         if (file.TakenBytes > facts.AllocatedBytes)
             facts = facts with { AllocatedBytes = file.TakenBytes };
@@ -277,7 +277,7 @@ internal sealed partial class WinFspOperations
     // The system keeps contents by path, and writes them later: then every name must lead to the same ones, and every
     // block must have its place already.
     private static bool MayCache(in InodeItem item, string path) => item.Nlink == 1U && item.OfflineBlocks == 0UL
-        && item.OnlineBlocks >= DataPort.BlocksOf(item.Size) && path.Length <= MaxCachedPath;
+        && item.OnlineBlocks >= FileIoContext.BlocksOf(item.Size) && path.Length <= MaxCachedPath;
 
     private static VolumeEntry? EntryOf(in FoundPath found, byte[] name) =>
         found.Directory == 0 ? null : new VolumeEntry(found.Directory, name[..found.NameBytes]);

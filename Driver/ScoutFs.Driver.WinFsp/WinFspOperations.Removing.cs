@@ -170,7 +170,7 @@ internal sealed partial class WinFspOperations
         if (status != NtStatus.Success)
             return status;
         bool takesAnyPos = _options.IsCaseSensitive && claim.Bits == ShareBits.None;
-        var terms = new RenameTerms(file.Ino, takesAnyPos ? 0 : target.NextPos);
+        var terms = new RenamePreconditions(file.Ino, takesAnyPos ? 0 : target.NextPos);
 
         // It takes the place of a name that may differ in case, and gets its own.
         bool isRespelled = isReplacing && !IsSame(there, to);
@@ -223,7 +223,7 @@ internal sealed partial class WinFspOperations
         _ => StatusMap.Of(error),
     };
 
-    private XattrChange[]? SetArchive(OpenFile file, in InodeItem item, InodeTraits traits)
+    private XattrChange[]? SetArchive(OpenFile file, in InodeItem item, WindowsMetadata traits)
     {
         // Samba takes a file without attributes for archived.
         ulong creation = traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;

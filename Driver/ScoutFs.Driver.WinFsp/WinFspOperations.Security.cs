@@ -19,7 +19,7 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] DefaultAclXattr = PosixAcl.DefaultName.ToArray();
 
     // Whoever sets a part of a descriptor keeps what others have set meanwhile.
-    private readonly Turns _securityTurn = new();
+    private readonly AsyncMutex _securityTurn = new();
 
     private readonly KnownDescriptor?[] _descriptors = new KnownDescriptor?[256];
 
@@ -27,7 +27,7 @@ internal sealed partial class WinFspOperations
     private readonly HashSet<string> _strangers = [];
 
     /// <summary>Reads the security descriptor of an open file.</summary>
-    public async ValueTask<Answer<byte[]>> GetSecurityAsync(OpenFile file, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<byte[]>> GetSecurityAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         return error != FsError.None
@@ -81,14 +81,14 @@ internal sealed partial class WinFspOperations
         IdMissing(sid);
     }
 
-    private async ValueTask<Answer<byte[]>> GetDescriptorAsync(
+    private async ValueTask<NtResult<byte[]>> GetDescriptorAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
         var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
         return error != FsError.None ? StatusMap.Of(error) : DescriptorOf(item, traits);
     }
 
-    private byte[] DescriptorOf(in InodeItem item, InodeTraits traits) =>
+    private byte[] DescriptorOf(in InodeItem item, WindowsMetadata traits) =>
         traits.NtDescriptor ?? Synthesize(item, traits.AccessAcl, traits.DefaultAcl);
 
     // On Linux the permissions of a symlink say nothing, and nobody can change it. Here whoever may write could make it
@@ -122,7 +122,7 @@ internal sealed partial class WinFspOperations
 
     private NtStatus Merge(
         in InodeItem item,
-        InodeTraits traits,
+        WindowsMetadata traits,
         SecuritySections sections,
         ReadOnlyMemory<byte> descriptor,
         out byte[] merged,

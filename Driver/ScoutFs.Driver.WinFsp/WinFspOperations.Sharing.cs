@@ -66,12 +66,12 @@ internal sealed partial class WinFspOperations
 
     // Whoever had the file until now may have changed, renamed or deleted it since it was found: so it is looked for
     // once more. FileInvalid: the path leads to another one by now.
-    private async ValueTask<Answer<OpenedFile>> ClaimOrCloseAsync(
+    private async ValueTask<NtResult<OpenedFile>> ClaimOrCloseAsync(
         string path, OpenedFile opened, ShareBits bits, CancellationToken cancellationToken)
     {
         var file = opened.File;
         var claim = new ShareClaim(ShareKeyOf(file), bits);
-        Answer<FileFacts> facts = await AcquireAsync(claim, file.Path, cancellationToken);
+        NtResult<FileStat> facts = await AcquireAsync(claim, file.Path, cancellationToken);
         if (facts.Status == NtStatus.Success)
         {
             _claims[file] = claim;

@@ -69,11 +69,11 @@ internal sealed partial class WinFspOperations
     }
 
     // Without a descriptor, WinFsp checks no rights.
-    private static SecurityFacts SecurityOf(NameEvictions.Eviction eviction) =>
+    private static FileSecurityView SecurityOf(NameEvictions.Eviction eviction) =>
         new(eviction.Holder.AppearsAsDirectory ? WindowsAttributes.Directory : WindowsAttributes.Normal, []);
 
     // The open holds the name for the old file, so that no open of the new file can join the driver's old node.
-    private async ValueTask<Answer<OpenedFile>> OpenForEvictionAsync(
+    private async ValueTask<NtResult<OpenedFile>> OpenForEvictionAsync(
         string path, NameEvictions.Eviction eviction, CancellationToken cancellationToken)
     {
         var holder = eviction.Holder;

@@ -12,53 +12,53 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.WinFsp;
 
 /// <summary>A stream of a file; the one without a name is the file itself.</summary>
-internal readonly record struct StreamFacts(string Name, ulong SizeBytes, ulong AllocatedBytes);
+internal readonly record struct StreamStat(string Name, ulong SizeBytes, ulong AllocatedBytes);
 
 /// <content>Streams: small, since each is an xattr. The system lets one request at a time change a stream.</content>
 internal sealed partial class WinFspOperations
 {
     // Who writes into a stream reads it first; under another name of the file the system does not keep others away.
-    private readonly Turns _streamTurn = new();
+    private readonly AsyncMutex _streamTurn = new();
 
     /// <summary>Lists the streams of an open file.</summary>
-    public async ValueTask<Answer<List<StreamFacts>>> ListStreamsAsync(
+    public async ValueTask<NtResult<List<StreamStat>>> ListStreamsAsync(
         OpenFile file, CancellationToken cancellationToken)
     {
-        var streams = new List<StreamFacts>();
+        var streams = new List<StreamStat>();
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error == FsError.None && InodeAccess.IsRegular(item))
         {
             ulong allocated = (item.OnlineBlocks + item.OfflineBlocks) * FormatConstants.SmallBlockBytes;
-            streams.Add(new StreamFacts("", item.Size, allocated));
+            streams.Add(new StreamStat("", item.Size, allocated));
         }
 
         if (error == FsError.None && file.IsLink)
         {
             var (status, link) = await DescribeAsync(file.Ino, item, file.Directory, false, cancellationToken);
             if (status == NtStatus.Success && (link.Attributes & WindowsAttributes.Directory) == 0)
-                streams.Add(new StreamFacts("", link.SizeBytes, link.AllocatedBytes));
+                streams.Add(new StreamStat("", link.SizeBytes, link.AllocatedBytes));
         }
 
         if (error != FsError.None || item.NextXattrId == 0UL)
-            return new Answer<List<StreamFacts>>(StatusMap.Of(error), streams);
+            return new NtResult<List<StreamStat>>(StatusMap.Of(error), streams);
         (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
         foreach (var xattr in names)
         {
             if (!StreamNames.IsOne(xattr.Name))
                 continue;
             ulong size = ContentsOf(xattr.ValueBytes);
-            streams.Add(new StreamFacts(StreamNames.NameOf(xattr.Name), size, SpaceOf(size)));
+            streams.Add(new StreamStat(StreamNames.NameOf(xattr.Name), size, SpaceOf(size)));
         }
 
         // As on NTFS; the contents themselves have no name and come first.
         streams.Sort(static (left, right) => string.Compare(
             left.Name, right.Name, StringComparison.OrdinalIgnoreCase));
 
-        return new Answer<List<StreamFacts>>(StatusMap.Of(error), streams);
+        return new NtResult<List<StreamStat>>(StatusMap.Of(error), streams);
     }
 
     // The xattr of a stream, whatever the name's case; else ObjectNameNotFound, or DeletePending.
-    private async ValueTask<Answer<byte[]>> FindStreamAsync(
+    private async ValueTask<NtResult<byte[]>> FindStreamAsync(
         ulong ino, ReadOnlyMemory<char> name, CancellationToken cancellationToken)
     {
         var (error, xattrs) = await _fs.ListXattrsAsync(ino, cancellationToken);
@@ -75,7 +75,7 @@ internal sealed partial class WinFspOperations
         return isPending ? NtStatus.DeletePending : NtStatus.ObjectNameNotFound;
     }
 
-    private async ValueTask<Answer<OpenedFile>> CreateStreamAsync(
+    private async ValueTask<NtResult<OpenedFile>> CreateStreamAsync(
         Creation creation, CancellationToken cancellationToken)
     {
         byte[] buffer = RentName();
@@ -102,7 +102,7 @@ internal sealed partial class WinFspOperations
     }
 
     // The attributes are those of the file, which may be a directory.
-    private async ValueTask<Answer<FileFacts>> DescribeStreamAsync(
+    private async ValueTask<NtResult<FileStat>> DescribeStreamAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
         var (status, facts) = await DescribeAsync(
@@ -198,7 +198,7 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    private async ValueTask<Answer<int>> ReadStreamAsync(
+    private async ValueTask<NtResult<int>> ReadStreamAsync(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
     {
         var (error, value) = await LoadStreamAsync(file, cancellationToken);
@@ -212,16 +212,16 @@ internal sealed partial class WinFspOperations
         return bytes;
     }
 
-    private async ValueTask<Answer<WrittenBytes>> WriteStreamAsync(
+    private async ValueTask<NtResult<WrittenBytes>> WriteStreamAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteForms forms,
+        WriteMode forms,
         CancellationToken cancellationToken)
     {
         if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
             return NtStatus.Cancelled;
-        Answer<WrittenBytes> written;
+        NtResult<WrittenBytes> written;
         try
         {
             written = await WriteStreamInTurnAsync(file, offset, source, forms, cancellationToken);
@@ -236,7 +236,7 @@ internal sealed partial class WinFspOperations
         return status == NtStatus.Success ? written : status;
     }
 
-    private async ValueTask<Answer<FileFacts>> ResizeStreamAsync(
+    private async ValueTask<NtResult<FileStat>> ResizeStreamAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
         if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
@@ -251,20 +251,20 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    private async ValueTask<Answer<WrittenBytes>> WriteStreamInTurnAsync(
+    private async ValueTask<NtResult<WrittenBytes>> WriteStreamInTurnAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
-        WriteForms forms,
+        WriteMode forms,
         CancellationToken cancellationToken)
     {
         var (error, value) = await LoadStreamAsync(file, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong size = ContentsOf(value.Length);
-        if ((forms & WriteForms.Appends) != 0)
+        if ((forms & WriteMode.Appends) != 0)
             offset = size;
-        if ((forms & WriteForms.KeepsSize) != 0)
+        if ((forms & WriteMode.KeepsSize) != 0)
             source = source[..(int)Math.Min((ulong)source.Length, size - Math.Min(size, offset))];
         if (offset > StreamNames.MaxBytes || source.Length > StreamNames.MaxBytes - (int)offset)
             return NtStatus.FileTooLarge;
@@ -280,10 +280,10 @@ internal sealed partial class WinFspOperations
         if (error != FsError.None)
             return StatusMap.Of(error);
         var (status, facts) = await GetFactsAsync(file, cancellationToken);
-        return new Answer<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
+        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
     }
 
-    private async ValueTask<Answer<FileFacts>> ResizeStreamInTurnAsync(
+    private async ValueTask<NtResult<FileStat>> ResizeStreamInTurnAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
         if (size > StreamNames.MaxBytes)
@@ -301,7 +301,7 @@ internal sealed partial class WinFspOperations
         return error != FsError.None ? StatusMap.Of(error) : await GetFactsAsync(file, cancellationToken);
     }
 
-    private static ulong SpaceOf(ulong bytes) => DataPort.BlocksOf(bytes) * FormatConstants.SmallBlockBytes;
+    private static ulong SpaceOf(ulong bytes) => FileIoContext.BlocksOf(bytes) * FormatConstants.SmallBlockBytes;
 
     // Without the zero behind them.
     private static ulong ContentsOf(int valueBytes) => (ulong)Math.Max(0, valueBytes - 1);

@@ -18,7 +18,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.WinFsp;
 
 /// <summary>Size and name of a volume.</summary>
-internal readonly record struct VolumeFacts(ulong TotalBytes, ulong FreeBytes, string Label);
+internal readonly record struct VolumeSizeAndLabel(ulong TotalBytes, ulong FreeBytes, string Label);
 
 /// <summary>What requests of Windows mean for the filesystem: paths and bytes in, statuses and bytes out, without a
 /// call to WinFsp or the system.</summary>
@@ -39,9 +39,9 @@ internal sealed partial class WinFspOperations : IDisposable
     private volatile WinFspOptions _options;
     private readonly NameLookup _names;
     private readonly PathWalk _paths;
-    private readonly TraitCache _traits;
+    private readonly WindowsMetadataCache _traits;
     private readonly IdMap _ids;
-    private readonly Recalls _recalls;
+    private readonly RecallWaiters _recalls;
     private readonly LinkTargets _links;
     private readonly OpenFiles _open = new();
 
@@ -56,16 +56,16 @@ internal sealed partial class WinFspOperations : IDisposable
         _shares = fs.Shares;
         _options = options;
         _ids = new IdMap(options.Ids, options.DomainSid);
-        _traits = new TraitCache(fs, CachedInodes);
-        _recalls = new Recalls(fs, time);
-        Unanswered = new WaitingRequests(time);
+        _traits = new WindowsMetadataCache(fs, CachedInodes);
+        _recalls = new RecallWaiters(fs, time);
+        Unanswered = new PendingRequests(time);
         Evictions = new NameEvictions(time);
         _links = new LinkTargets(fs, options.SymlinkRoot);
         var map = options.HasMacNames ? NameMap.Sfm : NameMap.Sfu;
         var upcase = options.IsCaseSensitive ? UpcaseTable.Exact : UpcaseTable.OfSystem;
         var indexes = options.IsCaseSensitive
             ? null
-            : new FoldIndexes(fs, map, upcase, options.MaxFoldedNames, options.FoldedNameBytes)
+            : new CaseFoldIndexCache(fs, map, upcase, options.MaxFoldedNames, options.FoldedNameBytes)
             {
                 TooLarge = directory => NameIndexTooLarge(directory),
             };
@@ -73,15 +73,15 @@ internal sealed partial class WinFspOperations : IDisposable
         _paths = new PathWalk(fs, _names, _traits);
         if (!options.IsShared)
             return;
-        Elsewhere = new ChangesElsewhere(fs, _open, map, time);
+        Elsewhere = new RemoteChangeWatcher(fs, _open, map, time);
         fs.SetCaches(Elsewhere);
     }
 
     /// <summary>Looks what other nodes change; null: there are none.</summary>
-    public ChangesElsewhere? Elsewhere { get; }
+    public RemoteChangeWatcher? Elsewhere { get; }
 
     /// <summary>Requests that the system has not got an answer to yet, but for the archive's.</summary>
-    public WaitingRequests Unanswered { get; }
+    public PendingRequests Unanswered { get; }
 
     /// <summary>What the directory of the domain says of users and groups.</summary>
     public DirectoryIds Directory
@@ -132,7 +132,7 @@ internal sealed partial class WinFspOperations : IDisposable
     public Action<string, NtStatus> WriteLost { get; set; } = static (_, _) => { };
 
     /// <summary>Reads size, free space and label.</summary>
-    public async ValueTask<Answer<VolumeFacts>> GetVolumeAsync(CancellationToken cancellationToken)
+    public async ValueTask<NtResult<VolumeSizeAndLabel>> GetVolumeAsync(CancellationToken cancellationToken)
     {
         var (error, space) = await _fs.GetSpaceAsync(cancellationToken);
         if (error != FsError.None)
@@ -140,7 +140,7 @@ internal sealed partial class WinFspOperations : IDisposable
         (error, byte[] label) = await _fs.GetXattrAsync(FormatConstants.RootIno, LabelXattr, cancellationToken);
         if (error is not (FsError.None or FsError.NoXattr))
             return StatusMap.Of(error);
-        return new VolumeFacts(
+        return new VolumeSizeAndLabel(
             space.TotalDataBlocks * FormatConstants.SmallBlockBytes,
             space.AvailableDataBlocks * FormatConstants.SmallBlockBytes,
             label.Length > 0 ? System.Text.Encoding.UTF8.GetString(label) : _options.Label);
@@ -150,7 +150,7 @@ internal sealed partial class WinFspOperations : IDisposable
     /// <remarks>The system asks without saying for whom. It lets programs do that who have the volume itself open for
     /// writing, as administrators alone can, or its root directory: users may have that, too.</remarks>
     /// <returns>Size and name; AccessDenied when it may be a user who asks.</returns>
-    public async ValueTask<Answer<VolumeFacts>> SetLabelAsync(string label, CancellationToken cancellationToken)
+    public async ValueTask<NtResult<VolumeSizeAndLabel>> SetLabelAsync(string label, CancellationToken cancellationToken)
     {
         if (_open.IsOpenOfUser(FormatConstants.RootIno, AccessRights.WriteData))
             return NtStatus.AccessDenied;
@@ -194,10 +194,10 @@ internal sealed partial class WinFspOperations : IDisposable
     private static void ReturnName(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
 
     /// <summary>Reads what Windows is told of an open file.</summary>
-    public ValueTask<Answer<FileFacts>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken) =>
+    public ValueTask<NtResult<FileStat>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken) =>
         TryGetFacts(file, out var facts) ? new(facts) : GetFactsSlowAsync(file, cancellationToken);
 
-    private async ValueTask<Answer<FileFacts>> GetFactsSlowAsync(OpenFile file, CancellationToken cancellationToken)
+    private async ValueTask<NtResult<FileStat>> GetFactsSlowAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
@@ -210,21 +210,21 @@ internal sealed partial class WinFspOperations : IDisposable
             facts = facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, bytes) };
         }
 
-        return new Answer<FileFacts>(status, facts);
+        return new NtResult<FileStat>(status, facts);
     }
 
     // An inode and what its xattrs say.
-    private async ValueTask<(FsError Error, InodeItem Item, InodeTraits Traits)> GetTraitsAsync(
+    private async ValueTask<(FsError Error, InodeItem Item, WindowsMetadata Traits)> GetTraitsAsync(
         ulong ino, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
         if (error != FsError.None)
-            return (error, item, InodeTraits.None);
+            return (error, item, WindowsMetadata.None);
         (error, var traits) = await _traits.GetAsync(ino, item, cancellationToken);
         return (error, item, traits);
     }
 
-    private ValueTask<Answer<FileFacts>> DescribeAsync(
+    private ValueTask<NtResult<FileStat>> DescribeAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
         if (file.IsPlain)
@@ -235,25 +235,25 @@ internal sealed partial class WinFspOperations : IDisposable
     }
 
     // Space that is taken ahead counts: programs look whether they have got it.
-    private async ValueTask<Answer<FileFacts>> DescribeWithSpaceAsync(
+    private async ValueTask<NtResult<FileStat>> DescribeWithSpaceAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
         var (status, facts) = await DescribeAsync(
             file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
         if (file.HasWrittenSince && file.ShownWriteTime != 0)
             facts = facts with { WriteTime = file.ShownWriteTime };
-        return new Answer<FileFacts>(
+        return new NtResult<FileStat>(
             status, facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, file.TakenBytes) });
     }
 
     // What Windows is told of an inode; the directory is that of the name by which it was found.
-    private ValueTask<Answer<FileFacts>> DescribeAsync(
+    private ValueTask<NtResult<FileStat>> DescribeAsync(
         ulong ino, in InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken) =>
         FindPlainTraits(ino, item) is { } traits
             ? new(FactsOf(ino, item, traits, isDotName))
             : DescribeSlowAsync(ino, item, directory, isDotName, cancellationToken);
 
-    private async ValueTask<Answer<FileFacts>> DescribeSlowAsync(
+    private async ValueTask<NtResult<FileStat>> DescribeSlowAsync(
         ulong ino, InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken)
     {
         var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
@@ -274,20 +274,20 @@ internal sealed partial class WinFspOperations : IDisposable
         return FactsOf(ino, item, traits, isDotName, isDirectory, size, tag);
     }
 
-    private static uint TagOf(in InodeItem item, InodeTraits traits) => traits.ReparseData.IsEmpty
+    private static uint TagOf(in InodeItem item, WindowsMetadata traits) => traits.ReparseData.IsEmpty
         ? ReparsePoint.TagOf(item.Mode.Value)
         : ReparsePoint.TagOf(traits.ReparseData.Span);
 
     // Not for symlinks.
-    private FileFacts FactsOf(ulong ino, in InodeItem item, InodeTraits traits, bool isDotName) =>
+    private FileStat FactsOf(ulong ino, in InodeItem item, WindowsMetadata traits, bool isDotName) =>
         FactsOf(ino, item, traits, isDotName, InodeAccess.IsDirectory(item), item.Size, TagOf(item, traits));
 
-    private FileFacts FactsOf(
-        ulong ino, in InodeItem item, InodeTraits traits, bool isDotName, bool isDirectory, ulong size, uint tag)
+    private FileStat FactsOf(
+        ulong ino, in InodeItem item, WindowsMetadata traits, bool isDotName, bool isDirectory, ulong size, uint tag)
     {
         if (isDirectory)
             size = 0;
-        return new FileFacts
+        return new FileStat
         {
             Attributes = AttributesOf(item, traits, isDirectory, isDotName, tag != 0),
             ReparseTag = tag,
@@ -311,14 +311,14 @@ internal sealed partial class WinFspOperations : IDisposable
         if (item.OfflineBlocks != 0UL && !_options.CountsOfflineSpace)
             return item.OnlineBlocks * FormatConstants.SmallBlockBytes;
         ulong blocks = item.OnlineBlocks + item.OfflineBlocks;
-        ulong needed = DataPort.BlocksOf(size);
+        ulong needed = FileIoContext.BlocksOf(size);
         if (blocks < needed && (_options.IsCached || needed - blocks < leastHole))
             blocks = needed;
         return blocks * FormatConstants.SmallBlockBytes;
     }
 
     private WindowsAttributes AttributesOf(
-        in InodeItem item, InodeTraits traits, bool isDirectory, bool isDotName, bool isReparsePoint)
+        in InodeItem item, WindowsMetadata traits, bool isDirectory, bool isDotName, bool isReparsePoint)
     {
         var attributes = KeptAttributes(item, traits, isDirectory, isDotName);
         if (InodeAccess.IsRetained(item))
@@ -330,7 +330,7 @@ internal sealed partial class WinFspOperations : IDisposable
         attributes |= traits.Pin;
         if (InodeAccess.IsRegular(item))
         {
-            if (item.OnlineBlocks + item.OfflineBlocks < DataPort.BlocksOf(item.Size))
+            if (item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size))
                 attributes |= WindowsAttributes.Sparse;
             if (item.OfflineBlocks != 0UL)
             {
@@ -345,7 +345,7 @@ internal sealed partial class WinFspOperations : IDisposable
     // What a program has set, or would keep if it set one of them. A file that nobody on Linux may write is read-only
     // until a program says otherwise: only then can it be deleted.
     private WindowsAttributes KeptAttributes(
-        in InodeItem item, InodeTraits traits, bool isDirectory, bool isDotName)
+        in InodeItem item, WindowsMetadata traits, bool isDirectory, bool isDotName)
     {
         const uint anybodyWrites = 0x92;
         if (traits.Dos is { } dos)

@@ -92,7 +92,7 @@ public sealed record WinFspOptions
 
     /// <summary>Programs that wait for the archive as long as it takes, without ".exe". Nobody else can open their
     /// files meanwhile.</summary>
-    public ImmutableArray<string> PatientPrograms { get; init; } = [];
+    public ImmutableArray<string> AlwaysRecallPrograms { get; init; } = [];
 
     /// <summary>How long a thread of the system waits for disks and other nodes.</summary>
     public TimeSpan WaitLimit { get; init; } = TimeSpan.FromSeconds(30);

@@ -10,11 +10,11 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver;
 
 /// <summary>What archive agents do to files while programs use them: calls of the engine, with the rule of
-/// <see cref="IFileCaches"/> around them. Rights are the caller's matter.</summary>
+/// <see cref="IPageCacheControl"/> around them. Rights are the caller's matter.</summary>
 /// <remarks>Inodes are in use while a call lasts. Any thread, any number of calls at a time.</remarks>
 /// <param name="fs">The mounted volume.</param>
 /// <param name="caches">What the system holds of its files.</param>
-public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
+public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
 {
     /// <summary>Frees blocks whose contents the archive has (archive §9.5).</summary>
     /// <returns>As <see cref="FileSystem.ReleaseAsync"/>; also Stale while changes wait to become a new
@@ -29,7 +29,7 @@ public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
         // still right. But who reads it from now on is to wait for the archive as everybody else, and who releases
         // wants the memory, too.
         var error = FsError.Stale;
-        await caches.ForgetAsync(ino, offset, length, async () =>
+        await caches.InvalidateAsync(ino, offset, length, async () =>
         {
             if (!caches.HasWaitingChanges(ino))
                 error = await fs.ReleaseAsync(ino, offset, length, dataVersion, cancellationToken);
@@ -100,13 +100,13 @@ public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
     /// <summary>Reads an inode for an agent: what programs have made of the file, and stays true over a crash
     /// (archive §9.16).</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
-    public ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(ulong ino, CancellationToken cancellationToken) =>
-        ClaimAsync(ino, skipsHold: false, cancellationToken);
+    public ValueTask<(FsError Error, InodeItem Item)> PinVersionAsync(ulong ino, CancellationToken cancellationToken) =>
+        PinVersionAsync(ino, skipsHold: false, cancellationToken);
 
-    /// <summary>The same, optionally without <see cref="IFileCaches.HoldAsync"/>. The version may then lack changes in
+    /// <summary>The same, optionally without <see cref="IPageCacheControl.HoldAsync"/>. The version may then lack changes in
     /// mappings or the remainder of a write(2), which will make another one.</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
-    public async ValueTask<(FsError Error, InodeItem Item)> ClaimAsync(
+    public async ValueTask<(FsError Error, InodeItem Item)> PinVersionAsync(
         ulong ino, bool skipsHold, CancellationToken cancellationToken)
     {
         var (error, inode) = await fs.GetAttributesAsync(ino, cancellationToken);
@@ -114,21 +114,21 @@ public sealed class ArchiveFiles(FileSystem fs, IFileCaches caches)
             return (error, inode);
         var claim = default(VersionClaim);
         if (skipsHold)
-            (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken);
+            (error, inode, claim) = await fs.PinVersionAsync(ino, cancellationToken);
         for (bool isDone = skipsHold; !isDone && error == FsError.None;)
         {
             isDone = await caches.HoldAsync(
-                ino, async () => (error, inode, claim) = await fs.ClaimAsync(ino, cancellationToken));
+                ino, async () => (error, inode, claim) = await fs.PinVersionAsync(ino, cancellationToken));
         }
 
         if (error == FsError.None)
-            error = await fs.SettleAsync(claim, cancellationToken);
+            error = await fs.WaitUntilDurableAsync(claim, cancellationToken);
 
         // Whoever has read the file since the last call may have seen changes that were refused. So that no copy is
         // taken for this version, the answer is a number that no version has, and agents hear of the file again. Of a
         // file that is partly archived no copies are taken.
         const ulong never = 1UL << 63;
-        if (error == FsError.None && caches.TakeRefusal(ino) && inode.OfflineBlocks == 0UL)
+        if (error == FsError.None && caches.TakeWriteError(ino) && inode.OfflineBlocks == 0UL)
         {
             inode.DataVersion = inode.DataVersion ^ never;
             error = await fs.ShowAgainAsync(ino, cancellationToken);

@@ -113,7 +113,7 @@ public sealed partial class ArchiveInterface
 
     private async ValueTask<(FsError Error, int Result)> StatAsync(ArchiveCall call)
     {
-        var (error, inode) = await _files.ClaimAsync(call.Ino, call.Cancelled);
+        var (error, inode) = await _files.PinVersionAsync(call.Ino, call.Cancelled);
         if (error != FsError.None)
             return (error, 0);
         return Written(await call.WriteAsync(call.Address, new ArchiveStatMore
@@ -138,7 +138,7 @@ public sealed partial class ArchiveInterface
         const AttributeFields unchanging = AttributeFields.Crtime | AttributeFields.Retention | AttributeFields.Project;
         var (error, inode) = await _fs.GetFieldsAsync(call.Ino, fields, call.Cancelled);
         if (error == FsError.None && (fields & ~unchanging) != 0)
-            (error, inode) = await _files.ClaimAsync(call.Ino, call.Cancelled);
+            (error, inode) = await _files.PinVersionAsync(call.Ino, call.Cancelled);
         if (error != FsError.None || asked.Mask == 0)
             return (error, 0);
         byte[] bytes = new byte[Disk.SizeOf<ArchiveAttrX>()];

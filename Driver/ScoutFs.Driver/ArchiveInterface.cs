@@ -21,13 +21,13 @@ public sealed partial class ArchiveInterface
     private const int PieceEntries = 1024;
 
     private readonly FileSystem _fs;
-    private readonly IFileCaches _caches;
+    private readonly IPageCacheControl _caches;
     private readonly ArchiveFiles _files;
 
     /// <summary>Creates the interface of a mount.</summary>
     /// <param name="fs">The mounted volume.</param>
     /// <param name="caches">What the system holds of its files.</param>
-    public ArchiveInterface(FileSystem fs, IFileCaches caches)
+    public ArchiveInterface(FileSystem fs, IPageCacheControl caches)
     {
         _fs = fs;
         _caches = caches;

@@ -37,14 +37,14 @@ internal sealed class FuseFrontEnd : IFrontEnd
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>
-    public IFileCaches Caches => _mount.Caches;
+    public IPageCacheControl Caches => _mount.Caches;
 
     /// <inheritdoc/>
     public bool IsReadOnly { get; }
 
     /// <summary>Mounts.</summary>
     /// <exception cref="NodeException">The system refuses.</exception>
-    public static FuseFrontEnd Start(FileSystem fs, NodePlan plan, ILogger log)
+    public static FuseFrontEnd Start(FileSystem fs, MountConfiguration plan, ILogger log)
     {
         var options = new FuseOptions
         {

@@ -26,7 +26,7 @@ internal interface IFrontEnd : IAsyncDisposable
     Task Completion { get; }
 
     /// <summary>What the system holds of its files.</summary>
-    IFileCaches Caches { get; }
+    IPageCacheControl Caches { get; }
 
     /// <summary>Nothing is changed through it.</summary>
     bool IsReadOnly { get; }

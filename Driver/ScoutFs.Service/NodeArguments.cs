@@ -171,7 +171,7 @@ internal sealed class NodeArguments
 
     /// <summary>Puts command line and configuration together.</summary>
     /// <exception cref="NodeException">Something is missing or not possible.</exception>
-    public NodePlan Plan(ParseResult parse, ServiceSettings settings)
+    public MountConfiguration Plan(ParseResult parse, ServiceSettings settings)
     {
         string? name = parse.GetValue(_volume);
         VolumeSettings? volume = null;
@@ -194,7 +194,7 @@ internal sealed class NodeArguments
                 $"--metrics-address must be a loopback address with a port, as 127.0.0.1:9117, not {metrics}.");
         }
 
-        return new NodePlan
+        return new MountConfiguration
         {
             Name = name,
             Meta = DevicePath(Required(_meta, options.MetaPath ?? volume?.Meta)),
@@ -207,7 +207,7 @@ internal sealed class NodeArguments
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,
             Archiver = volume?.Archiver ?? "",
-            UnmountPatience = settings.UnmountPatience,
+            UnmountTimeout = settings.UnmountTimeout,
         };
 
         string Required(Option<string?> option, string? fallback)

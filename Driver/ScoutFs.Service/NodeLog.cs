@@ -119,7 +119,7 @@ internal sealed class NodeLog : IDisposable
         _factory.Dispose();
     }
 
-    private static FirstLinesTarget InBackground(Target target) => new(
+    private static BoundedLogTarget InBackground(Target target) => new(
         new AsyncTargetWrapper(target, QueuedLines, AsyncTargetWrapperOverflowAction.Grow)
         {
             Name = target.Name + "-queue",

@@ -112,8 +112,8 @@ internal static partial class NodeMessages
     [LoggerMessage(2010, LogLevel.Information, "Told to end; unmounting {MountPoint}")]
     public static partial void ToldToEnd(this ILogger log, string mountPoint);
 
-    [LoggerMessage(2112, LogLevel.Warning, "{Busy} Waiting up to {Patience} for that")]
-    public static partial void WaitingForUsers(this ILogger log, string busy, TimeSpan patience);
+    [LoggerMessage(2112, LogLevel.Warning, "{Busy} Waiting up to {Timeout} for that")]
+    public static partial void WaitingForUsers(this ILogger log, string busy, TimeSpan timeout);
 
     [LoggerMessage(2113, LogLevel.Warning, "{MountPoint} was unmounted here, but has not ended. {Reason}")]
     public static partial void StillUsed(this ILogger log, string mountPoint, string reason);

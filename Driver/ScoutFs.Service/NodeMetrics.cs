@@ -32,7 +32,7 @@ internal sealed class NodeMetrics : IDisposable
         Count("commits", "Transactions committed.", () => _node.CountCommits);
         _ = _meter.CreateObservableGauge(
             "waiting_for_data",
-            () => (long)_node.CountWaiting,
+            () => (long)_node.WaitingCount,
             description: "Operations that wait for archived contents.");
         OfCluster("term", "Term of the leader.", static cluster => (long)cluster.Term);
         OfCluster("leading", "1 on the node that leads.", static cluster => cluster.IsLeading ? 1 : 0);
@@ -41,14 +41,14 @@ internal sealed class NodeMetrics : IDisposable
         OfCluster("lock_waits", "Operations that wait for a lock.", static cluster => (long)cluster.LockWaits);
         _ = _meter.CreateObservableGauge(
             "cluster_session_seconds", ReadSessions, description: "Age of each mount's session, on the leader's node.");
-        Count("fences", "Mounts of other nodes cut off.", () => (ulong)(_node.Fences?.CountFenced ?? 0));
+        Count("fences", "Mounts of other nodes cut off.", () => (ulong)(_node.Fences?.FencedCount ?? 0));
         _ = _meter.CreateObservableGauge(
             "fence_wait_seconds",
             () => ReadFences(wait => (long)(time.GetUtcNow() - wait.Since).TotalSeconds),
             description: "How long a mount is gone that must be cut off; \"scoutfs status\" says what to do.");
         _ = _meter.CreateObservableGauge(
             "fence_tries",
-            () => ReadFences(static wait => wait.CountTries),
+            () => ReadFences(static wait => wait.TryCount),
             description: "How often it was tried to cut it off.");
         Gauge("meta_total_bytes", "Size of the metadata device.", space => space.TotalMetaBytes);
         Gauge("meta_free_bytes", "Free space of the metadata device.", space => space.FreeMetaBytes);
@@ -124,7 +124,7 @@ internal sealed class NodeMetrics : IDisposable
             Part("writes", use.Writes),
             Part("data", use.Data),
             Part("files", use.Files),
-            Part("runtime_spare", MemoryKeeper.SlackBytes),
+            Part("runtime_spare", MemoryTrimmer.SlackBytes),
         ];
 
         static Measurement<long> Part(string name, long bytes) =>

@@ -126,7 +126,7 @@ internal static class Program
 
     private static async Task<int> MountAsync(
         NodeArguments arguments,
-        NodePlan plan,
+        MountConfiguration plan,
         StartReporter reporter,
         NodeLog log,
         ILogger logger,
@@ -151,15 +151,15 @@ internal static class Program
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
         await using var data = Open(plan.Data, plan.Options);
-        await using var node = new VolumeNode(plan, MountRecords.OfMachine(), TimeProvider.System, logger);
-        await using var host = await NodeHost.StartAsync(plan, node, TimeProvider.System, log.Provider, stop.Token);
+        await using var node = new VolumeNode(plan, LocalMountRegistry.OfMachine(), TimeProvider.System, logger);
+        await using var host = await AdminServer.StartAsync(plan, node, TimeProvider.System, log.Provider, stop.Token);
         await node.StartAsync(meta, data, fs => StartFrontEndAsync(fs, plan, logger, stop.Token), stop.Token);
         NodeLog.SetVolume(node.Id);
         logger.Listening(plan.SocketPath, plan.MetricsAddress?.ToString() ?? "no port");
         reporter.Succeed(plan, keepsInput: arguments.IsUntilEof);
         if (arguments.IsUntilEof && !OperatingSystem.IsWindows())
             StopAtEof(stop, force);
-        using var memory = new MemoryKeeper(
+        using var memory = new MemoryTrimmer(
             node.MemoryLimitBytes, () => node.Counts.Operations, TimeProvider.System);
         int exitCode = await ServeAsync(node, plan, logger, stop.Token, force.Token);
         StartReporter.NotifySystemd("STOPPING=1");
@@ -176,12 +176,12 @@ internal static class Program
 
     // The archiver runs until the volume is unmounted, because the last applications may still wait for recalls.
     private static async Task<int> ServeAsync(
-        VolumeNode node, NodePlan plan, ILogger logger, CancellationToken stop, CancellationToken force)
+        VolumeNode node, MountConfiguration plan, ILogger logger, CancellationToken stop, CancellationToken force)
     {
         if (plan.Archiver.Length == 0)
             return await node.ServeAsync(stop, force);
         using var unmounted = new CancellationTokenSource();
-        var archiver = new ArchiverKeeper(ArchiverKeeper.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
+        var archiver = new ArchiverSupervisor(ArchiverSupervisor.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
             .RunAsync(unmounted.Token);
         try
         {
@@ -195,7 +195,7 @@ internal static class Program
     }
 
     private static Task<IFrontEnd> StartFrontEndAsync(
-        FileSystem fs, NodePlan plan, ILogger logger, CancellationToken cancellationToken)
+        FileSystem fs, MountConfiguration plan, ILogger logger, CancellationToken cancellationToken)
     {
         if (OperatingSystem.IsLinux())
             return Task.FromResult<IFrontEnd>(FuseFrontEnd.Start(fs, plan, logger));

@@ -11,7 +11,7 @@ internal sealed record ServiceSettings
     public required LogSettings Log { get; init; }
 
     /// <summary>How long the last users of a volume may take after the program was told to end.</summary>
-    public required TimeSpan UnmountPatience { get; init; }
+    public required TimeSpan UnmountTimeout { get; init; }
 
     /// <summary>Volumes by their names.</summary>
     public required IReadOnlyDictionary<string, VolumeSettings> Volumes { get; init; }

@@ -52,7 +52,7 @@ internal static class SettingsFiles
                 AbsoluteOrEmpty(reader, "logging:directory"),
                 reader.Number("logging:maxFileMib", 1, 1024),
                 reader.Number("logging:maxFiles", 1, 1000)),
-            UnmountPatience = TimeSpan.FromSeconds(reader.Number("unmount:patienceSeconds", 0, 86_400)),
+            UnmountTimeout = TimeSpan.FromSeconds(reader.Number("unmount:patienceSeconds", 0, 86_400)),
             Volumes = reader.Groups("volumes").ToDictionary(
                 name => name, name => ReadVolume(reader, name), StringComparer.Ordinal),
         };

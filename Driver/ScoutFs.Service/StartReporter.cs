@@ -22,7 +22,7 @@ internal sealed class StartReporter
     /// <summary>The volume is mounted: says so, once, and goes on in a session of its own.</summary>
     /// <param name="plan">What is mounted.</param>
     /// <param name="keepsInput">Standard input stays open.</param>
-    public void Succeed(NodePlan plan, bool keepsInput)
+    public void Succeed(MountConfiguration plan, bool keepsInput)
     {
         NotifySystemd("READY=1");
         if (_descriptor is null)

@@ -31,7 +31,7 @@ internal sealed partial class VolumeNode
     {
         _rid = DrawRid();
         _record = _records.Record(_rid);
-        bool areLocalImages = MountRecords.IsLocalImage(_plan.Meta) && MountRecords.IsLocalImage(_plan.Data);
+        bool areLocalImages = LocalMountRegistry.IsLocalImage(_plan.Meta) && LocalMountRegistry.IsLocalImage(_plan.Data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var proof = new DeadMountProof(_records, meta, areLocalImages, _time, OnRebootCheck);
         FsError error;
@@ -41,7 +41,7 @@ internal sealed partial class VolumeNode
         {
             var agent = CreateAgent(meta, data);
             var bootWait = TimeSpan.FromSeconds(_options.Fence == FenceKind.Program ? _options.FenceBootWaitSec : 0);
-            _fences = new NodeFences(_records, areLocalImages, agent, _time, _log) { BootWait = bootWait };
+            _fences = new FenceCoordinator(_records, areLocalImages, agent, _time, _log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
                 _plan, _rid, meta, data, network, slot, _fences, SetMessage, OnJoining, _time, prng, _log,
@@ -50,7 +50,7 @@ internal sealed partial class VolumeNode
         else
         {
             var addresses = MachineAddresses.Others();
-            var options = new LocalNodeOptions
+            var options = new StandaloneNodeOptions
             {
                 Rid = _rid,
                 Slot = _options.QuorumSlot,
@@ -59,7 +59,7 @@ internal sealed partial class VolumeNode
                 IsSlotHere = slot => addresses.Contains(slot.AddressText),
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
-            (error, node, message) = await LocalNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
+            (error, node, message) = await StandaloneNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
         }
 
         if (node is null)
@@ -98,7 +98,7 @@ internal sealed partial class VolumeNode
         IBlockDevice meta,
         IBlockDevice data,
         DeadMountProof proof,
-        NodeFences fences,
+        FenceCoordinator fences,
         CancellationToken cancellationToken)
     {
         GrpcNodeNetwork? network = null;
@@ -135,8 +135,8 @@ internal sealed partial class VolumeNode
         FenceKind.Scsi => ReservationFence.Open(meta, data, _rid, _time, _log),
         FenceKind.Program => new ProgramFence(
             _options.FenceProgram!, TimeSpan.FromSeconds(_options.FenceTimeoutSec), _time, _log),
-        FenceKind.None => AssumedFence.Create(),
-        _ => new ConfirmedFence(),
+        FenceKind.None => NoFence.Create(),
+        _ => new ManualFence(),
     };
 
     private async ValueTask<bool> IsDeadAsync(
@@ -155,7 +155,7 @@ internal sealed partial class VolumeNode
     // A cluster whose only node lost power has no other node that could fence it. The records stay, because the leader
     // reclaims these mounts later and may crash before it does.
     private async Task ConfirmRebootedAsync(
-        DeadMountProof proof, NodeFences fences, CancellationToken cancellationToken)
+        DeadMountProof proof, FenceCoordinator fences, CancellationToken cancellationToken)
     {
         foreach (var holder in await proof.FindRebootedAsync(cancellationToken))
         {

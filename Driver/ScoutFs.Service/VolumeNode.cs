@@ -35,7 +35,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private const ulong DataBlockBytes = FormatConstants.SmallBlockBytes;
 
     // A status is asked for often, and answered also when the leader does not answer.
-    private static readonly TimeSpan SpacePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SpaceTimeout = TimeSpan.FromSeconds(2);
 
     // Between two attempts to unmount what is in use.
     private static readonly TimeSpan UnmountPause = TimeSpan.FromSeconds(1);
@@ -44,16 +44,16 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private const int LoggedTurns = 10;
 
     // Told to leave by force, the node still commits what there is if it can be done in this time.
-    private static readonly TimeSpan CommitPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
 
     // Whatever still runs in a node that was cut off ends at once, unless a device or a fault of ours keeps it.
-    private static readonly TimeSpan EndPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
 
     // A front end closes at once, unless the system does not let it.
-    private static readonly TimeSpan ClosePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly NodePlan _plan;
-    private readonly MountRecords _records;
+    private readonly MountConfiguration _plan;
+    private readonly LocalMountRegistry _records;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly DateTimeOffset _startedAt;
@@ -67,12 +67,12 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private Space _space = new();
     private readonly List<ulong> _recovered = [];
     private readonly CancellationTokenSource _forceLeaving = new();
-    private readonly VoterDatagrams _datagrams;
+    private readonly QuorumUdpTransport _datagrams;
     private ulong _rid;
     private IDisposable? _record;
     private IMountedNode? _node;
     private ClusterNode? _clusterNode;
-    private NodeFences? _fences;
+    private FenceCoordinator? _fences;
     private FenceExchange? _exchange;
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
@@ -82,14 +82,14 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     /// <param name="records">Which mounts are dead.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Log.</param>
-    public VolumeNode(NodePlan plan, MountRecords records, TimeProvider time, ILogger log)
+    public VolumeNode(MountConfiguration plan, LocalMountRegistry records, TimeProvider time, ILogger log)
     {
         _plan = plan;
         _options = plan.Options;
         _records = records;
         _time = time;
         _log = log;
-        _datagrams = new VoterDatagrams(log);
+        _datagrams = new QuorumUdpTransport(log);
         _startedAt = time.GetUtcNow();
         Recalls = new RequestedRecalls(Calls);
         WaitReasons = new WaitReasons(time);
@@ -108,7 +108,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         Volatile.Read(ref _frontEnd) is { } frontEnd ? (_node!.Fs, frontEnd) : null;
 
     /// <summary>Calls that use what is mounted.</summary>
-    public MountCalls Calls { get; } = new();
+    public InFlightAdminCalls Calls { get; } = new();
 
     /// <summary>Contents that the archive was asked for ahead of programs.</summary>
     public RequestedRecalls Recalls { get; }
@@ -156,7 +156,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     public ulong CountCommits => (ulong)(Mount?.Transaction.CommitCount ?? 0);
 
     /// <summary>Cuts off mounts of other nodes; null: the node has the volume alone, or has not begun.</summary>
-    public NodeFences? Fences => _fences;
+    public FenceCoordinator? Fences => _fences;
 
     /// <summary>The node's part in its cluster, from memory; null: it has the volume alone.</summary>
     public ClusterStatus? ClusterStatus => _fences is { } fences
@@ -165,7 +165,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         : null;
 
     /// <summary>Operations that wait for archived contents.</summary>
-    public int CountWaiting => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
+    public int WaitingCount => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
 
     /// <summary>Takes the volume and mounts it.</summary>
     /// <param name="meta">Metadata device; stays the caller's, until this is disposed.</param>
@@ -209,11 +209,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             }
 
             var space = await GetSpaceAsync(CancellationToken.None);
-            if (space.TotalMetaBytes is > 0 and < MetaReserve.LeastTotalBlocks * MetaBlockBytes)
+            if (space.TotalMetaBytes is > 0 and < MetaReserve.MinTotalBlocks * MetaBlockBytes)
             {
                 _log.TooSmall(_plan.Meta);
                 SetMessage($"{_plan.Meta} is too small: hardly anything can be created in this volume. Make a new one "
-                    + $"with {SizeText.Of(MetaReserve.LeastTotalBlocks * MetaBlockBytes)} of metadata or more.");
+                    + $"with {SizeText.Of(MetaReserve.MinTotalBlocks * MetaBlockBytes)} of metadata or more.");
             }
         }
         catch (Exception exception)
@@ -241,7 +241,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
         SetState(NodeState.Stopping, "Committing and leaving the volume.");
         _log.Leaving(_plan.MountPoint);
-        bool hasNoCalls = await HasEndedAsync(Calls.CloseAsync(), ClosePatience, CancellationToken.None);
+        bool hasNoCalls = await HasEndedAsync(Calls.CloseAsync(), CloseTimeout, CancellationToken.None);
         bool isClosed = await CloseAsync(frontEnd) && hasNoCalls;
         string failure = await LeaveVolumeAsync(_node!, isClosed, leaveNow.Token);
         if (failure.Length == 0)
@@ -272,7 +272,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (!isForced)
                 await WaitForRemainingUsersAsync(frontEnd, cancellationToken);
             else
-                _ = await HasEndedAsync(frontEnd.Completion, EndPatience, cancellationToken);
+                _ = await HasEndedAsync(frontEnd.Completion, EndTimeout, cancellationToken);
         }
 
         if (isForced)
@@ -372,7 +372,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
                 ReadBytes = counts.ReadBytes,
                 WrittenBytes = counts.WrittenBytes,
                 Commits = CountCommits,
-                WaitingForData = (uint)CountWaiting,
+                WaitingForData = (uint)WaitingCount,
             },
         };
         if (Mount is { } mount)
@@ -397,8 +397,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         if (Mount is { } mount && Condition.State == NodeState.Mounted)
         {
-            using var patience = new CancellationTokenSource(SpacePatience, _time);
-            using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+            using var timeout = new CancellationTokenSource(SpaceTimeout, _time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
             var (error, space) = await mount.FileSystem.GetSpaceAsync(either.Token);
             if (error == FsError.None)
             {
@@ -425,7 +425,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         if (_node is not null && !IsStuck)
         {
             var stopping = Task.Run(async () => await _node.DisposeAsync());
-            IsStuck = !await HasEndedAsync(stopping, ClosePatience, CancellationToken.None);
+            IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
             if (IsStuck)
             {
                 // What a device that hangs was given may still be written: the mount is dead only with its process.
@@ -486,7 +486,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         string busy = "";
         while (!frontEnd.Completion.IsCompleted)
         {
-            bool isForced = force.IsCancellationRequested || _time.GetElapsedTime(start) >= _plan.UnmountPatience;
+            bool isForced = force.IsCancellationRequested || _time.GetElapsedTime(start) >= _plan.UnmountTimeout;
             try
             {
                 if (isForced)
@@ -501,7 +501,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
                 if (refused.Message != busy)
                 {
                     busy = refused.Message;
-                    _log.WaitingForUsers(busy, _plan.UnmountPatience);
+                    _log.WaitingForUsers(busy, _plan.UnmountTimeout);
                     SetMessage($"Told to end, and waiting for the last user. {busy}");
                 }
 
@@ -532,8 +532,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
     private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, TimeSpan waited, CancellationToken force)
     {
-        var patience = _plan.UnmountPatience - waited;
-        using var limit = new CancellationTokenSource(patience > TimeSpan.Zero ? patience : TimeSpan.Zero, _time);
+        var timeout = _plan.UnmountTimeout - waited;
+        using var limit = new CancellationTokenSource(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, force);
         try
         {
@@ -545,13 +545,13 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         }
     }
 
-    private async Task<bool> HasEndedAsync(Task task, TimeSpan patience, CancellationToken impatience)
+    private async Task<bool> HasEndedAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
     {
         try
         {
-            await task.WaitAsync(patience, _time, impatience);
+            await task.WaitAsync(timeout, _time, cancellationToken);
         }
-        catch (OperationCanceledException) when (impatience.IsCancellationRequested)
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return false;
         }
@@ -573,7 +573,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         try
         {
-            await frontEnd.DisposeAsync().AsTask().WaitAsync(ClosePatience, _time);
+            await frontEnd.DisposeAsync().AsTask().WaitAsync(CloseTimeout, _time);
             return true;
         }
         catch (Exception exception)
@@ -645,11 +645,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private async Task<bool> HasHurriedAsync(IMountedNode node, Task leaving)
     {
         _ = Task.Run(node.Mount.Deletion.Abandon);
-        if (await HasEndedAsync(leaving, CommitPatience, CancellationToken.None))
+        if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
             return true;
         string step = node.UnmountStep;
         _ = Task.Run(() => node.Mount.Isolate("It was told to end by force and could not do so in time. " + step));
-        return await HasEndedAsync(leaving, EndPatience, CancellationToken.None);
+        return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None);
     }
 
     private void SetState(NodeState state, string message)

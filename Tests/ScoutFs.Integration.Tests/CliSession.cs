@@ -13,7 +13,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>A command that goes on until it is interrupted; it runs inside the test program.</summary>
 internal sealed class CliSession
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly Transcript _output = new();
     private readonly CliConsole _console;
@@ -41,7 +41,7 @@ internal sealed class CliSession
     public async Task WaitForAsync(string text)
     {
         var found = _output.WaitForAsync(text);
-        _ = await Task.WhenAny(found, _command).WaitAsync(Patience);
+        _ = await Task.WhenAny(found, _command).WaitAsync(WaitTimeout);
         if (!found.IsCompleted)
             Assert.Fail($"The command ended without \"{text}\":\n{Text}");
     }
@@ -61,7 +61,7 @@ internal sealed class CliSession
 
     /// <summary>Waits for the end.</summary>
     /// <returns>The exit code.</returns>
-    public Task<int> EndAsync() => _command.WaitAsync(Patience);
+    public Task<int> EndAsync() => _command.WaitAsync(WaitTimeout);
 
     /// <summary>Keeps what is written, and knows who waits for it.</summary>
     private sealed class Transcript : MemoryStream

@@ -92,11 +92,11 @@ internal sealed class FenceMountTests
             await process.WaitForExitAsync();
         }
 
-        var patience = Stopwatch.StartNew();
+        var timeout = Stopwatch.StartNew();
         JsonNode? fence;
         do
         {
-            Assert.That(patience.Elapsed, Is.LessThan(TimeSpan.FromMinutes(1)));
+            Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromMinutes(1)));
             await Task.Delay(100);
             fence = ((JsonArray)(await StatusAsync(1))["cluster"]!["fences"]!).FirstOrDefault();
         }

@@ -76,7 +76,7 @@ internal sealed class VolumeExportTests
         var files = Entries(Archive).Where(entry => entry["sha256"] is not null).ToList();
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(summary.CountSkipped, Is.LessThanOrEqualTo(1), "/more/huge may be too large for here");
+            Assert.That(summary.SkippedCount, Is.LessThanOrEqualTo(1), "/more/huge may be too large for here");
             Assert.That(files, Has.Count.GreaterThan(50));
             foreach (var file in files)
             {
@@ -190,7 +190,7 @@ internal sealed class VolumeExportTests
             Assert.That(Directory.EnumerateFileSystemEntries(outside), Is.Empty);
             Assert.That(Directory.EnumerateFileSystemEntries(copy).Select(Path.GetFileName),
                 Is.EquivalentTo(new[] { "a", "good" }));
-            Assert.That(summary.CountSkipped, Is.EqualTo(3));
+            Assert.That(summary.SkippedCount, Is.EqualTo(3));
             Assert.That(session.ExitCode, Is.EqualTo(1));
         }
     }

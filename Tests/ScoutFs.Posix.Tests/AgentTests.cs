@@ -115,10 +115,10 @@ public abstract class AgentTests : PosixTests
     private protected Peer Start(OpenFlags flags = O_RDWR, string name = "file")
     {
         const int SecondsToStart = 10;
-        var peer = new Peer { Patience = SecondsToStart };
+        var peer = new Peer { WaitTimeout = SecondsToStart };
         _peers.Add(peer);
         peer.Call("open", "f", Dir.FullPathOf(name), (int)flags).Ok();
-        peer.Patience = Soon;
+        peer.WaitTimeout = Soon;
         return peer;
     }
 

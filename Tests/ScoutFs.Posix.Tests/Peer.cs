@@ -41,7 +41,7 @@ internal sealed class Peer : IDisposable
     }
 
     /// <summary>Seconds that a call may take.</summary>
-    public int Patience { get; set; } = 60;
+    public int WaitTimeout { get; set; } = 60;
 
     /// <summary>Number of the process.</summary>
     public int Id => _process.Id;
@@ -85,8 +85,8 @@ internal sealed class Peer : IDisposable
     /// <summary>Waits for what a call returns; one that takes too long is a failure.</summary>
     public Result End(out string text)
     {
-        if (!_answers.TryTake(out string? line, TimeSpan.FromSeconds(Patience)))
-            Assert.Fail($"After {Patience} s {Describe()}.");
+        if (!_answers.TryTake(out string? line, TimeSpan.FromSeconds(WaitTimeout)))
+            Assert.Fail($"After {WaitTimeout} s {Describe()}.");
         if (line is null)
             Assert.Fail($"The other process has ended in `{_call}`.");
         _call = null;

@@ -83,8 +83,8 @@ public sealed class VolumeEndTests
     {
         const int Blocks = 8;
         string contents = new('A', Blocks * Block);
-        using var reader = new Peer { Patience = 20 };
-        using var writer = new Peer { Patience = 20 };
+        using var reader = new Peer { WaitTimeout = 20 };
+        using var writer = new Peer { WaitTimeout = 20 };
         long version;
         using (OpenFile file = Open())
         {

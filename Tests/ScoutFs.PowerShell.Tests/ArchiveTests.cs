@@ -14,7 +14,7 @@ namespace ScoutFs.PowerShell.Tests;
 [Platform("Linux")]
 internal sealed class ArchiveTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private Shell _shell = null!;
     private TestVolume _volume = null!;
@@ -83,14 +83,14 @@ internal sealed class ArchiveTests
         Assert.That(DateTime.Now - (DateTime)waiter.Since, Is.LessThan(TimeSpan.FromMinutes(1)));
         Assert.That(_shell.Run("(Get-ScoutFsDataWaiter | Get-ScoutFsFile).FullName"), Has.All.EqualTo(path));
         _ = _shell.Run("$file | Invoke-ScoutFsStage -ArchivePath $copy");
-        Assert.That(await reading.WaitAsync(Patience), Is.EqualTo(contents));
+        Assert.That(await reading.WaitAsync(WaitTimeout), Is.EqualTo(contents));
         Assert.That(Offline(), Is.Zero);
 
         _ = _shell.Run("$file | Invoke-ScoutFsRelease -Confirm:$false");
         reading = Task.Run(() => File.ReadAllBytes(path));
         _ = _shell.Run("Get-ScoutFsDataWaiter -Follow | Select-Object -First 1");
         Assert.That(_shell.Run("Stop-ScoutFsRecall $path").Single().BaseObject, Is.GreaterThan(0));
-        Assert.That(async () => await reading.WaitAsync(Patience), Throws.InstanceOf<IOException>());
+        Assert.That(async () => await reading.WaitAsync(WaitTimeout), Throws.InstanceOf<IOException>());
         _ = _shell.Run("$file | Invoke-ScoutFsStage -ArchivePath $copy");
 
         ulong Offline() => (ulong)_shell.Run("(Get-ScoutFsFile $path).OfflineBytes").Single().BaseObject;
@@ -310,7 +310,7 @@ internal sealed class ArchiveTests
         {
             var running = stopped.InvokeAsync();
             _ = _shell.Run(Waiter);
-            await Task.Run(stopped.Stop).WaitAsync(Patience);
+            await Task.Run(stopped.Stop).WaitAsync(WaitTimeout);
             Assert.That(async () => await running, Throws.InstanceOf<PipelineStoppedException>());
         }
 

@@ -10,7 +10,7 @@ namespace ScoutFs.PowerShell.Tests;
 [Platform("Linux")]
 internal sealed class ClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private Shell _shell = null!;
     private TestCluster _cluster = null!;
@@ -88,10 +88,10 @@ internal sealed class ClusterTests
         shell.Streams.Warning.DataAdded += (_, added) =>
             warned.TrySetResult(shell.Streams.Warning[added.Index].Message);
         var leaving = shell.InvokeAsync();
-        Assert.That(await warned.Task.WaitAsync(Patience), Does.Contain("is being unmounted"));
+        Assert.That(await warned.Task.WaitAsync(WaitTimeout), Does.Contain("is being unmounted"));
         Assert.That(leaving.IsCompleted, Is.False);
         _ = _shell.Run($"Dismount-ScoutFsVolume '{cluster.MountPoints[2]}'");
-        _ = await leaving.WaitAsync(Patience);
+        _ = await leaving.WaitAsync(WaitTimeout);
         Assert.That(shell.Streams.Error, Is.Empty);
     }
 

@@ -55,7 +55,7 @@ public sealed class NodeAdminTests
         await using var service = await TestService.StartAsync();
         await service.Client.UnmountAsync(isForced: false, cancellationToken);
         Assert.That(await service.ExitCode, Is.Zero);
-        var (_, use) = await Cluster.Quorum.VolumeClaim.InspectAsync(service.Meta, cancellationToken);
+        var (_, use) = await Cluster.Quorum.StandaloneOwnership.InspectAsync(service.Meta, cancellationToken);
         Assert.That(use!.IsInUse, Is.False);
     }
 
@@ -298,7 +298,7 @@ public sealed class NodeAdminTests
         var failure = await Assert.ThrowsAsync<NodeException>(() => service.Node.StartAsync(
             service.Meta, service.Data, _ => throw new NodeException("No /dev/fuse."), cancellationToken));
         Assert.That(failure!.Message, Is.EqualTo("No /dev/fuse."));
-        var (_, use) = await Cluster.Quorum.VolumeClaim.InspectAsync(service.Meta, cancellationToken);
+        var (_, use) = await Cluster.Quorum.StandaloneOwnership.InspectAsync(service.Meta, cancellationToken);
         Assert.That(use!.IsInUse, Is.False);
     }
 
@@ -306,7 +306,7 @@ public sealed class NodeAdminTests
     public async Task Listen_NameTaken_IsRefusedAndFirstStays(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();
-        var failure = await Assert.ThrowsAsync<NodeException>(() => NodeHost.StartAsync(
+        var failure = await Assert.ThrowsAsync<NodeException>(() => AdminServer.StartAsync(
             service.Plan, service.Node, TimeProvider.System,
             Microsoft.Extensions.Logging.Abstractions.NullLoggerProvider.Instance, cancellationToken));
         Assert.That(failure!.Message, Does.Contain("Another node listens"));

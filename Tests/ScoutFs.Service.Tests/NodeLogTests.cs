@@ -49,7 +49,7 @@ internal sealed class NodeLogTests
         using var factory = new LogFactory();
         using var slow = new SlowTarget();
         using var queue = new AsyncTargetWrapper(slow, 10, AsyncTargetWrapperOverflowAction.Grow);
-        using var target = new FirstLinesTarget(queue, 10);
+        using var target = new BoundedLogTarget(queue, 10);
         var configuration = new LoggingConfiguration(factory);
         configuration.AddRuleForAllLevels(target);
         factory.Configuration = configuration;

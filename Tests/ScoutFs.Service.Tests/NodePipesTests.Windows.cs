@@ -28,7 +28,7 @@ internal sealed partial class NodePipesTests
             0,
             NodePipes.Security());
         var accepted = server.WaitForConnectionAsync();
-        await using var client = await NodePipes.ConnectAsync(path, NodeChannel.Patience, CancellationToken.None);
+        await using var client = await NodePipes.ConnectAsync(path, AdminChannel.WaitTimeout, CancellationToken.None);
         await accepted;
         Assert.That(server.IsConnected, Is.True);
     }
@@ -43,7 +43,7 @@ internal sealed partial class NodePipesTests
         string alias = NodePipes.AliasOf(path)!;
         await using var other = isAliasTaken ? new NamedPipeServerStream(NodePipes.NameOf(alias)) : null;
         await using var service = await TestService.ListenAsync();
-        await using var host = await NodeHost.StartAsync(
+        await using var host = await AdminServer.StartAsync(
             service.Plan with { SocketPath = path },
             service.Node,
             TimeProvider.System,

@@ -157,7 +157,7 @@ internal sealed class RecoveryTests
         var original = await MountAsync("boot 1", Server);
         ulong rid = original.Mount!.Transaction.Rid;
         var clone = _folder.CreateSubdirectory("clone");
-        new MountRecords(clone.FullName, "boot 1", Server).Record(rid)!.Dispose();
+        new LocalMountRegistry(clone.FullName, "boot 1", Server).Record(rid)!.Dispose();
         var time = new GatedTime();
         var proof = new DeadMountProof(new(clone.FullName, "boot 2", Server), _meta, false, time, static _ => { });
         var judging = proof.JudgeAsync(rid, CancellationToken.None).AsTask();
@@ -180,7 +180,7 @@ internal sealed class RecoveryTests
     public void Record_CannotBeCompleted_StaysLocked()
     {
         _ = _folder.CreateSubdirectory("0000000000000007.pid");
-        var records = new MountRecords(_folder.FullName, "boot 1", Server);
+        var records = new LocalMountRegistry(_folder.FullName, "boot 1", Server);
         using var record = records.Record(7);
         Assert.That(record, Is.Not.Null, "Without an owner, the garbage collector would release the lock.");
         Assert.That(records.FindDoubtOfReboot(7), Does.Contain("still running"));
@@ -241,7 +241,7 @@ internal sealed class RecoveryTests
 
     private async Task<VolumeNode> MountAsync(string bootId, HostIdentity host, TestFrontEnd? frontEnd = null)
     {
-        var plan = new NodePlan
+        var plan = new MountConfiguration
         {
             Name = "test",
             Meta = "meta",
@@ -250,9 +250,9 @@ internal sealed class RecoveryTests
             Options = NodeOptionTable.Parse([_options]),
             SocketPath = "unused",
             IsTakeOver = _isTakeOver,
-            UnmountPatience = TimeSpan.FromHours(1),
+            UnmountTimeout = TimeSpan.FromHours(1),
         };
-        var records = new MountRecords(Path.Combine(_folder.FullName, _records), bootId, host);
+        var records = new LocalMountRegistry(Path.Combine(_folder.FullName, _records), bootId, host);
         var node = new VolumeNode(plan, records, _time, _log)
         {
             FindLoss = _ => _loss,

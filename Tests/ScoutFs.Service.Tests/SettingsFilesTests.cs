@@ -23,7 +23,7 @@ public sealed class SettingsFilesTests
     {
         var settings = Read("{}");
         Assert.That(settings.Log.Level, Is.EqualTo(LogLevel.Information));
-        Assert.That(settings.UnmountPatience, Is.EqualTo(TimeSpan.FromMinutes(1)));
+        Assert.That(settings.UnmountTimeout, Is.EqualTo(TimeSpan.FromMinutes(1)));
         Assert.That(settings.Volumes, Is.Empty);
     }
 

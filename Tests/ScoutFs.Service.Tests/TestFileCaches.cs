@@ -5,7 +5,7 @@ using ScoutFs.Driver;
 namespace ScoutFs.Service.Tests;
 
 /// <summary>A system that holds nothing of files.</summary>
-internal sealed class TestFileCaches : IFileCaches
+internal sealed class TestFileCaches : IPageCacheControl
 {
     /// <inheritdoc/>
     public void DropAttributes(ulong ino)
@@ -20,7 +20,7 @@ internal sealed class TestFileCaches : IFileCaches
     }
 
     /// <inheritdoc/>
-    public async ValueTask ForgetAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step) =>
+    public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step) =>
         _ = await step();
 
     /// <inheritdoc/>
@@ -30,5 +30,5 @@ internal sealed class TestFileCaches : IFileCaches
     public ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step) => step();
 
     /// <inheritdoc/>
-    public bool TakeRefusal(ulong ino) => false;
+    public bool TakeWriteError(ulong ino) => false;
 }

@@ -41,7 +41,7 @@ internal sealed class TestFrontEnd : IFrontEnd
     public FileSystem Fs { get; set; } = null!;
 
     /// <inheritdoc/>
-    public IFileCaches Caches { get; } = new TestFileCaches();
+    public IPageCacheControl Caches { get; } = new TestFileCaches();
 
     /// <inheritdoc/>
     public bool IsReadOnly { get; set; }

@@ -15,16 +15,16 @@ internal sealed class TestService : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly CancellationTokenSource _force = new();
     private readonly DirectoryInfo _directory;
-    private readonly MountRecords _records;
+    private readonly LocalMountRegistry _records;
 
     private TestService(
-        DirectoryInfo directory, IBlockDevice meta, IBlockDevice data, TimeSpan patience, TimeProvider time)
+        DirectoryInfo directory, IBlockDevice meta, IBlockDevice data, TimeSpan timeout, TimeProvider time)
     {
         _directory = directory;
-        _records = new MountRecords(Path.Combine(directory.FullName, "mounts"), "a boot");
+        _records = new LocalMountRegistry(Path.Combine(directory.FullName, "mounts"), "a boot");
         Meta = meta;
         Data = data;
-        Plan = new NodePlan
+        Plan = new MountConfiguration
         {
             Name = "test",
             Meta = "meta",
@@ -32,7 +32,7 @@ internal sealed class TestService : IAsyncDisposable
             MountPoint = "/mnt/test",
             Options = NodeOptionTable.Parse(["noatime,lock_idle_count=500"]),
             SocketPath = Path.Combine(directory.FullName, "test.sock"),
-            UnmountPatience = patience,
+            UnmountTimeout = timeout,
         };
         Node = new VolumeNode(Plan, _records, time, NullLogger.Instance);
         Client = NodeAdminClient.Connect(Plan.SocketPath);
@@ -42,11 +42,11 @@ internal sealed class TestService : IAsyncDisposable
 
     public IBlockDevice Data { get; }
 
-    public NodePlan Plan { get; }
+    public MountConfiguration Plan { get; }
 
     public VolumeNode Node { get; }
 
-    public MountRecords Records => _records;
+    public LocalMountRegistry Records => _records;
 
     public TestFrontEnd FrontEnd { get; } = new();
 
@@ -55,31 +55,31 @@ internal sealed class TestService : IAsyncDisposable
     /// <summary>What the program would end with.</summary>
     public Task<int> ExitCode { get; private set; } = Task.FromResult(-1);
 
-    private NodeHost? Host { get; set; }
+    private AdminServer? Host { get; set; }
 
     /// <summary>Makes a volume and listens; nothing is mounted yet.</summary>
-    /// <param name="patience">How long users may take to end.</param>
+    /// <param name="timeout">How long users may take to end.</param>
     /// <param name="time">Clock of the node; null: the real one.</param>
     /// <param name="volume">Devices of a volume that exists; null: a new one.</param>
     public static async Task<TestService> ListenAsync(
-        TimeSpan? patience = null, TimeProvider? time = null, (IBlockDevice Meta, IBlockDevice Data)? volume = null)
+        TimeSpan? timeout = null, TimeProvider? time = null, (IBlockDevice Meta, IBlockDevice Data)? volume = null)
     {
         var (meta, data) = volume ?? await TestNode.FormatAsync();
         var service = new TestService(
             Directory.CreateTempSubdirectory("scoutfs-"),
             meta,
             data,
-            patience ?? TimeSpan.FromMinutes(1),
+            timeout ?? TimeSpan.FromMinutes(1),
             time ?? TimeProvider.System);
-        service.Host = await NodeHost.StartAsync(
+        service.Host = await AdminServer.StartAsync(
             service.Plan, service.Node, TimeProvider.System, NullLoggerProvider.Instance, CancellationToken.None);
         return service;
     }
 
     /// <summary>Makes a volume, listens and mounts.</summary>
-    public static async Task<TestService> StartAsync(TimeSpan? patience = null)
+    public static async Task<TestService> StartAsync(TimeSpan? timeout = null)
     {
-        var service = await ListenAsync(patience);
+        var service = await ListenAsync(timeout);
         await service.MountAsync();
         return service;
     }

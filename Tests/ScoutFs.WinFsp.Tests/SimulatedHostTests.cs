@@ -113,10 +113,10 @@ public sealed class SimulatedHostTests
         Task reading = _calls.Activity.Start(() => _calls.Read(file!, 0, new byte[4]));
         _calls.Activity.WaitUntilSettled();
         LateAnswer late = _files.LateAnswers.Single();
-        _files.Answer(late, STATUS_SUCCESS, 4);
+        _files.NtResult(late, STATUS_SUCCESS, 4);
         await reading;
         int before = _calls.StrayAnswers + _calls.LateWrites;
-        _files.Answer(late, STATUS_SUCCESS, 4);
+        _files.NtResult(late, STATUS_SUCCESS, 4);
         Assert.That((before, _calls.StrayAnswers, _calls.LateWrites), Is.EqualTo((0, 1, 1)));
     }
 

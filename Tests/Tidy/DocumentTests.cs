@@ -21,11 +21,11 @@ public sealed partial class DocumentTests
     [Test]
     public void Architecture_EngineFolders_AreNamed()
     {
-        string map = Text("docs/ARCHITECTURE.md");
+        string map = Text("docs/internals/architecture.md");
         IEnumerable<string> folders = SourceTree.Paths.Select(TreeRules.LayerOf).OfType<string>().Distinct();
         Assert.That(
             folders.Where(folder => !Regex.IsMatch(map, $@"\b{folder}\b")), Is.Empty,
-            "docs/ARCHITECTURE.md does not name these folders of the engine");
+            "docs/internals/architecture.md does not name these folders of the engine");
     }
 
     [Test]
@@ -56,13 +56,13 @@ public sealed partial class DocumentTests
     [Test]
     public void Dependencies_Packages_AreExplained()
     {
-        string hacking = Text("docs/HACKING.md");
+        string hacking = Text("CONTRIBUTING.md");
         IEnumerable<string> packages = XDocument.Parse(Text("Directory.Packages.props"))
             .Descendants("PackageVersion")
             .Select(package => package.Attribute("Include")!.Value);
         Assert.That(
             packages.Where(name => !hacking.Contains($"| {name} |", StringComparison.Ordinal)), Is.Empty,
-            "docs/HACKING.md, Dependencies, does not say why these packages are needed");
+            "CONTRIBUTING.md, Dependencies, does not say why these packages are needed");
     }
 
     [Test]
@@ -119,7 +119,7 @@ public sealed partial class DocumentTests
     public void Glossary_Types_Exist()
     {
         HashSet<string> names = [.. SourceTree.CSharp.SelectMany(file => Names(file.Root))];
-        SourceFile glossary = SourceTree.Find("docs/GLOSSARY.md")!;
+        SourceFile glossary = SourceTree.Find("docs/reference/glossary.md")!;
         Report.None(
             from line in Numbered(glossary)
             let columns = line.Text.Split('|')
@@ -136,7 +136,7 @@ public sealed partial class DocumentTests
         HashSet<string> names = [.. SourceTree.CSharp
             .Where(file => file.Path.StartsWith("Tests/", StringComparison.Ordinal))
             .SelectMany(file => Names(file.Root))];
-        SourceFile acceptance = SourceTree.Find("docs/ACCEPTANCE.md")!;
+        SourceFile acceptance = SourceTree.Find("docs/internals/acceptance.md")!;
         Assert.That(Test().Matches(acceptance.Text), Is.Not.Empty);
         Report.None(
             from line in Numbered(acceptance)
@@ -149,7 +149,7 @@ public sealed partial class DocumentTests
     [Test]
     public void Acceptance_Traps_AreAllListedOnce()
     {
-        IEnumerable<int> numbers = Trap().Matches(Text("docs/ACCEPTANCE.md"))
+        IEnumerable<int> numbers = Trap().Matches(Text("docs/internals/acceptance.md"))
             .Select(match => int.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture));
         Assert.That(numbers, Is.EqualTo(Enumerable.Range(1, 75)));
     }

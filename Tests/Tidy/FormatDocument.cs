@@ -10,7 +10,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>The tables of docs/FORMAT.md, made from the sources.</summary>
+/// <summary>The tables of docs/internals/format.md, made from the sources.</summary>
 /// <remarks>
 /// The document is written by hand except for what stands between <c>&lt;!-- layout Name --&gt;</c> and
 /// <c>&lt;!-- end --&gt;</c> (an on-disk struct) or <c>&lt;!-- values Name --&gt;</c> and <c>&lt;!-- end --&gt;</c>
@@ -19,7 +19,7 @@ namespace ScoutFs.Tidy;
 public static partial class FormatDocument
 {
     /// <summary>Path of the document.</summary>
-    public const string Path = "docs/FORMAT.md";
+    public const string Path = "docs/internals/format.md";
 
     private static readonly Assembly Engine = typeof(OnDiskAttribute).Assembly;
     private static readonly CodeDocumentation Documentation = CodeDocumentation.Of(typeof(OnDiskAttribute));

@@ -7,7 +7,7 @@ using NUnit.Framework;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>docs/FORMAT.md and the sources say the same.</summary>
+/// <summary>docs/internals/format.md and the sources say the same.</summary>
 /// <remarks>
 /// <c>dotnet run build.cs format-doc</c> makes the tables anew; look at the difference, and commit it only when the
 /// change of the structure was meant.

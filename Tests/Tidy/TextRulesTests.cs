@@ -45,7 +45,7 @@ public sealed class TextRulesTests
     {
         Assert.That(Report.Of(TextRules.OpenEnds, "a // TO" + "DO b\n"), Has.Count.EqualTo(1));
         Assert.That(Report.Of(TextRules.OpenEnds, "throw new NotImplemented" + "Exception();\n"), Has.Count.EqualTo(1));
-        Assert.That(Report.Of(TextRules.OpenEnds, "see docs/HACKING.md, TODOS are none\n"), Is.Empty);
+        Assert.That(Report.Of(TextRules.OpenEnds, "see CONTRIBUTING.md, TODOS are none\n"), Is.Empty);
     }
 
     [Test]

@@ -5,7 +5,7 @@ using System.Linq;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>Where files may lie: the map that docs/ARCHITECTURE.md draws.</summary>
+/// <summary>Where files may lie: the map that docs/internals/architecture.md draws.</summary>
 public static class TreeRules
 {
     /// <summary>Folder of the engine; its folders are the layers.</summary>
@@ -14,9 +14,9 @@ public static class TreeRules
     /// <summary>Files that may lie at the root.</summary>
     private static readonly ImmutableHashSet<string> RootFiles =
     [
-        ".editorconfig", ".gitattributes", ".gitignore", "BannedSymbols.Core.txt", "CHANGELOG.md", "build.cs",
+        ".editorconfig", ".gitattributes", ".gitignore", "BannedSymbols.Core.txt", "CONTRIBUTING.md", "build.cs",
         "Directory.Build.props", "Directory.Build.targets", "Directory.Packages.props", "LICENSE", "README.md",
-        "ScoutFs.Windows.sln", "global.json",
+        "SECURITY.md", "ScoutFs.Windows.sln", "global.json",
     ];
 
     /// <summary>Folders that may hold files, each with what it is for.</summary>

@@ -31,7 +31,7 @@ internal static class DiskRules
     /// <param name="facts">What it says of itself; its number is known.</param>
     /// <param name="windows">The machine.</param>
     /// <returns>Null, or a refusal that names the command that mends it.</returns>
-    public static DeviceOpenResult? FindFault(string disk, DiskFacts facts, IWindowsDisks windows)
+    public static DeviceOpenResult? FindFault(string disk, DiskProperties facts, IWindowsDisks windows)
     {
         if (facts.SectorBytes is { } sectorBytes and > RawBlockDevice.Alignment)
             return RawBlockDevice.SectorsTooLarge(disk, sectorBytes);
@@ -48,7 +48,7 @@ internal static class DiskRules
     }
 
     private static DeviceOpenResult? FindForeignWriter(
-        string disk, DiskFacts facts, IReadOnlyList<string> volumes)
+        string disk, DiskProperties facts, IReadOnlyList<string> volumes)
     {
         string names = string.Join(", ", volumes.Select(volume => volume.TrimEnd('\\')));
         string takeOffline = $"take the disk offline: \"{OfflineCommand(facts.Number!.Value)}\".";
@@ -92,7 +92,7 @@ internal static class DiskRules
             + $"\"{OfflineCommand(facts.Number.Value)}{makeWritable}\".");
     }
 
-    private static DeviceOpenResult? FindProtection(string disk, DiskFacts facts) => facts.IsReadOnly != true
+    private static DeviceOpenResult? FindProtection(string disk, DiskProperties facts) => facts.IsReadOnly != true
         ? null
         : DeviceOpenResult.Failed(
             FsError.ReadOnly,

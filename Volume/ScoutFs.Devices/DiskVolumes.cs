@@ -32,7 +32,7 @@ internal static class DiskVolumes
 
     /// <summary>VOLUME_DISK_EXTENTS: count, then from 8 on entries of 24 bytes that begin with the disk's number.
     /// </summary>
-    private static bool IsOn(IDiskAnswers volume, int diskNumber)
+    private static bool IsOn(IDiskIoctls volume, int diskNumber)
     {
         byte[] answer = new byte[AnswerBytes];
         if (volume.Ask(GetExtents, [], answer, out int answerBytes) != 0)

@@ -6,7 +6,7 @@ namespace ScoutFs.Devices;
 /// <summary>What a disk or volume answers to the control codes of Windows.</summary>
 /// <remarks>The seam between what Windows says, which needs Windows, and what it means, which is tested anywhere.
 /// </remarks>
-internal interface IDiskAnswers : IDisposable
+internal interface IDiskIoctls : IDisposable
 {
     /// <summary>Sends a control code and waits for the answer.</summary>
     /// <param name="code">IOCTL_….</param>
@@ -37,5 +37,5 @@ internal interface IWindowsDisks
     IReadOnlyList<string> FindMountPoints(string volume);
 
     /// <summary>Opens a disk or volume to ask it, without the right to read or write. Null: it is not there.</summary>
-    IDiskAnswers? TryOpen(string path);
+    IDiskIoctls? TryOpen(string path);
 }

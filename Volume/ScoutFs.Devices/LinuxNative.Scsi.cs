@@ -15,7 +15,7 @@ internal static unsafe partial class LinuxNative
     /// <param name="parameters">What goes to the disk, or empty.</param>
     /// <param name="answer">Receives what comes from it, or empty.</param>
     /// <param name="sense">Receives sense data.</param>
-    /// <param name="patienceMs">How long the disk may take.</param>
+    /// <param name="timeoutMs">How long the disk may take.</param>
     /// <param name="reply">What came back.</param>
     public static bool TrySendScsi(
         SafeFileHandle handle,
@@ -23,7 +23,7 @@ internal static unsafe partial class LinuxNative
         ReadOnlySpan<byte> parameters,
         Span<byte> answer,
         Span<byte> sense,
-        uint patienceMs,
+        uint timeoutMs,
         out ScsiResult reply)
     {
         const int None = -1;
@@ -41,7 +41,7 @@ internal static unsafe partial class LinuxNative
                 Data = parameters.IsEmpty ? answerAt : parametersAt,
                 Command = commandAt,
                 Sense = senseAt,
-                PatienceMs = patienceMs,
+                TimeoutMs = timeoutMs,
             };
             bool isSent = Control(handle, SendScsi, &request) == 0;
             reply = new ScsiResult(
@@ -70,7 +70,7 @@ internal static unsafe partial class LinuxNative
         public byte* Data;
         public byte* Command;
         public byte* Sense;
-        public uint PatienceMs;
+        public uint TimeoutMs;
         public uint Flags;
         public int PackId;
         public nint UserPointer;

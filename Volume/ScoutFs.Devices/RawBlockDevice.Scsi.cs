@@ -24,7 +24,7 @@ public sealed partial class RawBlockDevice
             return null;
         return OperatingSystem.IsWindows()
             ? new WindowsScsiPath(
-                Name, new WindowsDiskAnswers(_handle), new WindowsDisks(), DiskReservation.CommandTimeout)
+                Name, new WindowsDiskIoctls(_handle), new WindowsDisks(), DiskReservation.CommandTimeout)
             : LinuxScsiPaths.Open(Name, out refusal);
     }
 

@@ -20,7 +20,7 @@ public sealed partial class RawBlockDevice
     [SupportedOSPlatform("windows")]
     private static DeviceOpenResult OpenOnWindows(string name, DeviceOpenOptions options)
     {
-        var gate = new DiskGate(new WindowsDisks());
+        var gate = new WindowsDiskGuard(new WindowsDisks());
         if (gate.Find(name, out string path) is { } notFound)
             return notFound;
         bool isDevicePath = WindowsPaths.IsDevice(path);
@@ -34,7 +34,7 @@ public sealed partial class RawBlockDevice
 
         if (isDevicePath && gate.Check(name, path, options) is { } refusal)
             return refusal;
-        var handle = DiskGate.IsDisk(path)
+        var handle = WindowsDiskGuard.IsDisk(path)
             ? OpenDisk(path, options)
             : OpenHandleOnWindows(
                 isDevicePath ? path : LongPath(path), options, options.Exclusive ? 0 : WindowsNative.ShareReadWrite);
@@ -42,7 +42,7 @@ public sealed partial class RawBlockDevice
             return WindowsFailure(name, options, Marshal.GetLastPInvokeError());
 
         // Once more, of what was opened: the number may have gone to another disk meanwhile.
-        var result = isDevicePath ? gate.Check(name, new WindowsDiskAnswers(handle), options) : null;
+        var result = isDevicePath ? gate.Check(name, new WindowsDiskIoctls(handle), options) : null;
         result ??= WrapOnWindows(name, options, handle, isImage: !isDevicePath);
         if (!result.IsOpen)
             handle.Dispose();
@@ -186,7 +186,7 @@ public sealed partial class RawBlockDevice
     private string? WarningOnWindows()
     {
         // Only once: Windows sends commands to the disk for this query.
-        var disk = new WindowsDiskAnswers(_handle);
+        var disk = new WindowsDiskIoctls(_handle);
         if (!_isCacheChecked)
             (_cacheWarning, _isCacheChecked) = (WindowsDiskControl.FindDroppedFlushes(Name, disk), true);
         return WindowsDiskControl.FindOnline(Name, disk) ?? _cacheWarning;
@@ -201,7 +201,7 @@ public sealed partial class RawBlockDevice
         {
             return isImage
                 ? (File.GetAttributes(handle) & FileAttributes.SparseFile) != 0
-                : DiskFacts.ReadNumber(new WindowsDiskAnswers(handle)) is not null;
+                : DiskProperties.ReadNumber(new WindowsDiskIoctls(handle)) is not null;
         }
         catch (Exception e) when (IsDeviceFailure(e))
         {
@@ -216,9 +216,9 @@ public sealed partial class RawBlockDevice
         {
             if (!CanDiscardOnWindows(_handle, isImage: false))
                 return FsError.Unsupported;
-            int error = WindowsDiskControl.Trim(new WindowsDiskAnswers(_handle), offsetBytes, countBytes);
+            int error = WindowsDiskControl.Trim(new WindowsDiskIoctls(_handle), offsetBytes, countBytes);
             return error == 0 ? FsError.None
-                : DiskFacts.IsUnsupported(error) ? FsError.Unsupported
+                : DiskProperties.IsUnsupported(error) ? FsError.Unsupported
                 : Fail("discard blocks of", offsetBytes, error);
         }
 

@@ -77,7 +77,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
     // With the latch: sees to it that somebody comes for the queue. True: a thread has to be started.
     private bool CallThread()
     {
-        if (_coming * MostOfOne >= _queue.Count)
+        if (_coming * MaxPerRequest >= _queue.Count)
             return false;
         if (_idle > _coming)
         {
@@ -93,7 +93,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
         return true;
     }
 
-    private int MostOfOne => _hasBatches ? LinuxTransferBatch.MaxTransfers : 1;
+    private int MaxPerRequest => _hasBatches ? LinuxTransferBatch.MaxTransfers : 1;
 
     private void StartThread() =>
         new Thread(Work, maxStackSize: 256 * 1024) { IsBackground = true, Name = $"disk {name}" }.Start();
@@ -134,7 +134,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
             {
                 taken.Add(_queue.Dequeue());
             }
-            while (taken.Count < MostOfOne && LinuxTransferBatch.Accepts(taken[0].Request)
+            while (taken.Count < MaxPerRequest && LinuxTransferBatch.Accepts(taken[0].Request)
                 && _queue.TryPeek(out var next) && LinuxTransferBatch.Accepts(next.Request));
             needsThread = _queue.Count > 0 && CallThread();
         }

@@ -12,7 +12,7 @@ internal static class WindowsDiskControl
 
     /// <summary>Tells a disk that a range is unused (TRIM, UNMAP).</summary>
     /// <returns>0, or the Win32 error.</returns>
-    public static int Trim(IDiskAnswers disk, long offsetBytes, long countBytes)
+    public static int Trim(IDiskIoctls disk, long offsetBytes, long countBytes)
     {
         const int HeaderBytes = 28;
         const int RangeAt = 32;
@@ -36,17 +36,17 @@ internal static class WindowsDiskControl
     /// <summary>Makes Windows read the disk's cache settings again.</summary>
     /// <remarks>Windows sends FUA and flushes only to a disk that reported a write cache. A reserved disk may have
     /// refused that query while this host was not registered.</remarks>
-    public static void RefreshWriteCache(IDiskAnswers disk) =>
+    public static void RefreshWriteCache(IDiskIoctls disk) =>
         _ = disk.Ask(GetCacheSettings, [], stackalloc byte[64], out _);
 
     /// <summary>Returns a warning if Windows is set to drop the flushes of a disk, or null.</summary>
-    public static string? FindDroppedFlushes(string name, IDiskAnswers disk)
+    public static string? FindDroppedFlushes(string name, IDiskIoctls disk)
     {
         // STORAGE_WRITE_CACHE_PROPERTY.UserDefinedPowerProtection
         const int PowerProtectionAt = 25;
         Span<byte> answer = stackalloc byte[28];
         int error = disk.Ask(
-            DiskFacts.QueryProperty, DiskFacts.PropertyQuery(WriteCacheProperty), answer, out int answerBytes);
+            DiskProperties.QueryProperty, DiskProperties.PropertyQuery(WriteCacheProperty), answer, out int answerBytes);
         return error != 0 || answerBytes <= PowerProtectionAt || answer[PowerProtectionAt] == 0
             ? null
             : $"Windows does not flush the write cache of {name}, so a power loss can corrupt the volume unless that "
@@ -55,8 +55,8 @@ internal static class WindowsDiskControl
     }
 
     /// <summary>Returns a warning if a disk that is in use is online, or null.</summary>
-    public static string? FindOnline(string name, IDiskAnswers disk) =>
-        DiskFacts.ReadIsOffline(disk) == false && DiskFacts.ReadNumber(disk) is { } number
+    public static string? FindOnline(string name, IDiskIoctls disk) =>
+        DiskProperties.ReadIsOffline(disk) == false && DiskProperties.ReadNumber(disk) is { } number
             ? $"{name} was brought online while it is in use. {DiskRules.OnlineRisk} Take it offline: "
                 + $"\"{DiskRules.OfflineCommand(number)}\"."
             : null;

@@ -9,14 +9,14 @@ internal static class WindowsDiskList
     /// <summary>All disks, by number.</summary>
     public static IReadOnlyList<MachineDisk> Find(IWindowsDisks windows)
     {
-        var disks = new DiskGate(windows).ReadDisks(DiskFacts.Read).DistinctBy(disk => disk.Number).ToList();
+        var disks = new WindowsDiskGuard(windows).ReadDisks(DiskProperties.Read).DistinctBy(disk => disk.Number).ToList();
         return [.. disks.OrderBy(disk => disk.Number).Select(disk => ToShow(disk, disks, windows))];
     }
 
-    private static MachineDisk ToShow(DiskFacts disk, IReadOnlyList<DiskFacts> all, IWindowsDisks windows)
+    private static MachineDisk ToShow(DiskProperties disk, IReadOnlyList<DiskProperties> all, IWindowsDisks windows)
     {
         int number = disk.Number!.Value;
-        string path = DiskGate.PathOf(number);
+        string path = WindowsDiskGuard.PathOf(number);
         int[] same = [.. all.Where(other => other == disk || other.Ids.Intersect(disk.Ids).Any())
             .Select(other => other.Number!.Value)
             .Order()];
@@ -28,7 +28,7 @@ internal static class WindowsDiskList
             IsOffline = disk.IsOffline == true,
             IsReadOnly = disk.IsReadOnly == true,
             Fault = same.Length > 1
-                ? DiskGate.SeveralText(same)
+                ? WindowsDiskGuard.SeveralText(same)
                 : DiskRules.FindFault(path, disk, windows)?.Message,
         };
     }

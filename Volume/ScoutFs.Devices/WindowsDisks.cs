@@ -30,11 +30,11 @@ internal sealed class WindowsDisks : IWindowsDisks
     public IReadOnlyList<string> FindMountPoints(string volume) => WindowsNative.FindMountPoints(volume);
 
     /// <inheritdoc/>
-    public IDiskAnswers? TryOpen(string path)
+    public IDiskIoctls? TryOpen(string path)
     {
         var handle = WindowsNative.Open(path, access: 0, WindowsNative.ShareReadWrite, flags: 0);
         if (!handle.IsInvalid)
-            return new WindowsDiskAnswers(handle);
+            return new WindowsDiskIoctls(handle);
         handle.Dispose();
         return null;
     }

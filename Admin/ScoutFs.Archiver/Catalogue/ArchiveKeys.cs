@@ -17,7 +17,7 @@ namespace ScoutFs.Archiver.Catalogue;
 /// </code>
 /// Contents are named by what can never get others: an inode number of a volume and a data_version. So a copy that two
 /// movers make, or that is made again after a crash, is the same object. A volume that was set back to a snapshot has
-/// another FSID here (<see cref="Moving.VolumeLife"/>).
+/// another FSID here (<see cref="Moving.VolumeEpoch"/>).
 /// </remarks>
 internal static class ArchiveKeys
 {
@@ -56,10 +56,10 @@ internal static class ArchiveKeys
             : 0;
     }
 
-    /// <summary>Folder of seqs that the volume has a <see cref="LifeMark"/> of.</summary>
+    /// <summary>Folder of seqs that the volume has a <see cref="EpochMarker"/> of.</summary>
     public static string Reached(ulong fsid) => OfVolume(fsid) + "reached/";
 
-    /// <summary>The seq of the newest <see cref="LifeMark"/>, which is written here before it is on the
+    /// <summary>The seq of the newest <see cref="EpochMarker"/>, which is written here before it is on the
     /// volume.</summary>
     public static string Announced(ulong fsid) => OfVolume(fsid) + "announced";
 

@@ -63,7 +63,7 @@ internal sealed class ArchiverSession : IDisposable
     /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
     public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken)
     {
-        var life = await VolumeLife.FindAsync(Volume, Store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
         if (life.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
         if (await life.FindStoreRollbackAsync(cancellationToken) is not null)

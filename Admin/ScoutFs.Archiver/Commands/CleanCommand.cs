@@ -47,14 +47,14 @@ internal static class CleanCommand
                 number, isDry, count => Volatile.Write(ref looked, count), cancellationToken));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{result.CountInodes} inodes in the catalogue, {result.CountDeleted} deleted since the last time; ")
+            $"{result.InodeCount} inodes in the catalogue, {result.DeletedCount} deleted since the last time; ")
             + string.Create(
                 CultureInfo.InvariantCulture,
-                $"{result.CountForgotten} old copies {(isDry ? "would be " : "")}deleted ")
+                $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted ")
             + $"({ByteText.Of(result.BytesForgotten)})"
-            + (result.CountRepacked == 0 ? "" : string.Create(
+            + (result.RepackedCount == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
-                $", {result.CountRepacked} containers {(isDry ? "would be " : "")}repacked")));
+                $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")));
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
         bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);

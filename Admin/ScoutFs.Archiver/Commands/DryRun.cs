@@ -27,7 +27,7 @@ internal static class DryRun
         var space = await volume.GetSpaceAsync(cancellationToken);
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
-        ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
+        ulong first = positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
         long countCopies = 0;
         ulong bytes = 0;
         if (first <= space.CommittedSeq)

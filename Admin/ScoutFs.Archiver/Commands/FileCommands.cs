@@ -53,7 +53,7 @@ internal static class FileCommands
     {
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
         await session.RequireAccessAsync(cancellationToken);
-        var life = await VolumeLife.FindAsync(volume, store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
         if (await life.FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"{store.Name} was rolled back. Let \"scoutfs-archiver run\" repair it first.");
 
@@ -79,7 +79,7 @@ internal static class FileCommands
     /// <summary>The operation of <c>recall</c>.</summary>
     public static FileRecall MakeRecall(ArchiverSession session, MoverReport report) => new(
         new ContentsRecall(session.Volume, ContentsOf(session)) { Staged = report.Recall },
-        session.Settings.Recall.CountParallel);
+        session.Settings.Recall.ParallelCount);
 
     /// <summary>The file data in a session's archive.</summary>
     public static ContentsArchive ContentsOf(ArchiverSession session) =>

@@ -44,7 +44,7 @@ internal sealed class HistorySearch
         ArchiverSession session, ulong? from, CancellationToken cancellationToken)
     {
         // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
-        var life = await VolumeLife.FindAsync(session.Volume, session.Store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
         if (life.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
         ulong own = life.Number;

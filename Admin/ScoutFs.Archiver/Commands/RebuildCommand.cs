@@ -75,10 +75,10 @@ internal static class RebuildCommand
         {
             rebuild = new VolumeRebuild(session.Volume, session.Store, sentence => say(NameText.Escape(sentence)));
             long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
-            await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.CountParallel, cancellationToken);
+            await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
         });
         Console.WriteLine(Describe(rebuild!.Result));
-        return rebuild.Result.CountFaults == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static ulong Choose(IReadOnlyCollection<VolumeRecord> volumes, ulong own, string? wanted)
@@ -102,7 +102,7 @@ internal static class RebuildCommand
         ? "Reading the catalogue"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{result.CountMade} files and directories made ({ByteText.Of(result.Bytes)} in the archive), ")
+            $"{result.MadeCount} files and directories made ({ByteText.Of(result.Bytes)} in the archive), ")
         + string.Create(
-            CultureInfo.InvariantCulture, $"{result.CountThere} were there, {result.CountFaults} could not be made");
+            CultureInfo.InvariantCulture, $"{result.ThereCount} were there, {result.FaultCount} could not be made");
 }

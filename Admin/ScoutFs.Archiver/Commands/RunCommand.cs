@@ -97,7 +97,7 @@ internal static class RunCommand
         if (mover is null)
             return ExitCodes.Success;
         Console.WriteLine(Describe(report, mover));
-        return isOnce && (mover.CountFailed > 0 || mover.Copies.IsIncomplete) ? ExitCodes.Failed : ExitCodes.Success;
+        return isOnce && (mover.FailedCount > 0 || mover.Copies.IsIncomplete) ? ExitCodes.Failed : ExitCodes.Success;
     }
 
     // A service that is stopped while it waits has not failed.
@@ -141,12 +141,12 @@ internal static class RunCommand
             : string.Create(CultureInfo.InvariantCulture, $", {running} recalls running, {waiting} waiting");
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{report.CountSeen} changes seen, {report.CountCopied} files copied ({ByteText.Of(report.BytesCopied)}), ")
+            $"{report.SeenCount} changes seen, {report.CopiedCount} files copied ({ByteText.Of(report.BytesCopied)}), ")
             + string.Create(
                 CultureInfo.InvariantCulture,
-                $"{report.CountReleased} released ({ByteText.Of(report.BytesReleased)}), ")
+                $"{report.ReleasedCount} released ({ByteText.Of(report.BytesReleased)}), ")
             + string.Create(
                 CultureInfo.InvariantCulture,
-                $"{report.CountRecalled} recalled ({ByteText.Of(report.BytesRecalled)}){recalls}");
+                $"{report.RecalledCount} recalled ({ByteText.Of(report.BytesRecalled)}){recalls}");
     }
 }

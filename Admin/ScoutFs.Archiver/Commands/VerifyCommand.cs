@@ -58,18 +58,18 @@ internal static class VerifyCommand
 
         // What the scrub could not repair has been repaired since, or is of an earlier version.
         var scrub = await ScrubState.ReadAsync(session.Store, number, cancellationToken);
-        if (!isQuick && check!.CountFaults == check.CountRepaired && scrub.Unrepaired > 0)
+        if (!isQuick && check!.FaultCount == check.RepairedCount && scrub.Unrepaired > 0)
             await (scrub with { Unrepaired = 0 }).WriteAsync(session.Store, number, cancellationToken);
         Console.WriteLine(Describe(check));
-        return check!.CountFaults == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return check!.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static string Describe(ArchiveCheck? check) => check is null
         ? "Reading the catalogue"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), {check.CountFaults} wrong")
-        + (check.CountRepaired == 0
+            $"{check.CountCopies} copies compared ({ByteText.Of(check.Bytes)}), {check.FaultCount} wrong")
+        + (check.RepairedCount == 0
             ? ""
-            : string.Create(CultureInfo.InvariantCulture, $", {check.CountRepaired} repaired"));
+            : string.Create(CultureInfo.InvariantCulture, $", {check.RepairedCount} repaired"));
 }

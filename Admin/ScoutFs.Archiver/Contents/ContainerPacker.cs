@@ -41,7 +41,7 @@ internal sealed class ContainerPacker(
             return copies;
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = settings.CountParallel,
+            MaxDegreeOfParallelism = settings.ParallelCount,
             CancellationToken = cancellationToken,
         };
         var groups = Split(await NameAsync(files, cancellationToken)).Where(group => group.Count >= MinMembers);

@@ -52,7 +52,7 @@ internal static class ArchiveAccess
     public static async Task TakeOverAsync(
         IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
     {
-        var life = await VolumeLife.FindAsync(volume, store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
         await volume.SyncAsync(cancellationToken);
         await life.MarkAsync((await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
     }

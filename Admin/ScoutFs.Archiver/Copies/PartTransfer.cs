@@ -65,7 +65,7 @@ internal sealed class PartTransfer(
             var lost = new ConcurrentQueue<(ulong Ino, CopyRecord Copy)>();
             var options = new ParallelOptions
             {
-                MaxDegreeOfParallelism = settings.CountParallel,
+                MaxDegreeOfParallelism = settings.ParallelCount,
                 CancellationToken = cancellationToken,
             };
             var objects = ListNewAsync(source, part, target, replaced, cancellationToken)

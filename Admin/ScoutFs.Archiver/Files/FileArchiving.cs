@@ -14,10 +14,10 @@ namespace ScoutFs.Archiver.Files;
 
 /// <summary>Archives inodes now, without their quiet time. A mover finds them done when it reaches them.</summary>
 internal sealed class FileArchiving(
-    IArchiveVolume volume, VolumeLife life, ChangeArchiver archiver, ContentsArchive contents, ExcludedPaths excluded)
+    IArchiveVolume volume, VolumeEpoch life, ChangeArchiver archiver, ContentsArchive contents, ExcludedPaths excluded)
     : IFileOperation
 {
-    private const int CountParallel = 8;
+    private const int ParallelCount = 8;
 
     /// <inheritdoc/>
     public async Task RunAsync(
@@ -89,7 +89,7 @@ internal sealed class FileArchiving(
         var repair = new CopyRepair(volume, life.Number, contents);
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = CountParallel,
+            MaxDegreeOfParallelism = ParallelCount,
             CancellationToken = cancellationToken,
         };
         await Parallel.ForEachAsync(copied, options, async (file, cancellation) =>

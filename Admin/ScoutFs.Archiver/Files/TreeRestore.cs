@@ -18,7 +18,7 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="fail">Receives the path and reason of each entry below the top that fails, from any thread.</param>
 internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
 {
-    private const int CountParallel = 4;
+    private const int ParallelCount = 4;
 
     /// <summary>Restores anything but a directory.</summary>
     /// <returns>The new inode.</returns>
@@ -60,7 +60,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         var directories = made.ToDictionary(directory => directory.Record.Ino);
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = CountParallel,
+            MaxDegreeOfParallelism = ParallelCount,
             CancellationToken = cancellationToken,
         };
         await Parallel.ForEachAsync(tree.ReadAsync(cancellationToken), options, async (record, _) =>
@@ -81,10 +81,10 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private static bool IsDirectory(InodeRecord record) =>
         new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
 
-    private static async Task<(NameClaims Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(
+    private static async Task<(NameConflictResolver Names, ILookup<ulong, InodeRecord> Subdirectories)> ReadNamesAsync(
         CatalogueTree tree, CancellationToken cancellationToken)
     {
-        var names = new NameClaims();
+        var names = new NameConflictResolver();
         var directories = new List<InodeRecord>();
         await foreach (var record in tree.ReadAsync(cancellationToken))
         {

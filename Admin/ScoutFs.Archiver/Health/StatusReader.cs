@@ -21,7 +21,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
 {
     /// <summary>Reads it.</summary>
     public async Task<ArchiveStatus> ReadAsync(
-        VolumeLife life, ReleaseSettings release, CancellationToken cancellationToken)
+        VolumeEpoch life, ReleaseSettings release, CancellationToken cancellationToken)
     {
         var space = await volume.GetSpaceAsync(cancellationToken);
         var (positions, movers) = await MoverGroup.ReadAllAsync(store, life.Number, cancellationToken);
@@ -79,7 +79,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
     private async Task<(int Count, ulong FirstIno)> CountChangesAsync(
         ChangePositions positions, ulong committedSeq, CancellationToken cancellationToken)
     {
-        ulong first = positions.FirstOpen([.. Enumerable.Range(0, WorkShares.Count)]);
+        ulong first = positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
         if (first > committedSeq)
             return default;
 

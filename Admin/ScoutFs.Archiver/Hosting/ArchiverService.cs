@@ -88,7 +88,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
         var mover = findMover();
         var (waiting, running) = mover?.Recalls ?? default;
         report.Gauge("healthy", "1 while /healthz answers 200.").Set(FindProblem() is null ? 1 : 0);
-        report.Gauge("failed_files", "Files that could not be archived.").Set(mover?.CountFailed ?? 0);
+        report.Gauge("failed_files", "Files that could not be archived.").Set(mover?.FailedCount ?? 0);
         report.Gauge("lag_seconds", "Changes older than this are archived or failed.").Set((long)Lag.TotalSeconds);
         report.Gauge("recalls_queued", "Recalls that wait for their turn.").Set(waiting);
         report.Gauge("recalls_running", "Recalls in progress.").Set(running);
@@ -110,7 +110,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private string? FindProblem() => findMover() switch
     {
         null => "Waiting to start. The log says for what.",
-        { CountFailed: > 0 } => "Files could not be archived. \"scoutfs-archiver status\" lists them.",
+        { FailedCount: > 0 } => "Files could not be archived. \"scoutfs-archiver status\" lists them.",
         _ when Lag > _settings.OverdueAfter => "Changes are overdue. \"scoutfs-archiver status\" says more.",
         var mover when mover.Copies.Health.Any(store => store.FindProblem(_settings.OverdueAfter) is not null) =>
             "A store is unavailable or behind. \"scoutfs-archiver status\" says more.",

@@ -56,7 +56,7 @@ internal sealed class ArchiveCheck
         _contents = new ContentsArchive(volume, store, settings.ReadsBack);
         _repair = new CopyRepair(volume, fsid, _contents);
         _excluded = new ExcludedPaths(settings.Exclude);
-        _countParallel = settings.CountParallel;
+        _countParallel = settings.ParallelCount;
     }
 
     /// <summary>Copies are checked by their length only.</summary>
@@ -77,10 +77,10 @@ internal sealed class ArchiveCheck
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Faults that were found.</summary>
-    public long CountFaults => Volatile.Read(ref _countFaults);
+    public long FaultCount => Volatile.Read(ref _countFaults);
 
     /// <summary>Of these, repaired ones.</summary>
-    public long CountRepaired => Volatile.Read(ref _countRepaired);
+    public long RepairedCount => Volatile.Read(ref _countRepaired);
 
     /// <summary>Checks everything.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
@@ -119,7 +119,7 @@ internal sealed class ArchiveCheck
             Report($"The store \"{store.Label.Name}\" was not verified: {fault}");
 
         // Repairs may have added records.
-        if (CountRepaired > 0)
+        if (RepairedCount > 0)
             _ = await SyncAsync(cancellationToken);
 
         Task FailAsync(ulong ino, Exception exception) => ReportAsync(ino, exception.Message, cancellationToken);

@@ -106,13 +106,13 @@ internal sealed class CatalogueCleaner
         {
             await foreach (var records in CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken))
             {
-                result.CountInodes++;
-                progress?.Invoke(result.CountInodes);
+                result.InodeCount++;
+                progress?.Invoke(result.InodeCount);
                 var last = records[^1];
                 IReadOnlyList<InodeRecord> all = records;
                 if (!last.IsGone && !await ExistsAsync(last.Ino))
                 {
-                    result.CountDeleted++;
+                    result.DeletedCount++;
                     var gone = new InodeRecord { Ino = last.Ino, Seq = last.Seq + 1, Time = now, IsGone = true };
                     all = [.. records, gone];
                 }
@@ -137,7 +137,7 @@ internal sealed class CatalogueCleaner
                 count += history.Kept.Count;
             }
 
-            result.CountForgotten = dropped.Count;
+            result.ForgottenCount = dropped.Count;
             result.BytesForgotten = dropped.Sum(file => (long)file.Copy.Bytes);
             if (writer is null)
             {

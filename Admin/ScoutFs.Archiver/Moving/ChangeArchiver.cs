@@ -89,7 +89,7 @@ internal sealed class ChangeArchiver
         await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
         {
             _report.See(1);
-            if (!shares.Contains(WorkShares.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
+            if (!shares.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
                 continue;
 
             // A position is a whole seq, so the last one of a batch may come again.
@@ -115,7 +115,7 @@ internal sealed class ChangeArchiver
     /// <param name="fsid">The volume.</param>
     /// <param name="positions">They learn what failed.</param>
     /// <param name="changes">The inodes.</param>
-    /// <param name="mark">Makes a new <see cref="LifeMark"/>; these states are beyond the last one.</param>
+    /// <param name="mark">Makes a new <see cref="EpochMarker"/>; these states are beyond the last one.</param>
     /// <param name="cancellationToken">Ends it.</param>
     /// <returns>Files whose data was copied.</returns>
     public async Task<IReadOnlyCollection<ulong>> ArchiveBusyAsync(
@@ -138,10 +138,10 @@ internal sealed class ChangeArchiver
 
     /// <summary>Records changes of the root directory and of quota rules, if the root is in one of some
     /// shares.</summary>
-    /// <remarks>Each <see cref="LifeMark"/> puts it behind the changes that may be archived.</remarks>
+    /// <remarks>Each <see cref="EpochMarker"/> puts it behind the changes that may be archived.</remarks>
     public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
-        if (!shares.Contains(WorkShares.ShareOf(InodeState.RootIno))
+        if (!shares.Contains(ShardAssignment.ShareOf(InodeState.RootIno))
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);
@@ -303,7 +303,7 @@ internal sealed class ChangeArchiver
         var tags = new List<TagChange>(files.Length);
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = _settings.CountParallel,
+            MaxDegreeOfParallelism = _settings.ParallelCount,
             CancellationToken = cancellation,
         };
         await Parallel.ForEachAsync(files, options, async (file, cancellationToken) =>

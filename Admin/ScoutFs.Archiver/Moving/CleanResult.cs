@@ -4,17 +4,17 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed record CleanResult
 {
     /// <summary>Inodes in the catalogue.</summary>
-    public long CountInodes { get; set; }
+    public long InodeCount { get; set; }
 
     /// <summary>Of these, deleted since the last time.</summary>
-    public long CountDeleted { get; set; }
+    public long DeletedCount { get; set; }
 
     /// <summary>Copies that were deleted from the archive.</summary>
-    public long CountForgotten { get; set; }
+    public long ForgottenCount { get; set; }
 
     /// <summary>Their bytes.</summary>
     public long BytesForgotten { get; set; }
 
     /// <summary>Containers that were rewritten without their dead members.</summary>
-    public long CountRepacked { get; set; }
+    public long RepackedCount { get; set; }
 }

@@ -200,10 +200,10 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
             string key = ContainerKey.WithGeneration(stored.First, next);
             if (!IsDry && !await RepackAsync(store, containers, candidate.Key, key, live, cancellationToken))
                 return;
-            result.CountRepacked++;
+            result.RepackedCount++;
         }
 
-        result.CountForgotten += candidate.Members.Count - live.Count;
+        result.ForgottenCount += candidate.Members.Count - live.Count;
         result.BytesForgotten += candidate.Members.Except(live).Sum(member => (long)member.Bytes);
         if (IsDry)
             return;

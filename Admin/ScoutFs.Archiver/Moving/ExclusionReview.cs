@@ -50,7 +50,7 @@ internal sealed class ExclusionReview
     /// <summary>Checks the excluded files of some shares.</summary>
     public Task ReviewAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken) => RequeueAsync(
         _volume.ListExcludedAsync(cancellationToken)
-            .Where(ino => shares.Contains(WorkShares.ShareOf(ino)))
+            .Where(ino => shares.Contains(ShardAssignment.ShareOf(ino)))
             .Where(MayHaveLeftAsync),
         areIndexed: true,
         cancellationToken);

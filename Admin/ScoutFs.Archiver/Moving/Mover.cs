@@ -26,7 +26,7 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
     // Whoever looks at the newest changes makes all nodes commit theirs.
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LongestReviewPause = TimeSpan.FromDays(1);
@@ -42,7 +42,7 @@ internal sealed class Mover : IDisposable
 
     // Set by joining, before the work on a mount begins.
     private ChangePositions _positions = new();
-    private VolumeLife? _life;
+    private VolumeEpoch? _life;
     private MoverGroup? _group;
 
     // When the last cleaning began; of cleaning alone.
@@ -73,7 +73,7 @@ internal sealed class Mover : IDisposable
     public (int Waiting, int Running) Recalls => _recalls.Count;
 
     /// <summary>Files that could not be archived.</summary>
-    public int CountFailed => _positions.ListCauses().Count;
+    public int FailedCount => _positions.ListCauses().Count;
 
     /// <summary>Changes before this time are archived or failed; null: unknown.</summary>
     public DateTimeOffset? ArchivedUntil =>
@@ -185,7 +185,7 @@ internal sealed class Mover : IDisposable
         ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         return await _volume.ListChangesAsync(seq + 1, committed, cancellationToken)
             .Concat(_volume.ListUncommittedAsync(committed, cancellationToken))
-            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(WorkShares.ShareOf(change.Ino)))
+            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(ShardAssignment.ShareOf(change.Ino)))
             .TakeLast(MaxPending)
             .ToListAsync(cancellationToken);
     }
@@ -216,7 +216,7 @@ internal sealed class Mover : IDisposable
     private async Task GuardAsync(CancellationTokenSource mount, CancellationToken cancellationToken)
     {
         do
-            await Task.Delay(BetweenLooks, _time, cancellationToken);
+            await Task.Delay(PollInterval, _time, cancellationToken);
         while (await ArchiveAccess.FindRefusalAsync(_volume, _store, cancellationToken) is null);
         await mount.CancelAsync();
     }
@@ -224,7 +224,7 @@ internal sealed class Mover : IDisposable
     private async Task JoinAsync(CancellationToken cancellationToken)
     {
         await ArchiveAccess.RequireAsync(_volume, _store, cancellationToken);
-        var life = await VolumeLife.FindAsync(_volume, _store, cancellationToken);
+        var life = await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
         if (life.Notice is { } notice)
             _report.Say(notice);
         if (_group is null || life.Number != _life?.Number)
@@ -243,10 +243,10 @@ internal sealed class Mover : IDisposable
     {
         if (_group is null)
             return;
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
         try
         {
-            await _group.LeaveAsync(_positions, patience.Token);
+            await _group.LeaveAsync(_positions, timeout.Token);
         }
         catch (Exception exception) when (exception is StoreException or OperationCanceledException)
         {
@@ -270,7 +270,7 @@ internal sealed class Mover : IDisposable
     private async Task ArchiveAsync(CancellationToken cancellationToken)
     {
         var archiver = MakeArchiver();
-        var quiet = new QuietTime(_settings.Archive.Quiet);
+        var quiet = new ChangeDebouncer(_settings.Archive.Quiet);
         var busy = new BusyFiles(_settings.Archive.MaxDelay, _settings.Archive.BusyInterval);
         long start = _time.GetTimestamp();
         long retried = start;
@@ -279,7 +279,7 @@ internal sealed class Mover : IDisposable
             var space = await _volume.GetSpaceAsync(cancellationToken);
             _positions.Commit(space.CommittedSeq);
             ulong limit = quiet.Observe(_time.GetElapsedTime(start), space.CommittedSeq);
-            var until = _time.GetUtcNow() - _settings.Archive.Quiet - BetweenLooks;
+            var until = _time.GetUtcNow() - _settings.Archive.Quiet - PollInterval;
             var (count, reached) = await PassAsync(archiver, limit, space.CommittedSeq, cancellationToken);
             if (limit > 0)
                 _group!.ArchivedUntil = until.ToUnixTimeSeconds();
@@ -300,7 +300,7 @@ internal sealed class Mover : IDisposable
             }
 
             if (count < ChangeArchiver.BatchInodes)
-                await Task.Delay(BetweenLooks, _time, cancellationToken);
+                await Task.Delay(PollInterval, _time, cancellationToken);
         }
     }
 
@@ -350,7 +350,7 @@ internal sealed class Mover : IDisposable
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);
-        _report.Say($"After the rollback {check.CountFaults} faults were found, and {check.CountRepaired} repaired.");
+        _report.Say($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
     }
 
     private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(

@@ -97,8 +97,8 @@ internal sealed class MoverGroup
         foreach (string key in dead)
             await _store.DiscardAsync(key, cancellationToken);
         Alive = [.. alive.Order(StringComparer.Ordinal)];
-        Shares = Enumerable.Range(0, WorkShares.Count)
-            .Where(share => WorkShares.MoverOf(share, alive) == _name)
+        Shares = Enumerable.Range(0, ShardAssignment.Count)
+            .Where(share => ShardAssignment.MoverOf(share, alive) == _name)
             .ToHashSet();
     }
 

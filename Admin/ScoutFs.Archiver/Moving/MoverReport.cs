@@ -50,22 +50,22 @@ internal sealed class MoverReport
     public IEnumerable<Figure> Figures => _figures.Values.OrderBy(figure => figure.Name, StringComparer.Ordinal);
 
     /// <summary>Changes that were read from the volume's index.</summary>
-    public long CountSeen => _seen.Value;
+    public long SeenCount => _seen.Value;
 
     /// <summary>Files whose contents were copied.</summary>
-    public long CountCopied => _copied.Value;
+    public long CopiedCount => _copied.Value;
 
     /// <summary>Bytes that were copied.</summary>
     public long BytesCopied => _copiedBytes.Value;
 
     /// <summary>Files that were released.</summary>
-    public long CountReleased => _released.Value;
+    public long ReleasedCount => _released.Value;
 
     /// <summary>Bytes that became free.</summary>
     public long BytesReleased => _releasedBytes.Value;
 
     /// <summary>Recalls that were served.</summary>
-    public long CountRecalled => _recalled.Value;
+    public long RecalledCount => _recalled.Value;
 
     /// <summary>Bytes that came back.</summary>
     public long BytesRecalled => _recalledBytes.Value;

@@ -62,7 +62,7 @@ internal sealed class RecallServer : IDisposable
         get
         {
             lock (_latch)
-                return (_queue.CountWaiting, _queue.CountRunning);
+                return (_queue.WaitingCount, _queue.RunningCount);
         }
     }
 

@@ -18,11 +18,11 @@ namespace ScoutFs.Archiver.Moving;
 internal sealed class SpaceReleaser
 {
     // Freed space is seen with the next commit.
-    private const int FilesBetweenLooks = 200;
+    private const int FilesBetweenChecks = 200;
 
     // Released in one call. In a cluster each call waits for locks, and little else.
     private const int FilesOfCall = 64;
-    private const int CountParallel = 4;
+    private const int ParallelCount = 4;
     private const ulong BlockBytes = 4096;
 
     private readonly IArchiveVolume _volume;
@@ -92,7 +92,7 @@ internal sealed class SpaceReleaser
             ReleaseIndex.ClassOf(file.Tag!.Copy!.Size), (ulong)Math.Max(file.Tag.Used, 0), file.Inode.Ino));
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = CountParallel,
+            MaxDegreeOfParallelism = ParallelCount,
             CancellationToken = cancellationToken,
         };
         var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
@@ -122,7 +122,7 @@ internal sealed class SpaceReleaser
         bool isEnough = false;
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = CountParallel,
+            MaxDegreeOfParallelism = ParallelCount,
             CancellationToken = cancellationToken,
         };
         var check = await CopyCheck.BeginAsync(_contents, null, cancellationToken);
@@ -139,10 +139,10 @@ internal sealed class SpaceReleaser
         {
             int looked = 0;
             var own = ListIndexedAsync(settings, cancellationToken)
-                .Where(file => shares.Contains(WorkShares.ShareOf(file.Ino)));
+                .Where(file => shares.Contains(ShardAssignment.ShareOf(file.Ino)));
             await foreach (var file in ReorderAsync(own, isDry: false, cancellationToken))
             {
-                if (++looked % FilesBetweenLooks == 0)
+                if (++looked % FilesBetweenChecks == 0)
                 {
                     space = await _volume.GetSpaceAsync(cancellationToken);
                     _ = Interlocked.Exchange(ref freed, 0);

@@ -23,8 +23,8 @@ internal sealed class ChangePositions
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
-    private readonly ulong[] _done = new ulong[WorkShares.Count];
-    private readonly ulong[] _committed = new ulong[WorkShares.Count];
+    private readonly ulong[] _done = new ulong[ShardAssignment.Count];
+    private readonly ulong[] _committed = new ulong[ShardAssignment.Count];
     private readonly Queue<(ulong Position, IReadOnlyCollection<int> Shares, ulong DurableAt)> _waiting = new();
     private readonly Dictionary<ulong, ulong> _failed = [];
 
@@ -49,7 +49,7 @@ internal sealed class ChangePositions
             ulong[] durable = [.. _committed];
             foreach (var (ino, seq) in _failed)
             {
-                int share = WorkShares.ShareOf(ino);
+                int share = ShardAssignment.ShareOf(ino);
                 durable[share] = Math.Min(durable[share], seq - 1);
             }
 
@@ -74,7 +74,7 @@ internal sealed class ChangePositions
     public bool IsDone(ulong ino, ulong seq)
     {
         lock (_latch)
-            return seq <= _done[WorkShares.ShareOf(ino)];
+            return seq <= _done[ShardAssignment.ShareOf(ino)];
     }
 
     /// <summary>Notes that changes up to a position are done, and will be durable once the volume has committed a

@@ -26,10 +26,10 @@ internal sealed class RecallQueue
     public RecallQueue(RecallSettings settings) => _settings = settings;
 
     /// <summary>Recalls that wait for their turn.</summary>
-    public int CountWaiting { get; private set; }
+    public int WaitingCount { get; private set; }
 
     /// <summary>Recalls that were taken and have not ended.</summary>
-    public int CountRunning => _running.Count;
+    public int RunningCount => _running.Count;
 
     /// <summary>Adds what somebody waits for. What others wait for already is served once for all of them.</summary>
     public void Add(RecallRequest request)
@@ -44,23 +44,23 @@ internal sealed class RecallQueue
         if (!_programs.TryGetValue(request.Program, out var program))
             _programs.Add(request.Program, program = new OfProgram(RankOf(request.Program)));
         program.Waiting.Enqueue(request, (request.SinceMs, request.Ino, request.Piece));
-        CountWaiting++;
+        WaitingCount++;
     }
 
     /// <summary>The next one whose turn it is.</summary>
     /// <returns>Null when there is none, or the limits are reached.</returns>
     public RecallRequest? Take()
     {
-        if (_running.Count >= _settings.CountParallel)
+        if (_running.Count >= _settings.ParallelCount)
             return null;
         var next = _programs.Values
-            .Where(program => program.Waiting.Count > 0 && program.CountRunning < _settings.CountPerProgram)
-            .MinBy(program => (program.Rank, program.CountRunning, program.Waiting.Peek().SinceMs));
+            .Where(program => program.Waiting.Count > 0 && program.RunningCount < _settings.CountPerProgram)
+            .MinBy(program => (program.Rank, program.RunningCount, program.Waiting.Peek().SinceMs));
         if (next is null)
             return null;
         var request = next.Waiting.Dequeue();
-        next.CountRunning++;
-        CountWaiting--;
+        next.RunningCount++;
+        WaitingCount--;
         _ = _running.Add((request.Ino, request.Piece));
         return request;
     }
@@ -69,8 +69,8 @@ internal sealed class RecallQueue
     public void End(RecallRequest request)
     {
         var program = _programs[request.Program];
-        program.CountRunning--;
-        if (program.CountRunning == 0 && program.Waiting.Count == 0)
+        program.RunningCount--;
+        if (program.RunningCount == 0 && program.Waiting.Count == 0)
             _ = _programs.Remove(request.Program);
         _ = _known.Remove((request.Ino, request.Piece));
         _ = _running.Remove((request.Ino, request.Piece));
@@ -89,7 +89,7 @@ internal sealed class RecallQueue
     {
         public int Rank { get; } = rank;
 
-        public int CountRunning { get; set; }
+        public int RunningCount { get; set; }
 
         public PriorityQueue<RecallRequest, (long SinceMs, ulong Ino, ulong Piece)> Waiting { get; } = new();
     }

@@ -11,16 +11,16 @@ internal sealed class RebuildResult
     private long _countFaults;
 
     /// <summary>Inodes that were made.</summary>
-    public long CountMade => Volatile.Read(ref _countMade);
+    public long MadeCount => Volatile.Read(ref _countMade);
 
     /// <summary>Inodes that an earlier run has made.</summary>
-    public long CountThere => Volatile.Read(ref _countThere);
+    public long ThereCount => Volatile.Read(ref _countThere);
 
     /// <summary>Bytes of files whose contents are in the archive.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Paths that could not be made.</summary>
-    public long CountFaults => Volatile.Read(ref _countFaults);
+    public long FaultCount => Volatile.Read(ref _countFaults);
 
     /// <summary>Counts an inode.</summary>
     public void Make(ulong bytes)

@@ -34,7 +34,7 @@ internal sealed class VolumeRebuild
     // By number in the lost volume: what it was, and its number here.
     private readonly Dictionary<ulong, InodeRecord> _directories = [];
     private readonly Dictionary<ulong, ulong> _made = new() { [RootIno] = RootIno };
-    private readonly NameClaims _names = new();
+    private readonly NameConflictResolver _names = new();
 
     /// <summary>Makes one.</summary>
     /// <param name="volume">The new volume.</param>

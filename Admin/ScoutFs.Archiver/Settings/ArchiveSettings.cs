@@ -7,10 +7,10 @@ namespace ScoutFs.Archiver.Settings;
 /// <param name="Quiet">A change is left alone for so long, in case another one follows.</param>
 /// <param name="Exclude">Patterns of names, as *.tmp, and of paths, as /scratch/*, whose contents are not
 /// copied.</param>
-/// <param name="CountParallel">Files at a time.</param>
+/// <param name="ParallelCount">Files at a time.</param>
 /// <param name="ReadsBack">Each copy is read from the store once before it counts as one.</param>
 internal sealed record ArchiveSettings(
-    TimeSpan Quiet, IReadOnlyList<string> Exclude, int CountParallel, bool ReadsBack)
+    TimeSpan Quiet, IReadOnlyList<string> Exclude, int ParallelCount, bool ReadsBack)
 {
     /// <summary>Files up to this length are stored in containers, if the archive has format 2; 0: none.</summary>
     public ulong SmallFileSize { get; init; }

@@ -26,7 +26,7 @@ namespace ScoutFs.Archiver.Stores;
 internal sealed class DirectoryStore : IObjectStore
 {
     private const string Unfinished = ".unfinished";
-    private const int CountParallel = 16;
+    private const int ParallelCount = 16;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _root;
@@ -209,7 +209,7 @@ internal sealed class DirectoryStore : IObjectStore
         string? fault = null;
         _ = Parallel.ForEach(
             paths,
-            new ParallelOptions { MaxDegreeOfParallelism = CountParallel },
+            new ParallelOptions { MaxDegreeOfParallelism = ParallelCount },
             path => fault = DurableFiles.TryFlushDirectory(path) ?? fault);
         if (fault is not null)
         {

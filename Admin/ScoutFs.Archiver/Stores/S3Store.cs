@@ -21,10 +21,10 @@ namespace ScoutFs.Archiver.Stores;
 internal sealed class S3Store : IObjectStore
 {
     /// <summary>Longest object that goes there in one call, and the least part of a longer one.</summary>
-    internal const int LeastPartBytes = 16 << 20;
+    internal const int MinPartBytes = 16 << 20;
 
     // S3 allows 10,000; some room for files that grow while they are read.
-    private const int MostParts = 9000;
+    private const int MaxParts = 9000;
 
     // How long a restored object stays readable.
     private const int RestoreDays = 7;
@@ -80,7 +80,7 @@ internal sealed class S3Store : IObjectStore
     public IObjectWriter Create(string key, long expectedBytes)
     {
         const int Unit = 1 << 20;
-        long part = Math.Max(LeastPartBytes, ((expectedBytes / MostParts / Unit) + 1) * Unit);
+        long part = Math.Max(MinPartBytes, ((expectedBytes / MaxParts / Unit) + 1) * Unit);
         return new Writer(this, key, (int)Math.Min(part, Array.MaxLength));
     }
 
@@ -365,7 +365,7 @@ internal sealed class S3Store : IObjectStore
                     await BeginPartAsync(cancellationToken);
 
                     // The first part goes alone: some services date an upload only by its parts.
-                    bool hasRoom = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * LeastPartBytes;
+                    bool hasRoom = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * MinPartBytes;
                     _part = hasRoom ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
                 }
 
@@ -424,10 +424,10 @@ internal sealed class S3Store : IObjectStore
             await _part.DisposeAsync();
             if (_uploadId is null)
                 return;
-            using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
             try
             {
-                _ = await _store.AbortAsync(_store._place.Prefix + _key, _uploadId, patience.Token);
+                _ = await _store.AbortAsync(_store._place.Prefix + _key, _uploadId, timeout.Token);
             }
             catch (Exception exception) when (exception is StoreException or OperationCanceledException)
             {

@@ -15,13 +15,13 @@ internal interface IArchiveVolume : IDisposable
     Task ReopenAsync(CancellationToken cancellationToken);
 
     /// <summary>The greatest mark for this archive; zeros when there is none.</summary>
-    Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken);
+    Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken);
 
     /// <summary>The other archive whose mark has the greatest seq; null when no other has a mark.</summary>
     Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken);
 
     /// <summary>Puts a mark in place of lesser ones, and returns when it is durable.</summary>
-    Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken);
+    Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken);
 
     /// <summary>Returns when everything that was changed through this mount is durable.</summary>
     Task SyncAsync(CancellationToken cancellationToken);

@@ -65,20 +65,20 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken) =>
+    public async Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken) =>
         (await ListMarksAsync(cancellationToken)).DefaultIfEmpty().MaxBy(mark => (mark.Life, mark.Seq));
 
     /// <inheritdoc/>
     public async Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
         (await ListNamesAsync(InodeState.RootIno, cancellationToken))
-        .Select(name => LifeMark.ArchiveOf(name) is { } archive && archive != _archive
-            && LifeMark.TryParse(name, archive) is { } mark
+        .Select(name => EpochMarker.ArchiveOf(name) is { } archive && archive != _archive
+            && EpochMarker.TryParse(name, archive) is { } mark
                 ? (archive, mark.Seq)
                 : default((string Archive, ulong Seq)?))
         .MaxBy(other => other?.Seq);
 
     /// <inheritdoc/>
-    public async Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
+    public async Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken)
     {
         const ulong Root = InodeState.RootIno;
         List<(ulong, FileEdit)> edits = [(Root, FileEdit.SetXattr(Root, mark.ToAttribute(_archive), []))];
@@ -600,16 +600,16 @@ internal sealed class MountedVolume : IArchiveVolume
 
     private static bool IsOwn(string name) =>
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null
-        || LifeMark.IsAttribute(name);
+        || EpochMarker.IsAttribute(name);
 
     [MemberNotNull(nameof(_volume))]
     private void Bind(VolumeState state) =>
         (_volume, _hasIndex) = (_anyMount.ForMount(state.MountId), state.FormatVersion > 1);
 
-    private async Task<IEnumerable<LifeMark>> ListMarksAsync(CancellationToken cancellationToken) =>
+    private async Task<IEnumerable<EpochMarker>> ListMarksAsync(CancellationToken cancellationToken) =>
         (await ListNamesAsync(InodeState.RootIno, cancellationToken))
-        .Select(name => LifeMark.TryParse(name, _archive))
-        .OfType<LifeMark>();
+        .Select(name => EpochMarker.TryParse(name, _archive))
+        .OfType<EpochMarker>();
 
     private async Task<IReadOnlyDictionary<ulong, VolumeCallException>> ChangeAsync(
         List<(ulong Ino, FileEdit Edit)> edits, CancellationToken cancellationToken)
@@ -715,10 +715,10 @@ internal sealed class MountedVolume : IArchiveVolume
     private static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
         IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
     {
-        const int CountCalls = 4;
+        const int CallCount = 4;
         const int MinFiles = 32;
         var all = files.ToList();
-        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CountCalls) + 1))
+        var calls = all.Chunk(Math.Max(MinFiles, (all.Count / CallCount) + 1))
             .Select(some => RunAsync(call(some).ToListAsync().AsTask()));
         return (await Task.WhenAll(calls)).SelectMany(results => results);
     }

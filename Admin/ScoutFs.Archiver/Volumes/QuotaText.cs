@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.Volumes;
 /// part of its name source, value, and whether it selects.</summary>
 internal static class QuotaText
 {
-    private const int CountNumbers = 13;
+    private const int NumberCount = 13;
 
     /// <summary>The line of a rule.</summary>
     public static string Of(QuotaRule rule)
@@ -25,10 +25,10 @@ internal static class QuotaText
     public static QuotaRule? TryParse(string line)
     {
         string[] words = line.Split(' ');
-        ulong[] numbers = new ulong[CountNumbers];
-        for (int i = 0; i < CountNumbers; i++)
+        ulong[] numbers = new ulong[NumberCount];
+        for (int i = 0; i < NumberCount; i++)
         {
-            if (words.Length != CountNumbers || !ulong.TryParse(words[i], CultureInfo.InvariantCulture, out numbers[i]))
+            if (words.Length != NumberCount || !ulong.TryParse(words[i], CultureInfo.InvariantCulture, out numbers[i]))
                 return null;
         }
 

@@ -28,7 +28,7 @@ internal static class CountersCommand
             new CliExample("counters /mnt/archive", "A line for each"),
             new CliExample("counters -t /mnt/archive", "As many beside each other as fit"));
         command.Notes.Add(
-            "docs/ARCHITECTURE.md says which of them stay 0. What a mount has done in all, and how it does now, is in "
+            "docs/internals/architecture.md says which of them stay 0. What a mount has done in all, and how it does now, is in "
             + "\"scoutfs status\".");
         var isTable = command.AddFlag("Fill the terminal's width.", "--table", "-t");
         var place = command.AddOperand(

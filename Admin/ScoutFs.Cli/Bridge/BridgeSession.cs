@@ -113,7 +113,7 @@ internal sealed class BridgeSession : IDisposable
             if (node.Status is null)
                 _output.Note(node.Failure);
             else
-                Answer(NodeCalls.ToJson(node.Status), node.Status.MountPoint);
+                Answer(JsonAdminClient.ToJson(node.Status), node.Status.MountPoint);
         }
     }
 

@@ -19,7 +19,7 @@ internal static class CertCommands
     // An authority is as hard to replace as all certificates of a cluster together.
     private const ulong AuthorityDays = 30 * 365;
     private const ulong NodeDays = 10 * 365;
-    private const ulong MostDays = 100 * 365;
+    private const ulong MaxDays = 100 * 365;
 
     /// <summary>How long a CA is valid by default.</summary>
     public static TimeSpan AuthorityLife => LifeOf(AuthorityDays);
@@ -146,8 +146,8 @@ internal static class CertCommands
         days.Description = $"How long it is valid. [default: {usual}]";
         days.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<ulong?>() is 0 or > MostDays)
-                result.AddError($"--days is 1 to {MostDays}");
+            if (result.GetValueOrDefault<ulong?>() is 0 or > MaxDays)
+                result.AddError($"--days is 1 to {MaxDays}");
         });
         return days;
     }

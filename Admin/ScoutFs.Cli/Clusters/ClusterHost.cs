@@ -59,7 +59,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     /// <param name="cancellationToken">Cancels it.</param>
     /// <exception cref="VolumeException">It conflicts with the configuration, or the service cannot be used.
     /// </exception>
-    /// <exception cref="ToldFailureException">A mount option or the configuration is invalid.</exception>
+    /// <exception cref="AlreadyReportedException">A mount option or the configuration is invalid.</exception>
     public async Task<ConfiguredVolume> PlanAsync(
         ClusterRequest request, ClusterSettings settings, string? fenceProgram, CancellationToken cancellationToken)
     {
@@ -198,6 +198,6 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
             ],
             cancellationToken);
         if (exitCode != 0)
-            throw new ToldFailureException(output, exitCode == Program.ExitUsage ? exitCode : 1);
+            throw new AlreadyReportedException(output, exitCode == Program.ExitUsage ? exitCode : 1);
     }
 }

@@ -237,7 +237,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         foreach (string path in new[] { request.Meta, request.Data })
         {
             await using var device = await CliDevices.OpenForReadingAsync(path, cancellationToken);
-            if (await VolumeClaim.InspectAsync(device, cancellationToken) is { Use.Holders: [var holder, ..] })
+            if (await StandaloneOwnership.InspectAsync(device, cancellationToken) is { Use.Holders: [var holder, ..] })
             {
                 throw new VolumeException(
                     FsError.VolumeInUse,

@@ -266,7 +266,7 @@ internal sealed class ClusterSetupCommands
         string name = parse.GetValue(_name) ?? last;
         if (name.Length is 0 or > 64 || name[0] is '.' or '-' || !name.All(IsNameLetter))
         {
-            throw new ToldFailureException(
+            throw new AlreadyReportedException(
                 $"\"{name}\" cannot be the name of a volume. Give one with --name: up to 64 letters, digits, '-', '_' "
                 + "and '.', not starting with '-' or '.'.",
                 Program.ExitUsage);
@@ -281,7 +281,7 @@ internal sealed class ClusterSetupCommands
             is "cluster_authority" or "cluster_certificate" or "cluster_key" or "metadev_path");
         if (refused is not null)
         {
-            throw new ToldFailureException(
+            throw new AlreadyReportedException(
                 $"The mount option {refused} cannot be used here. Leave it out, or use \"scoutfs mount\".",
                 Program.ExitUsage);
         }

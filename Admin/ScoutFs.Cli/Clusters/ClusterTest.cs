@@ -30,7 +30,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         "Nodes on several machines know each other by certificates. \"scoutfs cluster join\" installs them. Name those "
         + "that \"scoutfs cert\" made with -o cluster_authority=FILE,cluster_certificate=FILE.";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(3);
 
     private readonly List<ClusterFinding> _findings = [];
 
@@ -59,10 +59,10 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             await using var data = await CliDevices.OpenForReadingAsync(dataPath, cancellationToken);
             if (NewSlots is { } planned)
             {
-                await LookAtDisksAsync(meta, data, planned, Fence);
-                LookAtQuorum(planned);
+                await CheckDisksAsync(meta, data, planned, Fence);
+                CheckQuorum(planned);
                 foreach (var slot in planned.Where(IsHere))
-                    LookAtOwnPort(slot, hasNode: false);
+                    CheckOwnPort(slot, hasNode: false);
                 return _findings;
             }
 
@@ -73,11 +73,11 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             _isMounted = (await NodeAdminClient.FindAllAsync(cancellationToken))
                 .Any(node => node.Status is { } status
                     && (status.Fsid == super.Header.Fsid || status.MountPoint == MountPoint));
-            await LookAtDisksAsync(
+            await CheckDisksAsync(
                 meta, data, slots, Fence ?? (await ClusterSettings.ReadAsync(meta, cancellationToken)).Fence);
             if (files is not null)
-                LookAtCertificates(files, super.Header.Fsid, AreLocal(slots));
-            await LookAtSlotsAsync(meta, super, slots, cancellationToken);
+                CheckCertificates(files, super.Header.Fsid, AreLocal(slots));
+            await CheckSlotsAsync(meta, super, slots, cancellationToken);
         }
         catch (VolumeException exception)
         {
@@ -107,15 +107,15 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     private void Doubt(string check, string target, string text) => _findings.Add(
         new ClusterFinding(check, target, files is null ? ClusterVerdict.Warning : ClusterVerdict.Fault, text));
 
-    private async Task LookAtDisksAsync(
+    private async Task CheckDisksAsync(
         IBlockDevice meta, IBlockDevice data, IReadOnlyList<QuorumSlot> slots, string? fence)
     {
-        await LookAtDiskAsync(metaPath, meta, AreLocal(slots), fence);
-        await LookAtDiskAsync(dataPath, data, AreLocal(slots), fence);
+        await CheckDiskAsync(metaPath, meta, AreLocal(slots), fence);
+        await CheckDiskAsync(dataPath, data, AreLocal(slots), fence);
     }
 
     // All machines must find the same disk, and be able to keep one that is gone from writing to it.
-    private async Task LookAtDiskAsync(string path, IBlockDevice device, bool isLocal, string? fence)
+    private async Task CheckDiskAsync(string path, IBlockDevice device, bool isLocal, string? fence)
     {
         if (await MachineDisks.FindAsync(path) is not [var disk, ..])
         {
@@ -125,7 +125,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             else
                 Doubt("disk", path, $"{text} \"{CliTyping.Program} disks\" shows those that are there.");
             if (fence == "scsi")
-                LookAtFencing(path, device, fence);
+                CheckFencing(path, device, fence);
             return;
         }
 
@@ -136,10 +136,10 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         else
             Good("disk", path, $"On all machines it has the id {disk.Ids[0]}.");
         if (fence != "program")
-            LookAtFencing(path, device, fence);
+            CheckFencing(path, device, fence);
     }
 
-    private void LookAtFencing(string path, IBlockDevice device, string? fence)
+    private void CheckFencing(string path, IBlockDevice device, string? fence)
     {
         using var reservation = DiskReservation.Open(device, key: 0, out string refusal);
         refusal = reservation?.Probe().Text ?? refusal;
@@ -151,7 +151,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Warn("fencing", path, $"{refusal} Nodes that are gone are cut off by -o fence=program, or by your word.");
     }
 
-    private void LookAtCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)
+    private void CheckCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)
     {
         const string check = "certificate";
         try
@@ -173,7 +173,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         }
     }
 
-    private void LookAtQuorum(IReadOnlyList<QuorumSlot> slots)
+    private void CheckQuorum(IReadOnlyList<QuorumSlot> slots)
     {
         if (slots.Count == 1)
         {
@@ -185,10 +185,10 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             Warn("quorum", "this machine", "No slot has an address of it: its node can use the volume, not lead it.");
     }
 
-    private async Task LookAtSlotsAsync(
+    private async Task CheckSlotsAsync(
         IBlockDevice meta, SuperBlock super, IReadOnlyList<QuorumSlot> slots, CancellationToken cancellationToken)
     {
-        LookAtQuorum(slots);
+        CheckQuorum(slots);
         using var records = new QuorumRecords(meta, super);
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: true, cancellationToken);
         if (error != FsError.None)
@@ -196,15 +196,15 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         foreach (var (slot, block) in snapshot.Slots)
         {
             if (QuorumSnapshot.HasLinux(block))
-                LookAtLinux(slot, await LinuxNodes.ReadAsync(meta, cancellationToken) ?? LinuxNodes.None);
+                CheckKernelPeers(slot, await LinuxNodes.ReadAsync(meta, cancellationToken) ?? LinuxNodes.None);
             if (IsHere(slot))
-                LookAtOwnPort(slot, _isMounted && QuorumSnapshot.HasNode(block));
+                CheckOwnPort(slot, _isMounted && QuorumSnapshot.HasNode(block));
             else if (!QuorumSnapshot.HasLinux(block) && (files is not null || QuorumSnapshot.HasNode(block)))
-                await LookAtOtherAsync(slot, QuorumSnapshot.HasNode(block), cancellationToken);
+                await CheckPeerAsync(slot, QuorumSnapshot.HasNode(block), cancellationToken);
         }
     }
 
-    private void LookAtLinux(QuorumSlot slot, LinuxNodes nodes)
+    private void CheckKernelPeers(QuorumSlot slot, LinuxNodes nodes)
     {
         const string check = "linux";
         const string text = "A Linux node has the volume mounted there, or crashed while it had";
@@ -218,7 +218,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             + $"{LinuxNodes.XattrName} -v 'allow ADDRESS...' DIR && sync DIR\".", "");
     }
 
-    private void LookAtOwnPort(QuorumSlot slot, bool hasNode)
+    private void CheckOwnPort(QuorumSlot slot, bool hasNode)
     {
         const string check = "port";
         using var listener = new TcpListener(PeerAddresses.EndPointOf(slot));
@@ -237,7 +237,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     }
 
     // Members that run the Linux module take a connection without a greeting for a lost node: only ours are called.
-    private async Task LookAtOtherAsync(QuorumSlot slot, bool hasNode, CancellationToken cancellationToken)
+    private async Task CheckPeerAsync(QuorumSlot slot, bool hasNode, CancellationToken cancellationToken)
     {
         const string check = "network";
         if (!hasNode)
@@ -247,12 +247,12 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             return;
         }
 
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(WaitTimeout);
         using var client = new TcpClient(AddressFamily.InterNetwork);
         try
         {
-            await client.ConnectAsync(PeerAddresses.EndPointOf(slot), patience.Token);
+            await client.ConnectAsync(PeerAddresses.EndPointOf(slot), timeout.Token);
             Good(check, slot.ToString(), "The node there can be reached.");
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)

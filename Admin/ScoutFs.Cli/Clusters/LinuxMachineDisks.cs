@@ -84,7 +84,7 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
         }
 
         _address = MachineAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
-        var (_, use) = await VolumeClaim.InspectAsync(_devices[0], cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(_devices[0], cancellationToken);
         var holders = use is { IsComplete: true } ? use.Holders : throw new VolumeException(
             FsError.Io,
             $"The mounts of the volume on {_paths[0]} cannot be read. Try again; if it stays so, check the volume.");

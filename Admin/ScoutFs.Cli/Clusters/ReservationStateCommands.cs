@@ -123,7 +123,7 @@ internal static class ReservationStateCommands
             return null;
         }
 
-        var (_, use) = await VolumeClaim.InspectAsync(meta, cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         return use?.Holders.Select(static holder => new DiskUser(holder.Rid, holder.Address)).ToArray();
     }
 

@@ -61,7 +61,7 @@ internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
 /// for.</summary>
 internal static class NodeStart
 {
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Checks what can be checked before anything is started or made.</summary>
     /// <exception cref="VolumeException">The machine lacks something, the mount point cannot be used, or the volume is
@@ -92,7 +92,7 @@ internal static class NodeStart
 
     /// <summary>Starts a node program and waits until the volume is mounted.</summary>
     /// <returns>The process; it is the caller's to dispose.</returns>
-    /// <exception cref="ToldFailureException">The volume could not be mounted; the node has ended then.</exception>
+    /// <exception cref="AlreadyReportedException">The volume could not be mounted; the node has ended then.</exception>
     /// <exception cref="OperationCanceledException">It was given up; the node has ended then.</exception>
     public static async Task<(NodeProcess Process, NodeStartReport Report)> RunAsync(
         CliConsole console, NodeRequest request, CancellationToken cancellationToken)
@@ -113,7 +113,7 @@ internal static class NodeStart
             if (report.Error is { } error)
             {
                 int exitCode = await process.WaitForExitAsync(cancellationToken);
-                throw new ToldFailureException(error, exitCode == Program.ExitUsage ? exitCode : 1);
+                throw new AlreadyReportedException(error, exitCode == Program.ExitUsage ? exitCode : 1);
             }
 
             isMounted = true;
@@ -166,12 +166,12 @@ internal static class NodeStart
         console.Note($"Removed what a mount had left on {mountPoint} whose program is gone.");
     }
 
-    private static async Task<ToldFailureException> CrashAsync(NodeProcess process)
+    private static async Task<AlreadyReportedException> CrashAsync(NodeProcess process)
     {
         int exitCode = await process.WaitForExitAsync(CancellationToken.None);
         string words = await process.GetLastWordsAsync();
         words = words.Length == 0 ? " It said nothing about it; its log may." : $" It said:\n{words}";
-        return new ToldFailureException(
+        return new AlreadyReportedException(
             $"The node program ended with code {exitCode} before the volume was mounted.{words}", exitCode: 1);
     }
 
@@ -215,7 +215,7 @@ internal static class NodeStart
     {
         using var client = NodeAdminClient.Connect(NodeSockets.PathOf(NodeSockets.NameOf(mountPoint)));
         var cancelled = Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
-        while (await Task.WhenAny(report, cancelled, Task.Delay(LookInterval, cancellationToken)) is var first
+        while (await Task.WhenAny(report, cancelled, Task.Delay(PollInterval, cancellationToken)) is var first
             && first != report && !cancellationToken.IsCancellationRequested)
         {
             show(await GetMessageAsync(client, cancellationToken));

@@ -15,7 +15,7 @@ internal static class ServiceMounts
 
     /// <summary>Asks the service to mount a volume, and waits until it is mounted.</summary>
     /// <returns>False if there is no service that this user may use; nothing was done.</returns>
-    /// <exception cref="ToldFailureException">The volume could not be mounted.</exception>
+    /// <exception cref="AlreadyReportedException">The volume could not be mounted.</exception>
     public static async Task<bool> TryMountAsync(
         CliConsole console, NodeRequest request, CancellationToken cancellationToken)
     {
@@ -39,8 +39,8 @@ internal static class ServiceMounts
         if (reply.Error is not { } error)
             return true;
         throw reply.IsUsageError
-            ? new ToldFailureException(error, Program.ExitUsage)
-            : new ToldFailureException(
+            ? new AlreadyReportedException(error, Program.ExitUsage)
+            : new AlreadyReportedException(
                 $"{error} (Reported by the ScoutFs service; --no-service mounts under your own account.)", 1);
     }
 

@@ -93,7 +93,7 @@ internal static class UpCommand
             return countNodes == 1
                 ? RunAsync(console, images, request, parse.GetValue(size), cancellationToken)
                 : RunNodesAsync(
-                    console, images with { CountNodes = countNodes }, request, parse.GetValue(size), cancellationToken);
+                    console, images with { NodeCount = countNodes }, request, parse.GetValue(size), cancellationToken);
         });
         return command;
     }
@@ -158,7 +158,7 @@ internal static class UpCommand
                 FsError.Unsupported, "Only nodes on Linux can share a volume so far. Leave --nodes out.");
         }
 
-        string[] mountPoints = [.. Enumerable.Range(1, images.CountNodes).Select(nr =>
+        string[] mountPoints = [.. Enumerable.Range(1, images.NodeCount).Select(nr =>
             Path.Combine(request.MountPoint, nr.ToString(CultureInfo.InvariantCulture)))];
         var requests = mountPoints.Select((mountPoint, nr) => request with
         {
@@ -182,7 +182,7 @@ internal static class UpCommand
 
         void Introduce()
         {
-            console.Print($"{images.CountNodes} nodes have the volume mounted, each as if it were a machine:");
+            console.Print($"{images.NodeCount} nodes have the volume mounted, each as if it were a machine:");
             foreach (string mountPoint in mountPoints)
                 console.Print($"  {mountPoint}");
             console.Print("What you write in one directory is in the others at once. From another terminal:");

@@ -26,7 +26,7 @@ internal sealed record UpImages(string Meta, string Data)
     private const string Unfinished = ".new";
 
     // Enough to notice the warning in time, and little enough to be news.
-    private const long LeastFreeBytes = 512 << 20;
+    private const long MinFreeBytes = 512 << 20;
 
     private const uint Loopback = 0x7f000001;
 
@@ -35,7 +35,7 @@ internal sealed record UpImages(string Meta, string Data)
     private const int LastPort = 32_000;
 
     /// <summary>Nodes of this machine that are to have the volume at the same time.</summary>
-    public int CountNodes { get; init; } = 1;
+    public int NodeCount { get; init; } = 1;
 
     /// <summary>Image files beside a mount point, which have its name; those of a drive are in the home directory.
     /// </summary>
@@ -58,7 +58,7 @@ internal sealed record UpImages(string Meta, string Data)
             if (new FileInfo(Data).Length == 0)
                 return null;
             long freeBytes = FreeBytes();
-            return freeBytes > LeastFreeBytes
+            return freeBytes > MinFreeBytes
                 ? null
                 : $"The disk that holds {Data} has {SizeText.Of((ulong)freeBytes)} left. When it is full, the "
                 + "volume takes no more changes until there is room again.";
@@ -118,34 +118,34 @@ internal sealed record UpImages(string Meta, string Data)
 
     private async Task RequireSlotsAsync(IBlockDevice meta, CancellationToken cancellationToken)
     {
-        if (CountNodes == 1)
+        if (NodeCount == 1)
             return;
         var super = await OfflineVolume.ReadSuperAsync(
             meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
         var slots = QuorumSlot.Of(super.QuorumConfig);
-        if (slots.Count == CountNodes && slots.All(static slot => slot.Address == Loopback))
+        if (slots.Count == NodeCount && slots.All(static slot => slot.Address == Loopback))
             return;
         throw new VolumeException(
             FsError.Invalid,
-            $"The volume on {Meta} was not made for {CountNodes} nodes of this machine. Name another directory, or use "
+            $"The volume on {Meta} was not made for {NodeCount} nodes of this machine. Name another directory, or use "
             + (slots.Count == 1 ? "it without --nodes." : $"it with --nodes {slots.Count}."));
     }
 
     // One node plays all parts; nobody calls it by its address.
     private QuorumSlot[] ChooseSlots()
     {
-        if (CountNodes == 1)
+        if (NodeCount == 1)
             return [new(0, Loopback, 5000)];
-        for (int first = FirstPort; first <= LastPort; first += CountNodes)
+        for (int first = FirstPort; first <= LastPort; first += NodeCount)
         {
-            var ports = Enumerable.Range(first, CountNodes);
+            var ports = Enumerable.Range(first, NodeCount);
             if (ports.All(IsFree))
                 return [.. ports.Select((port, nr) => new QuorumSlot(nr, Loopback, (ushort)port))];
         }
 
         throw new VolumeException(
             FsError.DeviceBusy,
-            $"There are no {CountNodes} free ports between {FirstPort} and {LastPort} on this machine.");
+            $"There are no {NodeCount} free ports between {FirstPort} and {LastPort} on this machine.");
     }
 
     private static bool IsFree(int port)

@@ -17,7 +17,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
 
     private NodeProcess? _process;
     private NodeAdminClient? _client;
-    private NodeLeaver? _leaver;
+    private ForegroundUnmount? _leaver;
 
     /// <summary>Where it has the volume mounted.</summary>
     public string MountPoint => request.MountPoint;
@@ -32,7 +32,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
     public int ProcessId => _process?.ProcessId ?? 0;
 
     /// <summary>Mounts.</summary>
-    /// <exception cref="ToldFailureException">The volume could not be mounted.</exception>
+    /// <exception cref="AlreadyReportedException">The volume could not be mounted.</exception>
     /// <exception cref="VolumeException">The same, before a node was started.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -42,7 +42,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         _process?.Dispose();
         _process = process;
         _client = NodeAdminClient.Connect(report.SocketPath!);
-        _leaver = new NodeLeaver(console, process, _client);
+        _leaver = new ForegroundUnmount(console, process, _client);
         Fault = "";
     }
 
@@ -66,7 +66,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
     }
 
     /// <summary>Asks what it does.</summary>
-    public async Task LookAsync()
+    public async Task PollAsync()
     {
         if (Fault.Length > 0)
             return;
@@ -111,7 +111,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
             {
                 return false;
             }
-            catch (Exception exception) when (exception is ToldFailureException or VolumeException)
+            catch (Exception exception) when (exception is AlreadyReportedException or VolumeException)
             {
                 end = exception.Message;
             }

@@ -104,7 +104,7 @@ internal sealed class UpNodes : IDisposable
         {
             while (!end.IsCompleted)
             {
-                await Task.WhenAll(_nodes.Select(static node => node.LookAsync()));
+                await Task.WhenAll(_nodes.Select(static node => node.PollAsync()));
                 context.UpdateTarget(Render());
                 context.Refresh();
                 _ = await Task.WhenAny(end, Task.Delay(DrawInterval, _console.Time));
@@ -145,12 +145,12 @@ internal sealed class UpNodes : IDisposable
     {
         _console.Note($"Unmounting {_directory}: what is not yet on the devices is written now.");
         var interrupted = NextInterruptAsync();
-        using (var patience = new CancellationTokenSource())
+        using (var timeout = new CancellationTokenSource())
         {
-            _ = Task.WhenAll(_nodes.Select(node => node.LeaveWhenUnusedAsync(patience.Token)));
+            _ = Task.WhenAll(_nodes.Select(node => node.LeaveWhenUnusedAsync(timeout.Token)));
             if (await Task.WhenAny(ended, interrupted) == ended)
                 return;
-            await patience.CancelAsync();
+            await timeout.CancelAsync();
         }
 
         _console.Note("Unmounting at once: who uses it gets errors.");

@@ -21,13 +21,13 @@ internal sealed class UpSession
 {
     private static readonly TimeSpan TellInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan DrawInterval = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan DrawPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DrawTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
 
     private readonly CliConsole _console;
     private readonly NodeProcess _process;
     private readonly NodeAdminClient _client;
-    private readonly NodeLeaver _leaver;
+    private readonly ForegroundUnmount _leaver;
     private readonly string _mountPoint;
     private readonly Channel<int> _interrupts = Channel.CreateUnbounded<int>();
     private readonly WatchedNode _node = new();
@@ -50,7 +50,7 @@ internal sealed class UpSession
         _console = console;
         _process = process;
         _client = client;
-        _leaver = new NodeLeaver(console, process, client);
+        _leaver = new ForegroundUnmount(console, process, client);
         _mountPoint = mountPoint;
     }
 
@@ -69,7 +69,7 @@ internal sealed class UpSession
         _ = await Task.WhenAny(showing, end);
 
         // A terminal that takes no output is not waited for.
-        if (await Task.WhenAny(showing, Task.Delay(DrawPatience, _console.Time, CancellationToken.None)) != showing)
+        if (await Task.WhenAny(showing, Task.Delay(DrawTimeout, _console.Time, CancellationToken.None)) != showing)
             _console.Output = TextWriter.Null;
         int exitCode = showing.IsCompleted ? await showing : 0;
         if (ended.IsCompleted)
@@ -113,7 +113,7 @@ internal sealed class UpSession
         {
             while (!end.IsCompleted)
             {
-                await LookAsync();
+                await PollAsync();
                 context.UpdateTarget(NodeView.Render([_node], _console.Time.GetUtcNow(), "Ctrl-C unmounts."));
                 context.Refresh();
                 _ = await Task.WhenAny(end, Task.Delay(DrawInterval, _console.Time));
@@ -130,7 +130,7 @@ internal sealed class UpSession
         {
             await _console.Output.FlushAsync();
             _ = await Task.WhenAny(end, Task.Delay(LineInterval, _console.Time));
-            await LookAsync();
+            await PollAsync();
             if (end.IsCompleted || _node.Status is not { } status)
                 continue;
             ulong now = status.Activity?.Operations ?? 0;
@@ -143,7 +143,7 @@ internal sealed class UpSession
         }
     }
 
-    private async Task LookAsync()
+    private async Task PollAsync()
     {
         try
         {
@@ -163,12 +163,12 @@ internal sealed class UpSession
     private async Task<int> LeaveAsync(Task<int> ended, Task interrupted)
     {
         _console.Note($"Unmounting {_mountPoint}: what is not yet on the devices is written now.");
-        using (var patience = new CancellationTokenSource())
+        using (var timeout = new CancellationTokenSource())
         {
-            _ = _leaver.LeaveWhenUnusedAsync(patience.Token);
+            _ = _leaver.LeaveWhenUnusedAsync(timeout.Token);
             if (await TellUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
                 return ReportEnd(await ended);
-            await patience.CancelAsync();
+            await timeout.CancelAsync();
         }
 
         _console.Note("Unmounting at once: who uses it gets errors. Ctrl-C once more does not wait for the end.");
@@ -187,7 +187,7 @@ internal sealed class UpSession
         string told = "";
         while (await Task.WhenAny(end, Task.Delay(TellInterval, _console.Time)) != end)
         {
-            await LookAsync();
+            await PollAsync();
             string message = end.IsCompleted ? "" : _node.Status?.Message ?? "";
             if (message.Length > 0 && message != told)
                 _console.Note($"Still unmounting. {message}");

@@ -13,12 +13,12 @@ internal readonly record struct UpSizes(long MetaBytes, long DataBytes, bool IsP
     private const long Gibibyte = 1L << 30;
 
     // Half of 6 GiB of metadata stay in reserve, which never takes room on the disk: that is for small disks only.
-    private const long LeastMetaBytes = 6 * Gibibyte;
+    private const long MinMetaBytes = 6 * Gibibyte;
     private const long EnoughMetaBytes = 12 * Gibibyte;
-    private const long MostMetaBytes = 64 * Gibibyte;
+    private const long MaxMetaBytes = 64 * Gibibyte;
 
     // What ext4 allows a file to be, and some.
-    private const long MostDataBytes = 15L << 40;
+    private const long MaxDataBytes = 15L << 40;
 
     /// <summary>Chooses sizes that leave the disk some room for others.</summary>
     /// <param name="freeBytes">Free on the disk.</param>
@@ -26,12 +26,12 @@ internal readonly record struct UpSizes(long MetaBytes, long DataBytes, bool IsP
     /// <exception cref="VolumeException">There is too little room, or too little was asked for.</exception>
     public static UpSizes Choose(long freeBytes, ulong? wantedDataBytes)
     {
-        if (wantedDataBytes is < Gibibyte or > MostDataBytes)
+        if (wantedDataBytes is < Gibibyte or > MaxDataBytes)
         {
             throw new VolumeException(
                 FsError.Invalid,
                 $"A volume of {SizeText.Of(wantedDataBytes.Value)} cannot be made in an image file: --size takes "
-                + $"{SizeText.Of(Gibibyte)} to {SizeText.Of(MostDataBytes)}.");
+                + $"{SizeText.Of(Gibibyte)} to {SizeText.Of(MaxDataBytes)}.");
         }
 
         long usable = freeBytes - Math.Max(Gibibyte, freeBytes / 20);
@@ -43,12 +43,12 @@ internal readonly record struct UpSizes(long MetaBytes, long DataBytes, bool IsP
                 + $"which needs {SizeText.Of(2 * Gibibyte)} at least. Free some, or name a directory on another disk.");
         }
 
-        long least = Math.Clamp(usable / 2, LeastMetaBytes, EnoughMetaBytes);
-        long meta = RoundDown(Math.Clamp(usable / 8, least, MostMetaBytes));
+        long least = Math.Clamp(usable / 2, MinMetaBytes, EnoughMetaBytes);
+        long meta = RoundDown(Math.Clamp(usable / 8, least, MaxMetaBytes));
 
         // On a small disk metadata is promised more than it will ever take.
         long data = usable - meta >= 4 * Gibibyte ? usable - meta : usable / 4 * 3;
-        data = wantedDataBytes is { } wanted ? (long)wanted : Math.Min(data, MostDataBytes);
+        data = wantedDataBytes is { } wanted ? (long)wanted : Math.Min(data, MaxDataBytes);
         data = RoundDown(data);
         return new UpSizes(meta, data, meta + data <= usable);
     }

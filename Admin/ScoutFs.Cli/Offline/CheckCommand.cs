@@ -53,7 +53,7 @@ internal static class CheckCommand
             "Exit codes: 0 clean, warnings may be listed; 1 the volume breaks the format; 2 it could not be checked: a "
             + "device cannot be read, is no volume, is the wrong one, or the volume changed meanwhile.");
         command.Notes.Add(
-            "A finding says which invariant (a number of docs/FORMAT.md), in what, where, what is wrong and what it "
+            "A finding says which invariant (a number of docs/internals/format.md), in what, where, what is wrong and what it "
             + "means. Warnings are known deviations of volumes written by Linux, or harmless.");
         command.OnRun(
             (parse, console, cancellationToken) => RunAsync(

@@ -145,9 +145,9 @@ internal static class MkfsCommand
         }
 
         var plan = Plan(request, meta, data, console.Time);
-        if (plan.TotalMetaBlocks < MetaReserve.LeastTotalBlocks)
+        if (plan.TotalMetaBlocks < MetaReserve.MinTotalBlocks)
         {
-            ulong least = MetaReserve.LeastTotalBlocks * FormatConstants.LargeBlockBytes;
+            ulong least = MetaReserve.MinTotalBlocks * FormatConstants.LargeBlockBytes;
             throw new VolumeException(
                 FsError.TooSmall,
                 $"{metaPath} is too small for the metadata of a volume, which has to keep some in reserve. Give it "

@@ -91,7 +91,7 @@ internal static class SelfTestCommand
     private static Option<string[]> NamesOption(string name, string description) =>
         new(name) { HelpName = "NAMES", Description = description };
 
-    private static ToldFailureException Usage(string problem) =>
+    private static AlreadyReportedException Usage(string problem) =>
         new($"scoutfs selftest: {problem}.", Program.ExitUsage);
 
     private static string[] NamesOf(string[]? values, string option)

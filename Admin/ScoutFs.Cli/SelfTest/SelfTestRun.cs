@@ -42,7 +42,7 @@ internal sealed class SelfTestRun(
         {
             if (await AttemptAsync(_ => scratch.Create(), cancellationToken) is { } setup)
             {
-                throw new ToldFailureException(
+                throw new AlreadyReportedException(
                     setup is TimeoutException
                         ? $"Cannot run the self-test: creating {scratch.ShownPath} {TimedOut}. The volume does not "
                             + "respond; run \"scoutfs status\"."

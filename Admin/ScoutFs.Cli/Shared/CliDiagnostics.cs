@@ -15,7 +15,7 @@ internal sealed class CliDiagnostics : Stream
 {
     private const int MaxWaiting = 1000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Stream _inner;
 
@@ -76,7 +76,7 @@ internal sealed class CliDiagnostics : Stream
 
             Monitor.PulseAll(_waiting);
             while (_countWritten < own && !_isStuck)
-                _isStuck = !Monitor.Wait(_waiting, _isEnding ? Patience : Timeout.InfiniteTimeSpan);
+                _isStuck = !Monitor.Wait(_waiting, _isEnding ? WaitTimeout : Timeout.InfiniteTimeSpan);
         }
     }
 

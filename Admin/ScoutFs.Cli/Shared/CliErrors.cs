@@ -15,12 +15,12 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cli.Shared;
 
 /// <summary>A failure that another program has told in full: no errno is known, and none is added.</summary>
-internal sealed class ToldFailureException : Exception
+internal sealed class AlreadyReportedException : Exception
 {
     /// <summary>Creates the exception.</summary>
     /// <param name="message">What happened and what to do, full sentences.</param>
     /// <param name="exitCode">How this program ends.</param>
-    public ToldFailureException(string message, int exitCode)
+    public AlreadyReportedException(string message, int exitCode)
         : base(message) => ExitCode = exitCode;
 
     /// <summary>How this program ends.</summary>
@@ -151,7 +151,7 @@ internal static class CliErrors
             ReportLinuxUsage(name, exception.Message, console);
             return Program.ExitUsage;
         }
-        catch (ToldFailureException exception)
+        catch (AlreadyReportedException exception)
         {
             console.Refuse(error: null, exception.Message);
             return await FlushAsync(console, exception.ExitCode);

@@ -19,7 +19,7 @@ public sealed class VolumeFinding
     /// <summary>Error or Warning.</summary>
     public string Severity { get; }
 
-    /// <summary>The rule that is broken, as docs/FORMAT.md numbers them.</summary>
+    /// <summary>The rule that is broken, as docs/internals/format.md numbers them.</summary>
     public string Invariant { get; }
 
     /// <summary>In what.</summary>

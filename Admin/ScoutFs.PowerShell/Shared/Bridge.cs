@@ -13,7 +13,7 @@ namespace ScoutFs.PowerShell.Shared;
 internal sealed class Bridge : IDisposable
 {
     // It stops cleanly; only one that hangs is ended.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
     // What it has said is there at once, unless another program goes on with its standard error.
     private static readonly TimeSpan Drain = TimeSpan.FromSeconds(1);
@@ -82,7 +82,7 @@ internal sealed class Bridge : IDisposable
     {
         if (_answers.ReadLine() is { } line)
             return Json.Parse(line);
-        string how = _process.WaitForExit((int)Patience.TotalMilliseconds) ? $"ended with code {_process.ExitCode}"
+        string how = _process.WaitForExit((int)WaitTimeout.TotalMilliseconds) ? $"ended with code {_process.ExitCode}"
             : "closed its output";
         _ = _isSilent.Wait(Drain);
         lock (_lastWords)
@@ -106,7 +106,7 @@ internal sealed class Bridge : IDisposable
 
         _ = Task.Run(() =>
         {
-            if (!_process.WaitForExit((int)Patience.TotalMilliseconds))
+            if (!_process.WaitForExit((int)WaitTimeout.TotalMilliseconds))
                 _process.Kill();
         });
     }

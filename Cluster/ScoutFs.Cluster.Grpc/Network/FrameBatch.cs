@@ -8,7 +8,7 @@ namespace ScoutFs.Cluster.Grpc.Network;
 /// <summary>Frames one behind the other, as one message carries them.</summary>
 internal static class FrameBatch
 {
-    /// <summary>Greatest batch that is sent in bytes; more than that may come (docs/PROTOCOL.md).</summary>
+    /// <summary>Greatest batch that is sent in bytes; more than that may come (docs/internals/protocol.md).</summary>
     public const int MaxBytes = 32 * 1024;
 
     /// <summary>Length in bytes of the first frame.</summary>

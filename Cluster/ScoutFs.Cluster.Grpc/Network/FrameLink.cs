@@ -27,12 +27,12 @@ internal abstract class FrameLink : IFrameLink
     /// <summary>Creates a link that carries nothing yet.</summary>
     /// <param name="peer">Address of the other end, for people.</param>
     /// <param name="journal">Told what goes wrong.</param>
-    /// <param name="patience">Time until <see cref="Stop"/> ends by itself; infinite: never.</param>
-    protected FrameLink(string peer, NetworkJournal journal, TimeSpan patience)
+    /// <param name="timeout">Time until <see cref="Stop"/> ends by itself; infinite: never.</param>
+    protected FrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
     {
         Peer = peer;
         Journal = journal;
-        Stop = new CancellationTokenSource(patience);
+        Stop = new CancellationTokenSource(timeout);
     }
 
     /// <summary>Address of the other end, for people.</summary>
@@ -45,7 +45,7 @@ internal abstract class FrameLink : IFrameLink
     protected CancellationTokenSource Stop { get; }
 
     /// <summary>Told what goes wrong.</summary>
-    protected NetworkJournal Journal { get; }
+    protected NetworkErrorLog Journal { get; }
 
     /// <summary>Nothing more goes out or comes in.</summary>
     protected bool IsClosed => _isClosed;

@@ -20,9 +20,9 @@ internal sealed class GrpcFrameLink : FrameLink
     /// <summary>Creates a link that carries nothing yet.</summary>
     /// <param name="peer">Address of the other end, for people.</param>
     /// <param name="journal">Told what goes wrong.</param>
-    /// <param name="patience">How long the first frame may take to come; infinite: for ever.</param>
-    public GrpcFrameLink(string peer, NetworkJournal journal, TimeSpan patience)
-        : base(peer, journal, patience)
+    /// <param name="timeout">How long the first frame may take to come; infinite: for ever.</param>
+    public GrpcFrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
+        : base(peer, journal, timeout)
     {
     }
 
@@ -112,9 +112,9 @@ internal sealed class GrpcFrameLink : FrameLink
         {
             if (await _reader!.MoveNext(CancellationToken.None))
                 return IsClosed ? null : _reader.Current;
-            End(WireFaults.ClosedThere);
+            End(GrpcErrorMap.ClosedThere);
         }
-        catch (Exception exception) when (WireFaults.IsMalformed(exception))
+        catch (Exception exception) when (GrpcErrorMap.IsMalformed(exception))
         {
             Refuse("It sent a message that is too long or cannot be read.");
         }
@@ -124,7 +124,7 @@ internal sealed class GrpcFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
         }
 
         return null;
@@ -139,7 +139,7 @@ internal sealed class GrpcFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
             return false;
         }
     }

@@ -20,7 +20,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 
-/// <summary>The network between the nodes of a volume: gRPC over HTTP/2, protected by TLS (docs/PROTOCOL.md).</summary>
+/// <summary>The network between the nodes of a volume: gRPC over HTTP/2, protected by TLS (docs/internals/protocol.md).</summary>
 /// <remarks>
 /// Order: constructor, <see cref="ListenAsync"/>, then it is handed to a <see cref="ClusterNode"/>, which opens and
 /// ends it. Whoever does not get that far disposes of it. Both free the address of the slot.
@@ -30,15 +30,15 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly QuorumSlot? _own;
     private readonly ulong _fsid;
     private readonly ClusterCredentials? _credentials;
-    private readonly NetworkJournal _journal;
+    private readonly NetworkErrorLog _journal;
     private readonly NodeDialer _dialer;
-    private readonly VoterDatagrams _datagrams;
+    private readonly QuorumUdpTransport _datagrams;
     private readonly HeartbeatTokens _tokens;
     private readonly FenceLines _fenceLines;
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
-    private readonly Dictionary<QuorumSlot, VoterLine> _lines = [];
+    private readonly Dictionary<QuorumSlot, QuorumPeerSender> _lines = [];
     private readonly HashSet<IFrameLink> _links = [];
     private NodeListener? _listener;
     private Task _ending = Task.CompletedTask;
@@ -75,10 +75,10 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _own = own;
         _fsid = fsid;
         _credentials = credentials;
-        _journal = new NetworkJournal(log);
+        _journal = new NetworkErrorLog(log);
         _dialer = new NodeDialer(own, credentials);
         _fenceLines = new FenceLines(_dialer);
-        _datagrams = new VoterDatagrams(log);
+        _datagrams = new QuorumUdpTransport(log);
         _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
     }
 
@@ -124,7 +124,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             slot,
             _credentials,
             new PeersService(this, _journal),
-            new LinuxDoor(this, _fsid, _journal),
+            new KernelPeerAcceptor(this, _fsid, _journal),
             _journal,
             cancellationToken);
         HearsLinux = _datagrams.TryListen(slot, HearDatagram);
@@ -147,14 +147,14 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         if (_isClosed || !_dialer.MayReach(to))
             return;
-        VoterLine? line;
+        QuorumPeerSender? line;
         lock (_latch)
         {
             if (_isClosed)
                 return;
             if (!_lines.TryGetValue(to, out line))
             {
-                line = new VoterLine(_dialer.Open(to), _fsid, _journal);
+                line = new QuorumPeerSender(_dialer.Open(to), _fsid, _journal);
                 _lines.Add(to, line);
             }
         }
@@ -224,7 +224,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         {
             // Where nobody leads any more nobody listens.
             if (exception is not SocketException { SocketErrorCode: SocketError.ConnectionRefused })
-                _journal.MissLeader(address, WireFaults.TextOf(exception));
+                _journal.MissLeader(address, GrpcErrorMap.TextOf(exception));
             return exception is OperationCanceledException ? FsError.Cancelled : FsError.Io;
         }
 
@@ -268,7 +268,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <inheritdoc/>
     public void Close()
     {
-        VoterLine[] lines;
+        QuorumPeerSender[] lines;
         IFrameLink[] links;
         lock (_latch)
         {
@@ -343,7 +343,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return true;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
             return false;
-        _tokens.Hear(message, QuorumMessage.TokenOf(datagram));
+        _tokens.Receive(message, QuorumMessage.TokenOf(datagram));
         return true;
     }
 
@@ -398,7 +398,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         catch (Exception exception)
         {
             if (!_isClosed && !IsRefusal(exception))
-                _journal.MissLeader(link.Peer, WireFaults.TextOf(exception));
+                _journal.MissLeader(link.Peer, GrpcErrorMap.TextOf(exception));
             return false;
         }
     }

@@ -27,7 +27,7 @@ internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> h
     /// <summary>A protected message has come.</summary>
     /// <param name="message">The message.</param>
     /// <param name="token">Its secret number; 0: it has none.</param>
-    public void Hear(in QuorumMessage message, ulong token)
+    public void Receive(in QuorumMessage message, ulong token)
     {
         lock (_latch)
         {

@@ -18,15 +18,15 @@ internal sealed class LinuxFrameLink : FrameLink
     /// <param name="peer">Address of the other end, for people.</param>
     /// <param name="pipe">The connection; stays the caller's.</param>
     /// <param name="journal">Told what goes wrong.</param>
-    public LinuxFrameLink(string peer, IDuplexPipe pipe, NetworkJournal journal)
+    public LinuxFrameLink(string peer, IDuplexPipe pipe, NetworkErrorLog journal)
         : base(peer, journal, Timeout.InfiniteTimeSpan) => _pipe = pipe;
 
     /// <summary>Waits for the first frame, and leaves it where it is.</summary>
-    /// <param name="patience">How long it may take.</param>
+    /// <param name="timeout">How long it may take.</param>
     /// <returns>Its bytes; null: it did not come, and why not has been told.</returns>
-    public async ValueTask<byte[]?> PeekAsync(TimeSpan patience)
+    public async ValueTask<byte[]?> PeekAsync(TimeSpan timeout)
     {
-        Stop.CancelAfter(patience);
+        Stop.CancelAfter(timeout);
         byte[] frame = new byte[ReliableSession.MaxFrameBytes];
         try
         {
@@ -55,7 +55,7 @@ internal sealed class LinuxFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
         }
 
         return null;
@@ -70,7 +70,7 @@ internal sealed class LinuxFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
         }
     }
 
@@ -146,7 +146,7 @@ internal sealed class LinuxFrameLink : FrameLink
             {
                 if (isHalf)
                     Refuse("It ended in the middle of a frame.");
-                End(WireFaults.ClosedThere);
+                End(GrpcErrorMap.ClosedThere);
                 return;
             }
 
@@ -171,7 +171,7 @@ internal sealed class LinuxFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
         }
 
         return null;
@@ -185,7 +185,7 @@ internal sealed class LinuxFrameLink : FrameLink
         }
         catch (Exception exception)
         {
-            End(WireFaults.TextOf(exception));
+            End(GrpcErrorMap.TextOf(exception));
             return false;
         }
     }

@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 
-/// <summary>How long nodes wait for each other's network, and how much they take at once (docs/PROTOCOL.md).</summary>
+/// <summary>How long nodes wait for each other's network, and how much they take at once (docs/internals/protocol.md).</summary>
 internal static class NetworkTiming
 {
     /// <summary>Silence after which the other end is asked whether it is still there.</summary>

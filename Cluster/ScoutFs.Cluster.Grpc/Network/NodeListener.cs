@@ -39,8 +39,8 @@ internal sealed class NodeListener : IAsyncDisposable
         QuorumSlot slot,
         ClusterCredentials? credentials,
         PeersService service,
-        LinuxDoor door,
-        NetworkJournal journal,
+        KernelPeerAcceptor door,
+        NetworkErrorLog journal,
         CancellationToken cancellationToken)
     {
         var listener = new NodeListener(Build(slot, credentials, service, door, journal));
@@ -81,8 +81,8 @@ internal sealed class NodeListener : IAsyncDisposable
         QuorumSlot slot,
         ClusterCredentials? credentials,
         PeersService service,
-        LinuxDoor door,
-        NetworkJournal journal)
+        KernelPeerAcceptor door,
+        NetworkErrorLog journal)
     {
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
@@ -111,7 +111,7 @@ internal sealed class NodeListener : IAsyncDisposable
     }
 
     // Given only a certificate, Kestrel would build its chain with network lookups.
-    private static TlsHandshakeCallbackOptions OptionsFor(ClusterCredentials credentials, NetworkJournal journal) =>
+    private static TlsHandshakeCallbackOptions OptionsFor(ClusterCredentials credentials, NetworkErrorLog journal) =>
         new()
         {
             HandshakeTimeout = NetworkTiming.Connect,
@@ -127,7 +127,7 @@ internal sealed class NodeListener : IAsyncDisposable
         };
 
     private static async Task WatchAsync(
-        ConnectionDelegate next, ConnectionContext connection, bool isProtected, NetworkJournal journal)
+        ConnectionDelegate next, ConnectionContext connection, bool isProtected, NetworkErrorLog journal)
     {
         await next(connection);
         if (connection.Items.ContainsKey(Explained))

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Grpc.Network;
 
 /// <summary>What other nodes call.</summary>
-internal sealed class PeersService(GrpcNodeNetwork network, NetworkJournal journal) : Peers.PeersBase
+internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog journal) : Peers.PeersBase
 {
     /// <summary>Status detail of a node that was asked for a leader and is none.</summary>
     public const string NotLeading = "This node does not lead.";

@@ -28,7 +28,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
     public Task RunAsync(Func<Task> voter)
     {
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        UrgentThreads.Start("voter", () =>
+        HighPriorityThreads.Start("voter", () =>
         {
             SetSynchronizationContext(this);
             var loop = voter();

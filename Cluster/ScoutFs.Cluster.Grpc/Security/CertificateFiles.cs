@@ -27,7 +27,7 @@ internal static class CertificateFiles
     private const string PemBegin = "-----BEGIN ";
 
     // Certificates have a few KiB; whoever names a disk image by mistake must not wait for it.
-    private const int MostBytes = 1024 * 1024;
+    private const int MaxBytes = 1024 * 1024;
 
     /// <summary>Reads a certificate without its key.</summary>
     public static X509Certificate2 ReadCertificate(string path)
@@ -203,7 +203,7 @@ internal static class CertificateFiles
         try
         {
             using var file = File.OpenRead(path);
-            if (file.Length > MostBytes)
+            if (file.Length > MaxBytes)
                 throw new VolumeException(FsError.Invalid, $"{path} is too large to be a certificate or a key.");
             byte[] bytes = new byte[file.Length];
             file.ReadExactly(bytes);

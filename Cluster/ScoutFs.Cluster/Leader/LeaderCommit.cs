@@ -38,7 +38,7 @@ internal sealed class LeaderCommit : IDisposable
     private const int DrainBlocks = 250;
 
     // Of a small volume an eighth must do: whoever then runs out of blocks is refused and taken back.
-    private const int LeastRoom = 300;
+    private const int MinCapacity = 300;
 
     // Freed blocks pass through the idle list, then the freed tree, then change sides with the avail tree.
     private const int RoomCommits = 4;
@@ -476,7 +476,7 @@ internal sealed class LeaderCommit : IDisposable
     // For one more holder, and for the commit after it.
     private bool HasRoom()
     {
-        int blocks = (int)Math.Clamp(_super.TotalMetaBlocks / 8, LeastRoom, 2 * HoldBlocks);
+        int blocks = (int)Math.Clamp(_super.TotalMetaBlocks / 8, MinCapacity, 2 * HoldBlocks);
         int avail = _allocator?.AvailableBlocks ?? (int)_super.ServerMetaAvail[_active].FirstNr.Value - 2;
         int room = _allocator?.FreeRoomBlocks ?? RoomOf(_super.ServerMetaFreed[_active]);
         return avail >= blocks && room >= blocks && Writer.RoomBlocks >= blocks;

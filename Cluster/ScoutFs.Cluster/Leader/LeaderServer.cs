@@ -29,10 +29,10 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     private readonly LogMergeStart _mergeStart;
     private readonly LogTreesService _logTrees;
     private readonly MountedClients _clients;
-    private readonly LogFreeing _logFreeing;
+    private readonly LogTreeFreer _logFreeing;
     private readonly LogMergeCoordinator _logMerge;
     private readonly SrchCoordinator _srch;
-    private readonly SpaceDiscarding[] _discarding;
+    private readonly Discarder[] _discarding;
     private readonly LeaderOptions _options;
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopping = new();
@@ -55,7 +55,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         _mergeStart = new LogMergeStart(peers, options, time);
         _logTrees = new LogTreesService(commit, _mergeStart, new SpaceSharing(peers, time), Recovery, options);
         _clients = new MountedClients(commit, peers, Recovery, options, time);
-        _logFreeing = new LogFreeing(commit, options, time);
+        _logFreeing = new LogTreeFreer(commit, options, time);
         _logMerge = new LogMergeCoordinator(commit, _logFreeing);
         _mergeStart.IsFreeing = () => !_logFreeing.Idle.IsCompleted;
         _srch = new SrchCoordinator(commit);
@@ -119,7 +119,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     internal LogMergeStart MergeStart => _mergeStart;
 
     /// <summary>Frees what merges leave behind.</summary>
-    internal LogFreeing LogFreeing => _logFreeing;
+    internal LogTreeFreer LogTreeFreer => _logFreeing;
 
     /// <summary>Reads the volume and takes over (cluster §4.1, steps 3 to 6).</summary>
     /// <param name="meta">Metadata device; stays the caller's.</param>
@@ -201,10 +201,10 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
 
     /// <summary>Gives all free blocks back to devices that want them; after the last farewell, before the leader
     /// stops.</summary>
-    /// <param name="patience">For how long at most; the rest is the next leader's.</param>
-    public async ValueTask DiscardAllAsync(TimeSpan patience)
+    /// <param name="timeout">For how long at most; the rest is the next leader's.</param>
+    public async ValueTask DiscardAllAsync(TimeSpan timeout)
     {
-        using var limit = new CancellationTokenSource(patience, _time);
+        using var limit = new CancellationTokenSource(timeout, _time);
         foreach (var discarding in _discarding.Where(static discarding => discarding.IsAutomatic))
             await discarding.RunAsync(isLast: true, limit.Token);
     }
@@ -367,9 +367,9 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// <summary>Adds a coordinator whose items of a mount are reclaimed; before the leader serves.</summary>
     internal void AddJobs(ILeaderJobs jobs) => _clients.AddJobs(jobs);
 
-    private static SpaceDiscarding DiscardingOfMeta(LeaderCommit commit, IBlockDevice meta, TimeProvider time)
+    private static Discarder DiscardingOfMeta(LeaderCommit commit, IBlockDevice meta, TimeProvider time)
     {
-        var discarding = new SpaceDiscarding(
+        var discarding = new Discarder(
             commit,
             meta,
             FormatConstants.LargeBlockBytes,
@@ -385,9 +385,9 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         return discarding;
     }
 
-    private static SpaceDiscarding DiscardingOfData(LeaderCommit commit, IBlockDevice data, TimeProvider time)
+    private static Discarder DiscardingOfData(LeaderCommit commit, IBlockDevice data, TimeProvider time)
     {
-        var discarding = new SpaceDiscarding(
+        var discarding = new Discarder(
             commit,
             data,
             FormatConstants.SmallBlockBytes,
@@ -449,8 +449,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
 
     private async ValueTask DiscardWaitingAsync(CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(_options.DiscardPause, _time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(_options.DiscardPause, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         foreach (var discarding in _discarding.Where(static discarding => discarding.IsWaiting))
             await discarding.RunWaitingAsync(either.Token);
     }

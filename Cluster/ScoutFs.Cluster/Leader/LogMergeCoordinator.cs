@@ -33,12 +33,12 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private static readonly ItemKey StatusKey = new(KeyZone.MergeStatus, 0, 0);
 
     private readonly LeaderCommit _commit;
-    private readonly LogFreeing _freeing;
+    private readonly LogTreeFreer _freeing;
 
     /// <summary>Creates the coordinator.</summary>
     /// <param name="commit">Transactions over the leader's trees.</param>
     /// <param name="freeing">Told when merged trees are to be freed.</param>
-    public LogMergeCoordinator(LeaderCommit commit, LogFreeing freeing)
+    public LogMergeCoordinator(LeaderCommit commit, LogTreeFreer freeing)
     {
         _commit = commit;
         _freeing = freeing;
@@ -347,7 +347,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
                 ulong seq = transaction.NextSeq();
                 error = await transaction.ForceAsync(
                     LeaderTree.LogMerge,
-                    LogFreeing.KeyOf(seq),
+                    LogTreeFreer.KeyOf(seq),
                     new LogMergeFreeing { Root = log.ItemRoot, Seq = seq });
             }
 

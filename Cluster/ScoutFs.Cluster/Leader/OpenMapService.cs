@@ -39,7 +39,7 @@ public sealed class OpenMapService
     public bool IsHeld { get; private set; }
 
     /// <summary>Requests that wait for mounts.</summary>
-    public int CountSearches => _searches.Count;
+    public int SearchCount => _searches.Count;
 
     /// <summary>Keeps requests from now on: not all mounts are known (cluster §4.5).</summary>
     public void Hold() => IsHeld = true;

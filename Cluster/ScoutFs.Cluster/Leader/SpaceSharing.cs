@@ -9,7 +9,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Moves free blocks from mounts that hold them to a mount that has run out (PROTOCOL.md, "Free space").
+/// <summary>Moves free blocks from mounts that hold them to a mount that has run out (docs/internals/protocol.md, "Free space").
 /// </summary>
 /// <remarks>The leader owns a mount's allocators only between two of its transactions. So it asks the holders to
 /// commit, and delays the next transaction of the mount that is short until they have.</remarks>

@@ -32,7 +32,7 @@ internal sealed class LockEntry
     public LockMode Target;
 
     /// <summary>The lock.</summary>
-    public ServedLock Lock = null!;
+    public ServerLock Lock = null!;
 
     /// <summary>Which list of <see cref="Lock"/> the entry is in.</summary>
     public LockStage Stage;
@@ -99,7 +99,7 @@ internal struct LockEntryList
 }
 
 /// <summary>One lock at the leader (cluster §7.3). It exists while a list has an entry.</summary>
-internal sealed class ServedLock
+internal sealed class ServerLock
 {
     /// <summary>Start of the lock's range.</summary>
     public ItemKey Key;

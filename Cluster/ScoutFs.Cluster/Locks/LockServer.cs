@@ -29,7 +29,7 @@ public sealed class LockServer
     private const int MaxFreeLocks = 4096;
 
     private readonly ILockServerPort _port;
-    private readonly Dictionary<ItemKey, ServedLock> _locks = [];
+    private readonly Dictionary<ItemKey, ServerLock> _locks = [];
 
     // First entry of each mount that has any.
     private readonly Dictionary<ulong, LockEntry> _mounts = [];
@@ -38,10 +38,10 @@ public sealed class LockServer
     private readonly Dictionary<ulong, ItemKey?> _recovering = [];
 
     // Locks with requests that wait for the end of recovery, in order of their first request.
-    private readonly Queue<ServedLock> _afterRecovery = new();
+    private readonly Queue<ServerLock> _afterRecovery = new();
 
-    private readonly List<ServedLock> _reclaimed = [];
-    private readonly Stack<ServedLock> _freeLocks = new();
+    private readonly List<ServerLock> _reclaimed = [];
+    private readonly Stack<ServerLock> _freeLocks = new();
     private LockEntry? _freeEntries;
     private int _countFreeEntries;
 
@@ -52,7 +52,7 @@ public sealed class LockServer
     }
 
     /// <summary>Locks that some mount has to do with.</summary>
-    public int CountLocks => _locks.Count;
+    public int LockCount => _locks.Count;
 
     /// <summary>Answers that nobody waited for; they are harmless (cluster §7.9 L18).</summary>
     public long CountStrayAnswers { get; private set; }
@@ -225,7 +225,7 @@ public sealed class LockServer
         }
     }
 
-    private void Process(ServedLock served)
+    private void Process(ServerLock served)
     {
         if (IsRecovering && served.Requested.First is not null)
         {
@@ -246,7 +246,7 @@ public sealed class LockServer
     }
 
     /// <summary>Asks the holders that are in a request's way to lower the lock; true when there are none.</summary>
-    private bool Invalidate(ServedLock served, LockEntry request)
+    private bool Invalidate(ServerLock served, LockEntry request)
     {
         // Two who both believe to have it were recovered so: neither may read before the other has written (DEV-22).
         bool isAlone = served.Granted.First is { Next: null };
@@ -273,7 +273,7 @@ public sealed class LockServer
         return served.Invalidated.First is null;
     }
 
-    private void Grant(ServedLock served, LockEntry request)
+    private void Grant(ServerLock served, LockEntry request)
     {
         var old = LockMode.Null;
         if (served.Granted.Find(request.Rid) is { } held)
@@ -313,12 +313,12 @@ public sealed class LockServer
         _port.RecoveryEnded(rid, isLast: !IsRecovering);
     }
 
-    private ServedLock FindOrAdd(in ItemKey key)
+    private ServerLock FindOrAdd(in ItemKey key)
     {
         if (_locks.TryGetValue(key, out var served))
             return served;
         if (!_freeLocks.TryPop(out served))
-            served = new ServedLock();
+            served = new ServerLock();
         served.IsFree = false;
         served.IsInTable = true;
         served.Key = key;
@@ -329,7 +329,7 @@ public sealed class LockServer
         return served;
     }
 
-    private void Free(ServedLock served)
+    private void Free(ServerLock served)
     {
         // A reclaimed mount may have had several entries here, so the lock may come a second time.
         if (served.IsInTable)
@@ -343,7 +343,7 @@ public sealed class LockServer
         _freeLocks.Push(served);
     }
 
-    private void AddEntry(ServedLock served, LockStage stage, ulong rid, ulong requestId, LockMode mode)
+    private void AddEntry(ServerLock served, LockStage stage, ulong rid, ulong requestId, LockMode mode)
     {
         var entry = _freeEntries;
         if (entry is null)

@@ -26,22 +26,22 @@ namespace ScoutFs.Cluster.Nodes;
 public sealed class ClusterNode : INodeReceiver, IMountedNode
 {
     // Commits of a leader at work are some milliseconds apart.
-    private const int MostReads = 20;
+    private const int MaxReads = 20;
 
     // Many heartbeats, and shorter than it takes to switch a machine off and confirm that.
     private static readonly TimeSpan RecentMessage = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly NodeParts _parts;
-    private readonly DeviceCut _cut;
-    private readonly CutDevice _meta;
+    private readonly NodeContext _parts;
+    private readonly IsolationSwitch _cut;
+    private readonly IsolatableDevice _meta;
     private readonly IBlockDevice _uncutMeta;
     private readonly Leadership _leadership;
     private readonly QuorumSlot? _slot;
     private readonly Voter? _voter;
     private readonly LeaderChannel _channel;
     private readonly Mount _mount;
-    private readonly LeaderSeeker _seeker;
+    private readonly LeaderConnector _seeker;
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
     private volatile Task _recording = Task.CompletedTask;
@@ -49,11 +49,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private volatile string _damage = "";
     private bool _isDown;
 
-    private ClusterNode(NodeParts parts, DeviceCut cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
+    private ClusterNode(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
     {
         _parts = parts;
         _cut = cut;
-        _meta = new CutDevice(meta, cut);
+        _meta = new IsolatableDevice(meta, cut);
         _uncutMeta = meta;
         _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
@@ -62,9 +62,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voter = new Voter(parts, _leadership, own) { MayStand = MayStandAsync };
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
-        _seeker = new LeaderSeeker(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
+        _seeker = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
         _mount = new Mount(
-            new MountParts(
+            new MountDependencies(
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
             {
                 Shares = _channel.Shares,
@@ -78,7 +78,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
         cut.Refused = Isolate;
-        var messages = new GatedMessages(_mount);
+        var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
     }
 
@@ -175,7 +175,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         List<(ulong Rid, MountedClient Client)>? clients = null;
 
         // Others may have to try again: a leader at work replaces what they read.
-        for (int attempt = 0; clients is null && attempt < MostReads; attempt++)
+        for (int attempt = 0; clients is null && attempt < MaxReads; attempt++)
         {
             clients = await RecordedClients.ReadAsync(_meta, cancellationToken);
             if (clients is null && !await _parts.Time.DelayAsync(_parts.Timing.Connect, cancellationToken))
@@ -272,9 +272,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     ushort INodeReceiver.Slots => _parts.Slots;
 
-    void INodeReceiver.OnMessage(in QuorumMessage message) => _voter?.Hear(message);
+    void INodeReceiver.OnMessage(in QuorumMessage message) => _voter?.Receive(message);
 
-    void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message) => _voter?.HearUnprotected(message);
+    void INodeReceiver.OnUnprotectedMessage(in QuorumMessage message) => _voter?.ReceiveUnauthenticated(message);
 
     ValueTask<string> INodeReceiver.FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken) =>
         _parts.Admission.FindObstacleAsync(address, cancellationToken);
@@ -318,7 +318,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
-        var (error, super, message) = await VolumeToMount.ReadAsync(meta, data, options.Mount, cancellationToken);
+        var (error, super, message) = await MountPreflight.ReadAsync(meta, data, options.Mount, cancellationToken);
         if (error != FsError.None)
             return (error, null, message);
         var slots = QuorumSlot.Of(super.QuorumConfig);
@@ -331,13 +331,13 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         }
 
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
-        var cut = new DeviceCut();
-        var shared = new SharedDevice(new CutDevice(meta, cut));
-        var parts = new NodeParts
+        var cut = new IsolationSwitch();
+        var shared = new SharedDevice(new IsolatableDevice(meta, cut));
+        var parts = new NodeContext
         {
             Rid = rid is 0 or ulong.MaxValue ? 1 : rid,
             Meta = shared,
-            Data = new CutDevice(data, cut),
+            Data = new IsolatableDevice(data, cut),
             Super = super,
             Network = network,
             Fencing = fencing,
@@ -367,20 +367,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         string reason = node.IsolationReason;
         if (reason.Length == 0 && error == FsError.Io && node.Role != QuorumRole.Leader)
             reason = "If the leader reported this error, its status and log name the cause.";
-        (error, message) = VolumeToMount.DescribeFailure(meta.Name, error, damage, reason);
+        (error, message) = MountPreflight.DescribeFailure(meta.Name, error, damage, reason);
         await node.DisposeAsync();
         return (error, null, message);
     }
 
     // An election would take the volume from it, or ask it to stop.
     private static async ValueTask<string> FindForeignLeaderAsync(
-        NodeParts parts, int? slot, CancellationToken cancellationToken)
+        NodeContext parts, int? slot, CancellationToken cancellationToken)
     {
         using var records = parts.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.";
-        return await ForeignLeader.FindMountObstacleAsync(snapshot, parts, slot, cancellationToken);
+        return await IncompatibleLeader.FindMountObstacleAsync(snapshot, parts, slot, cancellationToken);
     }
 
     private async ValueTask<FsError> StartPartsAsync(CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ internal static class IsolationRecord
     /// <param name="cut">Guards its devices.</param>
     /// <param name="meta">The metadata device without that guard.</param>
     /// <param name="slot">The node's quorum slot.</param>
-    public static async Task WriteAsync(NodeParts parts, DeviceCut cut, IBlockDevice meta, int slot)
+    public static async Task WriteAsync(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, int slot)
     {
         cut.Make();
         long start = parts.Time.GetTimestamp();

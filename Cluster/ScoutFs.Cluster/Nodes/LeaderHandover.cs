@@ -14,7 +14,7 @@ namespace ScoutFs.Cluster.Nodes;
 internal static class LeaderHandover
 {
     // From the last commit of the one to the first answer of the other, with every mount's locks told again.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Hands over, and waits until somebody leads again.</summary>
     /// <param name="parts">The node that leads.</param>
@@ -24,7 +24,7 @@ internal static class LeaderHandover
     /// <param name="cancellationToken">Stops waiting; what has begun goes on.</param>
     /// <returns>Who leads now; or null, and a sentence that says why.</returns>
     public static async ValueTask<(QuorumLeader? Leader, string Obstacle)> RunAsync(
-        NodeParts parts, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
+        NodeContext parts, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
     {
         using var records = parts.OpenRecords();
         var (error, before) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
@@ -41,7 +41,7 @@ internal static class LeaderHandover
         voter.HandOver(wanted ?? others[0]);
 
         long start = parts.Time.GetTimestamp();
-        while (parts.Time.GetElapsedTime(start) < Patience)
+        while (parts.Time.GetElapsedTime(start) < WaitTimeout)
         {
             if (!await parts.Time.DelayAsync(parts.Timing.Connect, cancellationToken))
                 return (null, "Nobody waits for the new leader any more.");
@@ -56,7 +56,7 @@ internal static class LeaderHandover
         }
 
         return (null, string.Create(
-            CultureInfo.InvariantCulture, $"No node has begun to lead within {Patience.TotalSeconds} s."));
+            CultureInfo.InvariantCulture, $"No node has begun to lead within {WaitTimeout.TotalSeconds} s."));
     }
 
     private static string Describe(QuorumSnapshot snapshot, int? wanted, int[] others)

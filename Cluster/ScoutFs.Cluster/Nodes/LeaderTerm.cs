@@ -22,7 +22,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// </remarks>
 internal sealed class LeaderTerm : IAsyncDisposable
 {
-    private readonly NodeParts _parts;
+    private readonly NodeContext _parts;
     private readonly ulong _term;
     private readonly LeaderHost _host;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,7 +41,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <param name="parts">What the node stands on.</param>
     /// <param name="term">The term that the node was elected for.</param>
     /// <param name="damaged">See <see cref="LeaderHost.Damaged"/>.</param>
-    public LeaderTerm(NodeParts parts, ulong term, Action<string> damaged)
+    public LeaderTerm(NodeContext parts, ulong term, Action<string> damaged)
     {
         _parts = parts;
         _term = term;
@@ -128,7 +128,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         if (error == FsError.Exists)
             return ("another node was elected in the same term, or after it", []);
         if (error == FsError.VolumeInUse)
-            return (await ForeignLeader.DescribeAsync(former[0], _parts, CancellationToken.None), []);
+            return (await IncompatibleLeader.DescribeAsync(former[0], _parts, CancellationToken.None), []);
         if (error != FsError.None)
             return ($"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}", []);
         _parts.Counters.Add(Counter.QuorumFenceLeader, former.Count);
@@ -164,7 +164,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 // It was elected while this node was, and is not this node's to fence.
                 foreach (var leader in former)
                 {
-                    if (await ForeignLeader.MayLiveAsync(leader, _parts, _host.Stopping))
+                    if (await IncompatibleLeader.MayLiveAsync(leader, _parts, _host.Stopping))
                         return (FsError.VolumeInUse, [leader]);
                 }
 
@@ -183,10 +183,10 @@ internal sealed class LeaderTerm : IAsyncDisposable
         Addr = leader.Slot.Address,
     };
 
-    private async Task<bool> FenceAsync(FenceRequest request, TimeSpan patience)
+    private async Task<bool> FenceAsync(FenceRequest request, TimeSpan timeout)
     {
-        using var timeout = new CancellationTokenSource(patience, _parts.Time);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _host.Stopping);
+        using var deadline = new CancellationTokenSource(timeout, _parts.Time);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, _host.Stopping);
         try
         {
             return await _parts.Fencing.FenceAsync(request, both.Token);
@@ -211,7 +211,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 : _parts.Fencing.IsProvenDead;
             foreach (ulong rid in missing.Where(rid => isLate || isDead(rid)))
                 StartRemoval(rid, FenceReason.MissedRecovery);
-            if (!await DelayAsync(_parts.Timing.DeathLook))
+            if (!await DelayAsync(_parts.Timing.LivenessPollInterval))
                 return;
         }
 
@@ -223,7 +223,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private async Task WatchMountsAsync(LeaderServer leader)
     {
         var absent = new Dictionary<ulong, long>();
-        while (await DelayAsync(_parts.Timing.DeathLook))
+        while (await DelayAsync(_parts.Timing.LivenessPollInterval))
         {
             var recovering = leader.Recovery.PendingRids;
             var rids = leader.Commit.Stable.Clients.Keys;

@@ -13,7 +13,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <remarks>One caller at a time starts and stops; anybody may ask and accept.</remarks>
 internal sealed class Leadership
 {
-    private readonly NodeParts _parts;
+    private readonly NodeContext _parts;
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
@@ -23,7 +23,7 @@ internal sealed class Leadership
     private TimeSpan _logMergeWait;
 
     /// <summary>Creates the leadership of a node that does not lead.</summary>
-    public Leadership(NodeParts parts) => _parts = parts;
+    public Leadership(NodeContext parts) => _parts = parts;
 
     /// <summary>Called when <see cref="Status"/> has changed by itself, without a latch.</summary>
     public Action Changed { get; set; } = static () => { };

@@ -28,7 +28,7 @@ public sealed record RefusedLinuxNode(uint Address, DateTimeOffset At, string Re
 /// </remarks>
 internal sealed class LinuxAdmission
 {
-    private const int MostRemembered = 64;
+    private const int MaxRemembered = 64;
     private const string Leaving = "This node leaves the volume.";
 
     // Who is refused tries again ten times a second.
@@ -43,7 +43,7 @@ internal sealed class LinuxAdmission
     private readonly IBlockDevice _meta;
     private readonly TimeProvider _time;
     private readonly string _mountPoint;
-    private readonly Turns _turn = new();
+    private readonly AsyncMutex _turn = new();
     private readonly Lock _latch = new();
 
     // Guarded by _turn.
@@ -184,7 +184,7 @@ internal sealed class LinuxAdmission
     {
         lock (_latch)
         {
-            if (_refused.Count >= MostRemembered && !_refused.ContainsKey(node.Address))
+            if (_refused.Count >= MaxRemembered && !_refused.ContainsKey(node.Address))
                 _ = _refused.Remove(_refused.Values.MinBy(static node => node.At)!.Address);
             _refused[node.Address] = node;
         }

@@ -13,24 +13,24 @@ namespace ScoutFs.Cluster.Nodes;
 /// <remarks>
 /// <para>One loop carries out everything in order. A message that is there goes before a deadline that has passed: a
 /// voter that was kept from running must not depose a leader whose heartbeat waits (cluster §12.1, H-1, H-2).</para>
-/// <para><see cref="Hear"/>, <see cref="Wake"/>, <see cref="HandOver"/>, <see cref="Leave"/> and <see cref="Isolate"/>
+/// <para><see cref="Receive"/>, <see cref="Wake"/>, <see cref="HandOver"/>, <see cref="Leave"/> and <see cref="Isolate"/>
 /// may be called by any thread and never wait.</para>
 /// </remarks>
 internal sealed class Voter : IDisposable
 {
     // A voter that does not keep up needs the newest messages, not all.
-    private const int MostMessages = 64;
+    private const int MaxMessages = 64;
 
     // Together they take less time than a silent leader is trusted.
-    private const int MostAttempts = 10;
+    private const int MaxAttempts = 10;
 
     // A voter that wakes later than this was kept from running, and knows nothing of the others' silence.
-    private static readonly TimeSpan Timeliness = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StallThreshold = TimeSpan.FromMilliseconds(500);
 
     // After so long without a message a member with the Linux module may lead where one of ours was (DEV-5).
-    private static readonly TimeSpan Absence = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SlotRecheckAfter = TimeSpan.FromSeconds(2);
 
-    private readonly NodeParts _parts;
+    private readonly NodeContext _parts;
     private readonly IVoterThread _thread;
     private readonly QuorumRecords _records;
     private readonly LinuxSlots _linux;
@@ -55,7 +55,7 @@ internal sealed class Voter : IDisposable
     private bool _isIsolated;
 
     /// <summary>Creates the voter of a slot.</summary>
-    public Voter(NodeParts parts, Leadership leadership, QuorumSlot slot)
+    public Voter(NodeContext parts, Leadership leadership, QuorumSlot slot)
     {
         _parts = parts;
         _thread = parts.Network.VoterThread ?? new SharedVoterThread(parts.Time);
@@ -88,13 +88,13 @@ internal sealed class Voter : IDisposable
     public Task RunAsync() => _thread.RunAsync(VoteAsync);
 
     /// <summary>A message has arrived.</summary>
-    public void Hear(in QuorumMessage message)
+    public void Receive(in QuorumMessage message)
     {
         _parts.Heard.OnMessage(message.From);
         lock (_latch)
         {
             _heard[message.From] = _parts.Time.GetTimestamp();
-            if (_messages.Count == MostMessages)
+            if (_messages.Count == MaxMessages)
                 _ = _messages.Dequeue();
             _messages.Enqueue(message);
         }
@@ -103,7 +103,7 @@ internal sealed class Voter : IDisposable
     }
 
     /// <summary>A message has arrived that anybody can have sent.</summary>
-    public void HearUnprotected(in QuorumMessage message) => _ = HearIfGenuineAsync(message);
+    public void ReceiveUnauthenticated(in QuorumMessage message) => _ = HearIfGenuineAsync(message);
 
     /// <summary>Something has changed.</summary>
     public void Wake()
@@ -164,7 +164,7 @@ internal sealed class Voter : IDisposable
             var message = TakeMessage();
             if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
             {
-                if (await LookAtRecordsAsync() is not null || !await MayStand())
+                if (await ReadQuorumRecordsAsync() is not null || !await MayStand())
                     _member.Yield(Now);
                 message = TakeMessage();
             }
@@ -173,7 +173,7 @@ internal sealed class Voter : IDisposable
             int? successor;
             lock (_latch)
                 (isLeaving, successor, _successor) = (_isLeaving, _successor, null);
-            _member.Unwanted = await FindUnwantedAsync(message);
+            _member.IneligibleSlots = await FindUnwantedAsync(message);
             var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
                 _member.HandOver(next, _leadership.Status, _effects);
@@ -209,7 +209,7 @@ internal sealed class Voter : IDisposable
     private async Task HearIfGenuineAsync(QuorumMessage message)
     {
         if (await _linux.IsGenuineAsync(message))
-            Hear(message);
+            Receive(message);
     }
 
     private QuorumMessage? TakeMessage()
@@ -220,12 +220,12 @@ internal sealed class Voter : IDisposable
 
     // A leader that runs the Linux module may be one whose messages do not come here. It must not lose the volume to an
     // election that only one side knows of.
-    private async ValueTask<QuorumLeader?> LookAtRecordsAsync()
+    private async ValueTask<QuorumLeader?> ReadQuorumRecordsAsync()
     {
         if (await ReadRecordsAsync() is not { } snapshot)
             return null;
         _member.RecordedTerm = snapshot.MaxTerm;
-        return await ForeignLeader.FindAsync(snapshot, _parts, CancellationToken.None);
+        return await IncompatibleLeader.FindAsync(snapshot, _parts, CancellationToken.None);
     }
 
     // A leader that this node could have no session with is none for it. Who leads has no time to look it up, and gives
@@ -269,7 +269,7 @@ internal sealed class Voter : IDisposable
             left = TimeSpan.Zero;
         _ = _timer.Change(left, Timeout.InfiniteTimeSpan);
         await sleep;
-        bool wasKept = Now - _member.Deadline > Timeliness;
+        bool wasKept = Now - _member.Deadline > StallThreshold;
         lock (_latch)
         {
             _isWoken = false;
@@ -345,7 +345,7 @@ internal sealed class Voter : IDisposable
     // Who sends all the time looks at the slots meanwhile, and is not held up by a disk that hangs.
     private async ValueTask PrepareSendingAsync()
     {
-        if (Now - _lastSent > Absence)
+        if (Now - _lastSent > SlotRecheckAfter)
             _ = await ReadRecordsAsync();
         _lastSent = Now;
     }
@@ -367,7 +367,7 @@ internal sealed class Voter : IDisposable
         for (int attempt = 1; ; attempt++)
         {
             var error = await _records.WriteAsync(_slot.Nr, _parts.Rid, kind, term, Now);
-            if (error is FsError.None or FsError.Isolated || attempt == MostAttempts || IsIsolated())
+            if (error is FsError.None or FsError.Isolated || attempt == MaxAttempts || IsIsolated())
                 return error;
             await Task.Delay(_parts.Timing.Connect, _thread.Time, CancellationToken.None);
         }

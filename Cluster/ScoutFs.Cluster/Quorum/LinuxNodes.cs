@@ -20,7 +20,7 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     public const string XattrName = "trusted.scoutfs.linux_nodes";
 
     /// <summary>More than a volume can have nodes.</summary>
-    public const int MostAddresses = 1000;
+    public const int MaxAddresses = 1000;
 
     private const string RefuseWord = "refuse";
     private const string AllowWord = "allow";
@@ -57,7 +57,7 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes)
     {
         nodes = None;
-        if (texts.Count > MostAddresses)
+        if (texts.Count > MaxAddresses)
             return false;
         var addresses = ImmutableSortedSet.CreateBuilder<uint>();
         foreach (string text in texts)

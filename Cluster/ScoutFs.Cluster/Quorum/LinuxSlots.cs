@@ -15,10 +15,10 @@ namespace ScoutFs.Cluster.Quorum;
 public sealed class LinuxSlots : IDisposable
 {
     // Nodes of this product send heartbeats so, too. Nobody need read the disk for each.
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     // Whoever sends anything else may lead in a moment. A member is there for longer than this before it stands.
-    private static readonly TimeSpan ElectionLookInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ElectionPollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly QuorumRecords _records;
     private readonly TimeProvider _time;
@@ -47,8 +47,8 @@ public sealed class LinuxSlots : IDisposable
     /// says nothing until it is elected.</remarks>
     public bool Has(int slot)
     {
-        if (TryBeginLook(slot, LookInterval))
-            _ = LookAsync(slot);
+        if (TryBeginPoll(slot, PollInterval))
+            _ = PollAsync(slot);
         return (Members & (1 << slot)) != 0;
     }
 
@@ -69,9 +69,9 @@ public sealed class LinuxSlots : IDisposable
         if ((Members & (1 << message.From)) != 0)
             return Has(message.From);
         bool isHeartbeat = message.Kind == QuorumMessageKind.Heartbeat;
-        if (!TryBeginLook(message.From, isHeartbeat ? LookInterval : ElectionLookInterval))
+        if (!TryBeginPoll(message.From, isHeartbeat ? PollInterval : ElectionPollInterval))
             return false;
-        await LookAsync(message.From);
+        await PollAsync(message.From);
         return (Members & (1 << message.From)) != 0;
     }
 
@@ -88,7 +88,7 @@ public sealed class LinuxSlots : IDisposable
         _records.Dispose();
     }
 
-    private bool TryBeginLook(int slot, TimeSpan interval)
+    private bool TryBeginPoll(int slot, TimeSpan interval)
     {
         lock (_latch)
         {
@@ -101,7 +101,7 @@ public sealed class LinuxSlots : IDisposable
         }
     }
 
-    private async Task LookAsync(int slot)
+    private async Task PollAsync(int slot)
     {
         var (error, block) = await _records.ReadAsync(slot, CancellationToken.None);
         lock (_latch)

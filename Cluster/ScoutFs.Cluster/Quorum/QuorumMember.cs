@@ -40,13 +40,13 @@ public sealed class QuorumMember
     // nobody has won.
     private const int ElectionMinMs = 250;
     private const int ElectionRandomMs = 100;
-    private const int MostDoublings = 6;
+    private const int MaxDoublings = 6;
 
     // A leader that has handed over stands again when its successor has not been elected by then.
     private static readonly TimeSpan SuccessionTimeout = TimeSpan.FromSeconds(2);
 
     // All followers miss their leader at the same instant. They stand in the order of their slots, this far apart.
-    private static readonly TimeSpan Precedence = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ElectionStagger = TimeSpan.FromMilliseconds(50);
 
     // Who resigns after fewer heartbeats could not lead, and the next may fare no better: then nobody hurries.
     private const int SettledHeartbeats = 10;
@@ -101,7 +101,7 @@ public sealed class QuorumMember
     public ulong RecordedTerm { get; set; }
 
     /// <summary>Bit n: the candidate in slot n gets no vote, as this node could have no session with it.</summary>
-    public ushort Unwanted { get; set; }
+    public ushort IneligibleSlots { get; set; }
 
     /// <summary>True once the member does nothing any more.</summary>
     public bool IsEnded { get; private set; }
@@ -149,7 +149,7 @@ public sealed class QuorumMember
         if (message is { } arrived && (arrived.Term < Term || arrived.From == _slot))
             message = null;
         if (message is { } heard)
-            Hear(heard, now, effects);
+            Receive(heard, now, effects);
         else if (isSilent && Role != QuorumRole.Leader && now > Deadline)
             server = StandForElection(server, now, effects);
         if (Role == QuorumRole.Candidate && BitOperations.PopCount(_votes) >= _votesNeeded)
@@ -158,7 +158,7 @@ public sealed class QuorumMember
             server = LeaderServerStatus.Starting;
         }
 
-        TendServer(server, now, effects);
+        ReconcileServer(server, now, effects);
         if (Role == QuorumRole.Leader && now > Deadline)
         {
             SendToAll(QuorumMessageKind.Heartbeat, Term, effects);
@@ -166,7 +166,7 @@ public sealed class QuorumMember
         }
 
         if (Role == QuorumRole.Follower && _votedFor < 0 && message is { Kind: QuorumMessageKind.RequestVote } request
-            && (Unwanted & (1 << request.From)) == 0)
+            && (IneligibleSlots & (1 << request.From)) == 0)
         {
             _votedFor = request.From;
             _counters.Add(Counter.QuorumSendVote);
@@ -221,7 +221,7 @@ public sealed class QuorumMember
     public void Isolate() => IsEnded = true;
 
     /// <summary>R2, R3, R4 and R6.</summary>
-    private void Hear(in QuorumMessage message, TimeSpan now, QuorumEffects effects)
+    private void Receive(in QuorumMessage message, TimeSpan now, QuorumEffects effects)
     {
         bool isHeartbeat = message.Kind == QuorumMessageKind.Heartbeat;
         CountHeard(message.Kind);
@@ -298,7 +298,7 @@ public sealed class QuorumMember
     }
 
     /// <summary>R8, R9 and R10.</summary>
-    private void TendServer(LeaderServerStatus server, TimeSpan now, QuorumEffects effects)
+    private void ReconcileServer(LeaderServerStatus server, TimeSpan now, QuorumEffects effects)
     {
         bool isOurTime = Role == QuorumRole.Leader && Term == _serverTerm;
         if (isOurTime && !_isFenceRecorded && server == LeaderServerStatus.Up)
@@ -391,11 +391,11 @@ public sealed class QuorumMember
     }
 
     private TimeSpan PrecedenceAfter(int leader) =>
-        Precedence * BitOperations.PopCount((uint)(_slots & ~(1 << leader) & ((1 << _slot) - 1)));
+        ElectionStagger * BitOperations.PopCount((uint)(_slots & ~(1 << leader) & ((1 << _slot) - 1)));
 
     private TimeSpan NextElectionTimeout()
     {
-        int randomMs = ElectionRandomMs << Math.Min(_lostElections, MostDoublings);
+        int randomMs = ElectionRandomMs << Math.Min(_lostElections, MaxDoublings);
         return TimeSpan.FromMilliseconds(ElectionMinMs + _prng.NextInt32(randomMs));
     }
 }

@@ -21,7 +21,7 @@ public sealed class QuorumRecords : IDisposable
     private readonly IBlockDevice _meta;
     private readonly ulong _fsid;
     private readonly BlockPool _pool = new(1);
-    private readonly Turns _turn = new();
+    private readonly AsyncMutex _turn = new();
 
     /// <summary>Creates access to the quorum blocks of a volume.</summary>
     /// <param name="meta">Metadata device; stays the caller's.</param>

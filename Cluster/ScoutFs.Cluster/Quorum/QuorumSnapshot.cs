@@ -26,10 +26,10 @@ public readonly record struct QuorumLeader(QuorumSlot Slot, ulong Rid, ulong Ter
 public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock Block)> Slots)
 {
     /// <summary>Greatest term of any event; 0: none yet.</summary>
-    public ulong MaxTerm => Slots.Select(slot => QuorumTraces.MaxTerm(slot.Block)).DefaultIfEmpty().Max();
+    public ulong MaxTerm => Slots.Select(slot => QuorumLiveness.MaxTerm(slot.Block)).DefaultIfEmpty().Max();
 
     /// <summary>The last term whose leader had all earlier ones fenced; 0: none.</summary>
-    public ulong FencedTerm => QuorumTraces.FencedTerm(Slots.Select(slot => slot.Block));
+    public ulong FencedTerm => QuorumLiveness.FencedTerm(Slots.Select(slot => slot.Block));
 
     /// <summary>The leader that mounts should talk to, dead or alive (cluster §2.6).</summary>
     /// <returns>False: nobody leads. Who was fenced by a later leader does not either, whatever his record says.
@@ -94,11 +94,11 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     public static bool HasNode(in QuorumBlock block)
     {
         var begin = Event(block, QuorumEventKind.Begin);
-        return QuorumTraces.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false);
+        return QuorumLiveness.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false);
     }
 
     /// <summary>Whether a member with the Linux module has a slot at present; perhaps it has crashed.</summary>
-    public static bool HasLinux(in QuorumBlock block) => QuorumTraces.IsTaken(block) && WasLastUsedByLinux(block);
+    public static bool HasLinux(in QuorumBlock block) => QuorumLiveness.IsTaken(block) && WasLastUsedByLinux(block);
 
     /// <summary>Whether the last member that used a slot ran the kernel module; it may have unmounted.</summary>
     public static bool WasLastUsedByLinux(in QuorumBlock block)

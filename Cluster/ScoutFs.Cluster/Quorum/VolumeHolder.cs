@@ -56,7 +56,7 @@ public sealed record VolumeHolder(
 /// <summary>Who holds a volume (cluster §§1, 2.2; format §5).</summary>
 /// <param name="Holders">Leaders first, then members, then other mounts; empty: the volume was left cleanly.</param>
 /// <param name="Quorum">The quorum blocks.</param>
-public sealed record VolumeUse(IReadOnlyList<VolumeHolder> Holders, QuorumSnapshot Quorum)
+public sealed record VolumeHolders(IReadOnlyList<VolumeHolder> Holders, QuorumSnapshot Quorum)
 {
     /// <summary>False: the mounted clients could not be followed, and only quorum members are listed.</summary>
     public bool IsComplete { get; init; } = true;
@@ -65,7 +65,7 @@ public sealed record VolumeUse(IReadOnlyList<VolumeHolder> Holders, QuorumSnapsh
     public bool IsInUse => Holders.Count > 0;
 
     /// <summary>Finds the holders of a volume from its quorum blocks and mounted clients.</summary>
-    public static VolumeUse Of(QuorumSnapshot quorum, IReadOnlyList<(ulong Rid, MountedClient Client)> clients)
+    public static VolumeHolders Of(QuorumSnapshot quorum, IReadOnlyList<(ulong Rid, MountedClient Client)> clients)
     {
         var holders = new SortedDictionary<(VolumeHolderKind Kind, int Slot, ulong Rid), VolumeHolder>();
         var known = new Dictionary<ulong, VolumeHolder>();
@@ -74,7 +74,7 @@ public sealed record VolumeUse(IReadOnlyList<VolumeHolder> Holders, QuorumSnapsh
         ulong fenced = quorum.FencedTerm;
         foreach (var (slot, block) in quorum.Slots)
         {
-            if (QuorumTraces.MayLive(block, fenced))
+            if (QuorumLiveness.MayLive(block, fenced))
             {
                 var begin = QuorumSnapshot.Event(block, QuorumEventKind.Begin);
                 Add(OfSlot(
@@ -90,7 +90,7 @@ public sealed record VolumeUse(IReadOnlyList<VolumeHolder> Holders, QuorumSnapsh
 
         foreach (var holder in known.Values)
             holders.Add((holder.Kind, holder.Slot ?? int.MaxValue, holder.Rid), holder);
-        return new VolumeUse([.. holders.Values], quorum);
+        return new VolumeHolders([.. holders.Values], quorum);
 
         void Add(VolumeHolder holder)
         {

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <content>Change notices to and from other mounts (PROTOCOL.md, "Change notices").</content>
+/// <content>Change notices to and from other mounts (docs/internals/protocol.md, "Change notices").</content>
 public sealed partial class LeaderChannel : IChangeNotices
 {
     private volatile Func<ChangeNotice, Task<bool>>? _recipient;

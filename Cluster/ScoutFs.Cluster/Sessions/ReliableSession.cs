@@ -100,10 +100,10 @@ public sealed class ReliableSession
     public bool IsOpen => _isOpen;
 
     /// <summary>Requests of this end without an answer.</summary>
-    public int CountRequests => _requests.Count;
+    public int RequestCount => _requests.Count;
 
     /// <summary>Frames that the other end has not confirmed.</summary>
-    public int CountQueued => _asked.Count + _answered.Count;
+    public int QueuedCount => _asked.Count + _answered.Count;
 
     /// <summary>The mount's end; null counters: nobody looks.</summary>
     public static ReliableSession ForMount(Counters? counters = null) => new(isMount: true, term: 0, counters);

@@ -69,7 +69,7 @@ public sealed class SessionTable
     }
 
     /// <summary>Mounts with a session, connected or not.</summary>
-    public int CountSessions
+    public int SessionCount
     {
         get
         {

@@ -26,7 +26,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
 
     private readonly Dictionary<ShareKey, ClaimedFile> _files = [];
     private readonly LinkedList<ClaimedFile> _idle = [];
-    private readonly Dictionary<ulong, Wish> _wishes = [];
+    private readonly Dictionary<ulong, PendingRequest> _wishes = [];
     private readonly byte[] _report = new byte[WireShare.MaxRows * Disk.SizeOf<WireShare>()];
     private int _reportBytes;
     private bool _hasEnded;
@@ -38,7 +38,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     public ValueTask<FsError> AcquireAsync(ShareClaim claim, CancellationToken cancellationToken)
     {
         Invariant.Require(claim.Bits != ShareBits.None);
-        Wish wish;
+        PendingRequest wish;
         lock (latch)
         {
             if (_hasEnded)
@@ -50,7 +50,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
                 return new(FsError.None);
             }
 
-            wish = new Wish(file, claim.Bits);
+            wish = new PendingRequest(file, claim.Bits);
             Ask(wish);
         }
 
@@ -118,7 +118,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         }
 
         Flush();
-        Wish[] wishes = [.. _wishes.Values];
+        PendingRequest[] wishes = [.. _wishes.Values];
         _wishes.Clear();
         foreach (var wish in wishes)
         {
@@ -150,14 +150,14 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         _idle.Clear();
     }
 
-    private static async ValueTask<FsError> WaitAsync(Wish wish, CancellationToken cancellationToken)
+    private static async ValueTask<FsError> WaitAsync(PendingRequest wish, CancellationToken cancellationToken)
     {
         await using var registration = cancellationToken.UnsafeRegister(
-            static state => ((Wish)state!).TrySetResult(FsError.Cancelled), wish);
+            static state => ((PendingRequest)state!).TrySetResult(FsError.Cancelled), wish);
         return await wish.Task;
     }
 
-    private void Ask(Wish wish)
+    private void Ask(PendingRequest wish)
     {
         // A report that gives this file up must not come after the grant.
         Flush();
@@ -166,7 +166,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     }
 
     // The use begins here, not when its caller wakes up: a recall may be right behind the grant.
-    private void Finish(Wish wish, bool isGranted)
+    private void Finish(PendingRequest wish, bool isGranted)
     {
         if (isGranted)
             wish.File.Granted |= wish.Bits;
@@ -209,7 +209,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
             Flush();
     }
 
-    private sealed class Wish(ClaimedFile file, ShareBits bits)
+    private sealed class PendingRequest(ClaimedFile file, ShareBits bits)
         : TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public ClaimedFile File { get; } = file;

@@ -31,7 +31,7 @@ internal sealed class ShareServer(IShareServerPort port)
     private bool _isHeld;
 
     /// <summary>Files that some mount has or wants bits of.</summary>
-    public int CountFiles => _files.Count;
+    public int FileCount => _files.Count;
 
     /// <summary>Answers nothing from now on: not all mounts have said what they use.</summary>
     public void Hold() => _isHeld = true;

@@ -14,7 +14,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
 {
     private const int MaxQueued = 10_000;
     private const int MaxAtATime = 256;
-    private const uint PatienceMs = 1000;
+    private const uint TimeoutMs = 1000;
 
     private const NotifyFilter Contents =
         NotifyFilter.ChangeAttributes | NotifyFilter.ChangeSize | NotifyFilter.ChangeLastWrite;
@@ -68,7 +68,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
             int status;
             do
             {
-                status = _host.NotifyBegin(PatienceMs);
+                status = _host.NotifyBegin(TimeoutMs);
             }
             while (status == FileSystemBase.STATUS_CANT_WAIT && !_isStopping);
             if (status != FileSystemBase.STATUS_SUCCESS)

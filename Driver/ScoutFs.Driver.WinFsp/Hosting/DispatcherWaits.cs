@@ -7,20 +7,20 @@ namespace ScoutFs.Driver.WinFsp.Hosting;
 /// <summary>Waits of the system's threads for requests that must be answered before they return.</summary>
 /// <remarks>They end after a while, and only so many threads wait at a time: the others have to answer requests that
 /// this one may be waiting for. Any thread.</remarks>
-internal sealed class DispatcherWaits(WaitingRequests requests, TimeSpan limit, int most)
+internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, int most)
 {
     private int _waiting;
     private long _begun;
 
     /// <summary>Calls so far.</summary>
-    public long CountBegun => Volatile.Read(ref _begun);
+    public long BegunCount => Volatile.Read(ref _begun);
 
     /// <summary>Begins a call; disposing it ends it.</summary>
     /// <param name="file">File that it concerns; null: none that is open.</param>
     public Call Begin(OpenFile? file = null)
     {
         _ = Interlocked.Increment(ref _begun);
-        var call = Spares<Call>.TryTake() ?? new Call();
+        var call = RequestObjectPool<Call>.TryTake() ?? new Call();
         call.Owner = this;
         call.Ino = file?.Ino ?? 0;
         return call;
@@ -53,9 +53,9 @@ internal sealed class DispatcherWaits(WaitingRequests requests, TimeSpan limit, 
 
         /// <summary>Waits for the answer.</summary>
         /// <returns>The answer; IoTimeout when it took too long.</returns>
-        public Answer<T> Finish<T>(ValueTask<Answer<T>> answer)
+        public NtResult<T> Finish<T>(ValueTask<NtResult<T>> answer)
         {
-            if (!CompletedAnswer.TryTake(answer, out var result))
+            if (!CompletedResult.TryTake(answer, out var result))
             {
                 _hasWaited = true;
                 result = Owner.Wait(answer.AsTask(), _source, Ino);
@@ -70,9 +70,9 @@ internal sealed class DispatcherWaits(WaitingRequests requests, TimeSpan limit, 
         /// <returns>The answer; IoTimeout when it took too long.</returns>
         public NtStatus Finish(ValueTask<NtStatus> answer)
         {
-            return Finish(CompletedAnswer.TryTake(answer, out var status) ? new(status) : WrapAsync()).Status;
+            return Finish(CompletedResult.TryTake(answer, out var status) ? new(status) : WrapAsync()).Status;
 
-            async ValueTask<Answer<bool>> WrapAsync() => await answer;
+            async ValueTask<NtResult<bool>> WrapAsync() => await answer;
         }
 
         /// <inheritdoc/>
@@ -85,7 +85,7 @@ internal sealed class DispatcherWaits(WaitingRequests requests, TimeSpan limit, 
             }
 
             _hasWaited = false;
-            Spares<Call>.Add(this);
+            RequestObjectPool<Call>.Add(this);
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed unsafe class RequestMemory : MemoryManager<byte>
     /// <summary>Takes one for a buffer.</summary>
     public static RequestMemory Take(IntPtr address, uint length)
     {
-        var memory = Spares<RequestMemory>.TryTake() ?? new RequestMemory();
+        var memory = RequestObjectPool<RequestMemory>.TryTake() ?? new RequestMemory();
         memory._address = (byte*)address;
         memory._length = checked((int)length);
         return memory;
@@ -28,7 +28,7 @@ internal sealed unsafe class RequestMemory : MemoryManager<byte>
     {
         _address = null;
         _length = 0;
-        Spares<RequestMemory>.Add(this);
+        RequestObjectPool<RequestMemory>.Add(this);
     }
 
     /// <inheritdoc/>

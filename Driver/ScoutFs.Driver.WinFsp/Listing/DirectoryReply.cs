@@ -23,7 +23,7 @@ internal sealed class DirectoryReply(Memory<byte> room)
     public int RoomBytes => room.Length - Bytes;
 
     /// <summary>Adds an entry; false when it does not fit.</summary>
-    public bool TryAdd(ReadOnlySpan<char> name, in FileFacts facts)
+    public bool TryAdd(ReadOnlySpan<char> name, in FileStat facts)
     {
         int length = HeaderBytes + (name.Length * sizeof(char));
         int aligned = (length + Alignment - 1) & -Alignment;

@@ -40,14 +40,14 @@ internal sealed class NameLookup
     private readonly FileSystem _fs;
     private readonly NameMap _map;
     private readonly UpcaseTable _upcase;
-    private readonly FoldIndexes? _indexes;
+    private readonly CaseFoldIndexCache? _indexes;
 
     /// <summary>Creates the look-up.</summary>
     /// <param name="fs">The volume.</param>
     /// <param name="map">How names are spelled.</param>
     /// <param name="upcase">Which spellings are one.</param>
     /// <param name="indexes">Indexes of directories; null: case counts.</param>
-    public NameLookup(FileSystem fs, NameMap map, UpcaseTable upcase, FoldIndexes? indexes)
+    public NameLookup(FileSystem fs, NameMap map, UpcaseTable upcase, CaseFoldIndexCache? indexes)
     {
         _fs = fs;
         _map = map;
@@ -182,7 +182,7 @@ internal sealed class NameLookup
     /// <param name="name">Its name on disk.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     public async ValueTask<string> SpellAsync(
-        ulong directory, FoldIndex? index, ulong pos, byte[] name, CancellationToken cancellationToken)
+        ulong directory, CaseFoldIndex? index, ulong pos, byte[] name, CancellationToken cancellationToken)
     {
         string own = _map.Decode(name);
         if (index is null || !await IsHiddenAsync(directory, index, own, pos, cancellationToken))
@@ -196,7 +196,7 @@ internal sealed class NameLookup
     }
 
     /// <summary>The directory's index, to spell its entries with.</summary>
-    public ValueTask<(FsError Error, FoldIndex? Index)> GetIndexAsync(
+    public ValueTask<(FsError Error, CaseFoldIndex? Index)> GetIndexAsync(
         ulong directory, InodeItem item, CancellationToken cancellationToken) =>
         _indexes?.GetAsync(directory, item, cancellationToken) ?? new((FsError.None, null));
 
@@ -212,7 +212,7 @@ internal sealed class NameLookup
 
     // Whether there is an older name that is the same for Windows.
     private async ValueTask<bool> IsHiddenAsync(
-        ulong directory, FoldIndex index, string spelling, ulong pos, CancellationToken cancellationToken)
+        ulong directory, CaseFoldIndex index, string spelling, ulong pos, CancellationToken cancellationToken)
     {
         ulong hash = _upcase.Hash(spelling);
         ulong at = index.FindAfter(hash, 0);
@@ -229,7 +229,7 @@ internal sealed class NameLookup
 
     private async ValueTask<FoundName> FindOldestAsync(
         ulong directory,
-        FoldIndex index,
+        CaseFoldIndex index,
         ReadOnlyMemory<char> spelling,
         byte[] buffer,
         bool isOpening,

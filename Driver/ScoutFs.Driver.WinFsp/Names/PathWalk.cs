@@ -74,7 +74,7 @@ internal static class PathParts
 /// <para>WinFsp looks every path up twice on one thread, to check access and to open. Each thread therefore keeps its
 /// last result, which is valid until anything on the volume changes.</para>
 /// </remarks>
-internal sealed class PathWalk(FileSystem fs, NameLookup names, TraitCache traits)
+internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataCache traits)
 {
     private const int KeptDirectories = 1024;
 

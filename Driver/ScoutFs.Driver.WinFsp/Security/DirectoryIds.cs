@@ -17,7 +17,7 @@ public readonly record struct TrustedDomain(string Sid, uint Offset);
 public sealed class DirectoryIds
 {
     // The numbers of the own domain begin there.
-    private const uint LeastOffset = 0x100000;
+    private const uint MinOffset = 0x100000;
 
     private const uint OffsetOfOthers = 0xfe500000;
 
@@ -45,7 +45,7 @@ public sealed class DirectoryIds
 
         // Offsets that would lead into the numbers of others are replaced by one that Windows never gives.
         _domains = [.. domains.Select(static domain => (
-            Sid.Parse(domain.Sid), domain.Offset < LeastOffset ? OffsetOfOthers : domain.Offset))];
+            Sid.Parse(domain.Sid), domain.Offset < MinOffset ? OffsetOfOthers : domain.Offset))];
     }
 
     /// <summary>Without a directory.</summary>

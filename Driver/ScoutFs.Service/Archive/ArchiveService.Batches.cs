@@ -139,13 +139,13 @@ internal sealed partial class ArchiveService
         MountedVolume volume, VersionedFile file, bool isWrittenBack, Memory<byte> buffer)
     {
         var request = new ReadRequest { DataVersion = file.DataVersion };
-        var before = await volume.Files.ClaimAsync(file.Ino, isWrittenBack, volume.Cancelled);
+        var before = await volume.Files.PinVersionAsync(file.Ino, isWrittenBack, volume.Cancelled);
         ulong size = RequireVersion(before.Error, before.Item, request);
         ArchiveFailure.Require(size <= (ulong)buffer.Length ? FsError.None : FsError.FileTooLarge);
         var (error, read) = await volume.Fs.ReadAsync(
             file.Ino, 0, buffer[..(int)size], waitsForStaging: false, volume.Cancelled);
         ArchiveFailure.Require(error);
-        var after = await volume.Fs.ClaimAsync(file.Ino, volume.Cancelled);
+        var after = await volume.Fs.PinVersionAsync(file.Ino, volume.Cancelled);
         bool isWhole = RequireVersion(after.Error, after.Item, request) == (ulong)read;
         ArchiveFailure.Require(isWhole ? FsError.None : FsError.Stale);
         return read;

@@ -28,7 +28,7 @@ internal sealed partial class ArchiveService
         ListAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
         {
             // Writers are waited for once, at the end. What they write from now on has another version.
-            var before = await volume.Fs.ClaimAsync(request.Ino, volume.Cancelled);
+            var before = await volume.Fs.PinVersionAsync(request.Ino, volume.Cancelled);
             ulong size = RequireVersion(before.Error, before.Item, request);
             ulong at = Math.Min(request.Offset, size);
             ulong end = request.Length == 0 ? size : at + Math.Min(request.Length, size - at);
@@ -59,7 +59,7 @@ internal sealed partial class ArchiveService
 
             // Data that was read during a write may be of neither version. Looking for changes in mappings takes time
             // in proportion to the whole file, so it is left to the read that reaches the end.
-            var after = await volume.Files.ClaimAsync(request.Ino, skipsHold: end < size, volume.Cancelled);
+            var after = await volume.Files.PinVersionAsync(request.Ino, skipsHold: end < size, volume.Cancelled);
             return RequireVersion(after.Error, after.Item, request);
         }));
 

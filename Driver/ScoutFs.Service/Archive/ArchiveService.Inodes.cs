@@ -35,7 +35,7 @@ internal sealed partial class ArchiveService
                 request.Target.Memory,
                 new Creator(0, 0, volume.Fs.Now),
                 volume.Cancelled,
-                new CreationTerms([], 0, InheritsAcl: false));
+                new CreationOptions([], 0, InheritsAcl: false));
             if (error == FsError.None)
                 volume.Fs.Close(ino, hasNoLinks: false);
             else if (error == FsError.Exists)

@@ -214,7 +214,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
 
     private static async Task<FileState> ReadStateAsync(MountedVolume volume, ulong ino)
     {
-        var (error, item) = await volume.Files.ClaimAsync(ino, volume.Cancelled);
+        var (error, item) = await volume.Files.PinVersionAsync(ino, volume.Cancelled);
         ArchiveFailure.Require(error);
         return ToState(ino, item);
     }

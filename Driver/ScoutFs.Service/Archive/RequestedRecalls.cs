@@ -15,10 +15,10 @@ namespace ScoutFs.Service.Archive;
 /// <remarks>Each is a reader without a process, who wants one offline block after the other; it takes no thread while
 /// it waits.</remarks>
 /// <param name="calls">Keep the volume mounted while there is such a reader, and end him.</param>
-internal sealed class RequestedRecalls(MountCalls calls)
+internal sealed class RequestedRecalls(InFlightAdminCalls calls)
 {
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
-    private const int MostExtents = 256;
+    private const int MaxExtents = 256;
 
     private readonly Lock _latch = new();
 
@@ -97,7 +97,7 @@ internal sealed class RequestedRecalls(MountCalls calls)
         while (offset < end && !isLast)
         {
             (var error, isLast) = await fs.ListExtentsAsync(
-                ino, offset, end - offset, extents, MostExtents, cancellationToken);
+                ino, offset, end - offset, extents, MaxExtents, cancellationToken);
             if (error != FsError.None || extents.Count == 0)
                 return (error, default);
             var offline = extents.FirstOrDefault(static extent => extent.IsOffline);

@@ -43,7 +43,7 @@ internal static class VolumePath
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None; as for any new name.</returns>
     public static async ValueTask<FsError> LinkAsync(
-        FileSystem fs, IFileCaches caches, ulong ino, ReadOnlyMemory<byte> path, CancellationToken cancellationToken)
+        FileSystem fs, IPageCacheControl caches, ulong ino, ReadOnlyMemory<byte> path, CancellationToken cancellationToken)
     {
         int end = path.Span.LastIndexOf((byte)'/');
         var name = path[(end + 1)..];

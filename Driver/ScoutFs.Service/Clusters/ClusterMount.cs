@@ -28,7 +28,7 @@ internal static class ClusterMount
     /// <returns>The network, and the number of the slot; null: none.</returns>
     /// <exception cref="VolumeException">That is not possible.</exception>
     public static async Task<(GrpcNodeNetwork Network, int? Slot)> ListenAsync(
-        NodePlan plan, IBlockDevice meta, string fence, ILogger log, CancellationToken cancellationToken)
+        MountConfiguration plan, IBlockDevice meta, string fence, ILogger log, CancellationToken cancellationToken)
     {
         var super = await OfflineVolume.ReadSuperAsync(
             meta, isMeta: true, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
@@ -52,7 +52,7 @@ internal static class ClusterMount
     /// <summary>Joins the cluster of a volume, or begins it. The network is the node's from now on.</summary>
     /// <returns>None and the node; else the error and a sentence that says what is in the way.</returns>
     public static async Task<(FsError Error, ClusterNode? Node, string Message)> StartAsync(
-        NodePlan plan,
+        MountConfiguration plan,
         ulong rid,
         IBlockDevice meta,
         IBlockDevice data,
@@ -93,7 +93,7 @@ internal static class ClusterMount
         IBlockDevice meta, CancellationToken cancellationToken)
     {
         // What is wrong with a volume that cannot be read, mounting says.
-        var (_, use) = await VolumeClaim.InspectAsync(meta, cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         if (use is null || !use.Quorum.Slots.Any(static slot => QuorumSnapshot.HasLinux(slot.Block)))
             return [];
         return use.IsComplete ? use.Holders : throw new NodeException(
@@ -122,7 +122,7 @@ internal static class ClusterMount
         }
     }
 
-    private static ClusterCredentials? ReadCredentials(NodePlan plan, ulong fsid) =>
+    private static ClusterCredentials? ReadCredentials(MountConfiguration plan, ulong fsid) =>
         new NodeCertificateFiles(plan.Options.AuthorityPath, plan.Options.CertificatePath, plan.Options.KeyPath)
             .WithDefaults(CertificateFolder.OfVolume(plan.ConfigurationFile, fsid))
             .Load(fsid);

@@ -14,7 +14,7 @@ internal static class ClusterStatusText
     /// <param name="mountPoint">Where the volume is mounted.</param>
     /// <param name="joining">The node while it joins, when it already votes.</param>
     public static ClusterStatus Of(
-        ClusterNode? node, NodeFences fences, string mountPoint, ClusterNode? joining = null)
+        ClusterNode? node, FenceCoordinator fences, string mountPoint, ClusterNode? joining = null)
     {
         var status = new ClusterStatus
         {
@@ -23,7 +23,7 @@ internal static class ClusterStatusText
             Term = node?.Term ?? 0,
             LeaderFault = node?.LeaderFault ?? "",
             Locks = (ulong)(node?.Mount.Locks.Count ?? 0),
-            LockWaits = (ulong)(node?.Mount.Locks.CountWaiting ?? 0),
+            LockWaits = (ulong)(node?.Mount.Locks.WaitingCount ?? 0),
             Leader = node?.LeaderSlot is { } slot ? $"{slot.AddressText}:{slot.Port}" : "",
             Sessions = { node?.LedMembers?.Select(member => ClusterView.SessionOf(member, node)) ?? [] },
             ShareModes = node is null ? "" : node.HasShareModes ? "cluster" : "node",
@@ -49,7 +49,7 @@ internal static class ClusterStatusText
                 Reason = wait.Request.Reason.ToString(),
                 SinceMs = wait.Since.ToUnixTimeMilliseconds(),
                 Agent = fences.Agent.Name,
-                Tries = (uint)wait.CountTries,
+                Tries = (uint)wait.TryCount,
                 LastResult = wait.Result,
                 Advice = AdviceOn(wait, pending, fences.Agent.Remedy, mountPoint),
             });

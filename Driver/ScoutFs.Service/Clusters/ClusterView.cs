@@ -46,7 +46,7 @@ internal static class ClusterView
     /// <summary>Takes an administrator's confirmation that a mount is dead, and passes it to the other nodes.</summary>
     /// <exception cref="NodeException">The mount is unknown or alive, or this node cannot tell.</exception>
     public static async Task ConfirmAsync(
-        ClusterNode node, NodeFences fences, FenceExchange exchange, ulong rid, CancellationToken cancellationToken)
+        ClusterNode node, FenceCoordinator fences, FenceExchange exchange, ulong rid, CancellationToken cancellationToken)
     {
         // A former leader may have no mounted client item.
         bool isAwaited = fences.Waits.Concat(fences.Pending).Any(wait => wait.Request.Rid == rid);

@@ -29,7 +29,7 @@ internal sealed class FenceExchange : IAsyncDisposable
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(5);
 
     private readonly ulong _rid;
-    private readonly NodeFences _fences;
+    private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
     private readonly IBlockDevice _meta;
     private readonly TimeProvider _time;
@@ -43,7 +43,7 @@ internal sealed class FenceExchange : IAsyncDisposable
     /// <param name="network">Stays the caller's.</param>
     /// <param name="meta">Metadata device; stays the caller's.</param>
     /// <param name="time">Clock.</param>
-    public FenceExchange(ulong rid, NodeFences fences, GrpcNodeNetwork network, IBlockDevice meta, TimeProvider time)
+    public FenceExchange(ulong rid, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, TimeProvider time)
     {
         _rid = rid;
         _fences = fences;
@@ -133,11 +133,11 @@ internal sealed class FenceExchange : IAsyncDisposable
             _fences.Expire(DeathClaimKind.Confirmation);
     }
 
-    private async Task<VolumeUse?> InspectAsync(CancellationToken cancellationToken)
+    private async Task<VolumeHolders?> InspectAsync(CancellationToken cancellationToken)
     {
         // A claim that is made during the read may be about a mount that the read missed.
         var claims = _fences.Ledger.Announced;
-        var (_, use) = await VolumeClaim.InspectAsync(_meta, cancellationToken);
+        var (_, use) = await StandaloneOwnership.InspectAsync(_meta, cancellationToken);
         if (use is null)
             return null;
         _fences.OnHolders([.. use.Holders.Where(holder => holder.Rid != _rid)]);
@@ -199,7 +199,7 @@ internal sealed class FenceExchange : IAsyncDisposable
             Address = wait.Request.Address.Addr,
             Reason = (uint)wait.Request.Reason,
             SinceMs = wait.Since.ToUnixTimeMilliseconds(),
-            Tries = (uint)wait.CountTries,
+            Tries = (uint)wait.TryCount,
             LastResult = wait.Result,
         }));
         return report;

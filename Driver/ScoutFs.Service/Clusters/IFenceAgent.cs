@@ -10,7 +10,7 @@ namespace ScoutFs.Service.Clusters;
 /// <summary>What became of one try to cut a mount off.</summary>
 /// <param name="IsFenced">The mount can certainly never write to either device again.</param>
 /// <param name="Text">A sentence that says why not, or how it is known.</param>
-internal readonly record struct FenceAnswer(bool IsFenced, string Text);
+internal readonly record struct FenceResult(bool IsFenced, string Text);
 
 /// <summary>A way to cut mounts off from the volume's devices, chosen by the mount option <c>fence</c> (cluster
 /// §11).</summary>
@@ -20,7 +20,7 @@ internal readonly record struct FenceAnswer(bool IsFenced, string Text);
 /// <para>It may be asked for the same mount again and again, by this node and by others at the same time: each new
 /// leader asks anew, and two may believe that they lead. Who is cut off stays so; a mount that comes back has another
 /// number. A machine may have other mounts, so that an address alone is not whom to cut off.</para>
-/// <para><see cref="NodeFences"/> repeats tries, and knows who is dead in other ways. A try that began goes on when the
+/// <para><see cref="FenceCoordinator"/> repeats tries, and knows who is dead in other ways. A try that began goes on when the
 /// leader that wanted it has given up: the next one gets its answer.</para>
 /// </remarks>
 internal interface IFenceAgent : IAsyncDisposable
@@ -37,7 +37,7 @@ internal interface IFenceAgent : IAsyncDisposable
 
     /// <summary>A try takes a moment and harms nobody else. So it is made for mounts, too, that are known to be dead
     /// already: a person may be wrong.</summary>
-    bool IsHarmless => false;
+    bool IsSafeForDeadMounts => false;
 
     /// <summary>Prepares this node, so that others can cut it off. Before its first write.</summary>
     /// <param name="others">Mounts that may know nothing of this agent, and must come to no harm.</param>
@@ -56,5 +56,5 @@ internal interface IFenceAgent : IAsyncDisposable
     /// <summary>Tries once.</summary>
     /// <param name="request">Whom, and why.</param>
     /// <param name="cancellationToken">The node ends.</param>
-    Task<FenceAnswer> TryAsync(FenceRequest request, CancellationToken cancellationToken);
+    Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken);
 }

@@ -49,8 +49,8 @@ internal static class LinuxNodesSetting
         var now = new LinuxNodes(kept.Union(allowed.Allowed));
         if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
             return old;
-        if (now.Allowed.Count > LinuxNodes.MostAddresses)
-            throw new NodeException($"More than {LinuxNodes.MostAddresses} addresses are not possible.");
+        if (now.Allowed.Count > LinuxNodes.MaxAddresses)
+            throw new NodeException($"More than {LinuxNodes.MaxAddresses} addresses are not possible.");
         error = await fs.SetXattrAsync(
             FormatConstants.RootIno, Name, Encoding.ASCII.GetBytes(now.ToString()), XattrMode.Any, cancellationToken);
         Require(error, "set");

@@ -20,7 +20,7 @@ namespace ScoutFs.Service.Clusters;
 internal sealed class ProgramFence : IFenceAgent
 {
     // Whoever prints more has gone wrong, and must not fill the log.
-    private const int MostLines = 100;
+    private const int MaxLines = 100;
 
     private static readonly TimeSpan LastOutput = TimeSpan.FromSeconds(1);
 
@@ -66,35 +66,35 @@ internal sealed class ProgramFence : IFenceAgent
     }
 
     /// <inheritdoc/>
-    public Task<FenceAnswer> TryAsync(FenceRequest request, CancellationToken cancellationToken)
+    public Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken)
     {
         // This machine would switch itself off, each time that it starts.
         string address = request.AddressText;
         if (!MachineAddresses.Others().Contains(address))
             return RunAsync(request, cancellationToken);
         return Task.FromResult(
-            new FenceAnswer(false, $"{address} is this machine, and {_path} is not run against that."));
+            new FenceResult(false, $"{address} is this machine, and {_path} is not run against that."));
     }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private async Task<FenceAnswer> RunAsync(FenceRequest request, CancellationToken cancellationToken)
+    private async Task<FenceResult> RunAsync(FenceRequest request, CancellationToken cancellationToken)
     {
         // Permissions can have changed since the mount.
         if (FindDistrust() is { } distrust)
-            return new FenceAnswer(false, distrust);
+            return new FenceResult(false, distrust);
         using var process = new Process { StartInfo = StartOf(request) };
         using var timeout = new CancellationTokenSource(_timeout, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             if (!process.Start())
-                return new FenceAnswer(false, $"{_path} could not be started.");
+                return new FenceResult(false, $"{_path} could not be started.");
         }
         catch (Exception exception) when (exception is Win32Exception or IOException)
         {
-            return new FenceAnswer(false, $"{_path} could not be started: {exception.Message.TrimEnd('.')}.");
+            return new FenceResult(false, $"{_path} could not be started: {exception.Message.TrimEnd('.')}.");
         }
 
         var output = LogAsync(process.StandardOutput, end.Token);
@@ -107,18 +107,18 @@ internal sealed class ProgramFence : IFenceAgent
         catch (OperationCanceledException)
         {
             Kill(process);
-            return new FenceAnswer(
+            return new FenceResult(
                 false,
                 string.Create(CultureInfo.InvariantCulture, $"{_path} did not end within {_timeout.TotalSeconds} s."));
         }
 
         if (process.ExitCode == 0)
-            return new FenceAnswer(true, $"{_path} has confirmed it.");
+            return new FenceResult(true, $"{_path} has confirmed it.");
 
         // Something that it has started may go on, and keep its output open.
         timeout.CancelAfter(LastOutput);
         string said = await errors is { Length: > 0 } error ? error : await output;
-        return new FenceAnswer(
+        return new FenceResult(
             false,
             string.Create(CultureInfo.InvariantCulture, $"{_path} ended with {process.ExitCode}")
             + (said.Length > 0 ? $": {said}" : "."));
@@ -163,7 +163,7 @@ internal sealed class ProgramFence : IFenceAgent
                 if (line.Length == 0)
                     continue;
                 last = line;
-                if (lines < MostLines)
+                if (lines < MaxLines)
                     _log.FenceProgramSays(_path, line);
             }
         }

@@ -16,7 +16,7 @@ namespace ScoutFs.Service.Clusters;
 internal sealed class ReservationFence : IFenceAgent
 {
     // A node that is cut off and only reads hears of it here.
-    private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     private readonly DiskReservation[] _disks;
     private readonly TimeProvider _time;
@@ -43,7 +43,7 @@ internal sealed class ReservationFence : IFenceAgent
     public string Remedy => "See to the disks and the paths to them";
 
     /// <inheritdoc/>
-    public bool IsHarmless => true;
+    public bool IsSafeForDeadMounts => true;
 
     /// <summary>Opens the ways to both disks.</summary>
     /// <exception cref="NodeException">A device is no disk.</exception>
@@ -111,7 +111,7 @@ internal sealed class ReservationFence : IFenceAgent
                     last[i] = answer.Text;
                 }
 
-                await Task.Delay(LookInterval, _time, cancellationToken);
+                await Task.Delay(PollInterval, _time, cancellationToken);
             }
         }
         catch (OperationCanceledException)
@@ -121,7 +121,7 @@ internal sealed class ReservationFence : IFenceAgent
     }
 
     /// <inheritdoc/>
-    public async Task<FenceAnswer> TryAsync(FenceRequest request, CancellationToken cancellationToken)
+    public async Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken)
     {
         foreach (var disk in _disks)
         {
@@ -129,11 +129,11 @@ internal sealed class ReservationFence : IFenceAgent
             if (answer.State == ReservationState.Lost)
                 _isolate?.Invoke(answer.Text);
             if (!answer.IsHeld)
-                return new FenceAnswer(false, answer.Text);
+                return new FenceResult(false, answer.Text);
         }
 
         await Task.Delay(_disks.Max(static disk => disk.LastWrites), _time, cancellationToken);
-        return new FenceAnswer(true, "Both disks refuse what it writes.");
+        return new FenceResult(true, "Both disks refuse what it writes.");
     }
 
     /// <inheritdoc/>

@@ -14,7 +14,7 @@ internal static class StoredOptions
 {
     /// <summary>Reads them before the node opens its devices, because <c>fence</c> decides how it does that.</summary>
     /// <exception cref="NodeException">They cannot be read, or are invalid.</exception>
-    public static async Task<NodePlan> ApplyAsync(NodePlan plan, CancellationToken cancellationToken)
+    public static async Task<MountConfiguration> ApplyAsync(MountConfiguration plan, CancellationToken cancellationToken)
     {
         if (!plan.Options.IsCluster)
             return plan;

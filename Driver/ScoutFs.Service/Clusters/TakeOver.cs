@@ -24,12 +24,12 @@ internal static class TakeOver
     public static async Task<bool> ConfirmHoldersAsync(
         IBlockDevice meta,
         GrpcNodeNetwork network,
-        NodeFences fences,
+        FenceCoordinator fences,
         TimeProvider time,
         ILogger log,
         CancellationToken cancellationToken)
     {
-        if (await VolumeClaim.InspectAsync(meta, cancellationToken) is not { Use: { } use })
+        if (await StandaloneOwnership.InspectAsync(meta, cancellationToken) is not { Use: { } use })
             return false;
         var linux = use.Quorum.Slots.Where(static slot => QuorumSnapshot.HasLinux(slot.Block)).ToArray();
         bool isStandalone = use.Quorum.TryFindLeader(out var leader) && leader.IsAlone;

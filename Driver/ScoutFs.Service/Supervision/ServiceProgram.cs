@@ -25,7 +25,7 @@ internal static class ServiceProgram
         var builder = Host.CreateEmptyApplicationBuilder(
             new HostApplicationBuilderSettings { ContentRootPath = AppContext.BaseDirectory });
         builder.Services.Configure<HostOptions>(
-            options => options.ShutdownTimeout = VolumeKeeper.MostToEnd(settings.UnmountPatience) + Spare);
+            options => options.ShutdownTimeout = MountSupervisor.MaxShutdownTime(settings.UnmountTimeout) + Spare);
         builder.Services.AddHostedService(_ => new VolumesService(
             settings, configuration, TimeProvider.System, log.CreateLogger(), force.Token));
         if (OperatingSystem.IsWindows())

@@ -34,7 +34,7 @@ internal sealed class SupervisedVolumes(
     /// <summary>Keeps a configured volume mounted.</summary>
     public void Add(string name, string mountPoint)
     {
-        var keeper = new VolumeKeeper(name, () => start(["--volume", name], null), unmountTimeout, time, log);
+        var keeper = new MountSupervisor(name, () => start(["--volume", name], null), unmountTimeout, time, log);
         lock (_lock)
             _ = Run(OperatingSystem.IsWindows() ? MountPointPath.Resolve(mountPoint) : mountPoint, keeper);
     }
@@ -108,7 +108,7 @@ internal sealed class SupervisedVolumes(
         // The administrator's confirmation is about today's holders. A later one may be running.
         int countStarts = 0;
         var first = new TaskCompletionSource<ServiceReply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var keeper = new VolumeKeeper(request.MountPoint, StartNode, unmountTimeout, time, log) { FirstMount = first };
+        var keeper = new MountSupervisor(request.MountPoint, StartNode, unmountTimeout, time, log) { FirstMount = first };
         Entry entry;
         lock (_lock)
         {
@@ -159,7 +159,7 @@ internal sealed class SupervisedVolumes(
         return [.. _entries.Where(entry => entry.MountPoint.Equals(mountPoint, StringComparison.OrdinalIgnoreCase))];
     }
 
-    private Entry Run(string mountPoint, VolumeKeeper keeper)
+    private Entry Run(string mountPoint, MountSupervisor keeper)
     {
         var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var entry = new Entry(mountPoint, released, KeepAsync(keeper, released.Task));
@@ -167,7 +167,7 @@ internal sealed class SupervisedVolumes(
         return entry;
     }
 
-    private async Task KeepAsync(VolumeKeeper keeper, Task released)
+    private async Task KeepAsync(MountSupervisor keeper, Task released)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var running = keeper.RunAsync(end.Token, force);

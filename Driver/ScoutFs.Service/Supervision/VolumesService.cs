@@ -23,7 +23,7 @@ internal sealed class VolumesService(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         log.ServiceStarting(settings.Volumes.Count, configuration ?? SettingsFiles.MachineFile);
-        var volumes = new SupervisedVolumes(StartNode, settings.UnmountPatience, time, log, stoppingToken, force);
+        var volumes = new SupervisedVolumes(StartNode, settings.UnmountTimeout, time, log, stoppingToken, force);
         foreach (var (name, volume) in settings.Volumes)
             volumes.Add(name, volume.MountPoint);
         if (OperatingSystem.IsWindows())

@@ -23,7 +23,7 @@ internal static class DomainDirectory
     private const string DomainIdentifier = "securityIdentifier";
     private const string DomainOffset = "trustPosixOffset";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Reads all of them from a server of the domain that this machine belongs to, as this account.</summary>
     /// <exception cref="WinFspException">They cannot be read.</exception>
@@ -38,7 +38,7 @@ internal static class DomainDirectory
                     using var connection = new LdapConnection(new LdapDirectoryIdentifier((string?)null))
                     {
                         AuthType = AuthType.Negotiate,
-                        Timeout = Patience,
+                        Timeout = WaitTimeout,
                     };
                     connection.SessionOptions.ProtocolVersion = 3;
                     connection.SessionOptions.ReferralChasing = ReferralChasingOptions.None;

@@ -84,8 +84,8 @@ internal static class DriveOptions
             IsOfFrontEnd = true,
         },
         List(
-            "always_recall", (drive, value) => drive with { PatientPrograms = value },
-            drive => drive.PatientPrograms, "programs that wait for the archive as long as it takes"),
+            "always_recall", (drive, value) => drive with { AlwaysRecallPrograms = value },
+            drive => drive.AlwaysRecallPrograms, "programs that wait for the archive as long as it takes"),
     ];
 
     /// <summary>Refuses what Windows cannot do for a volume.</summary>

@@ -37,7 +37,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>
-    public IFileCaches Caches => _mount.Caches;
+    public IPageCacheControl Caches => _mount.Caches;
 
     /// <inheritdoc/>
     public bool IsReadOnly => false;
@@ -54,7 +54,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     /// <exception cref="NodeException">The system refuses.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static async Task<IFrontEnd> StartAsync(
-        FileSystem fs, NodePlan plan, ILogger log, CancellationToken cancellationToken)
+        FileSystem fs, MountConfiguration plan, ILogger log, CancellationToken cancellationToken)
     {
         // A drive is everybody's if whoever mounts it may decide that; another user's is his session's. Windows does
         // that for local disks only, but drives that the service mounts are everybody's anyway.

@@ -51,7 +51,7 @@ internal sealed class FirstReleaseTests
         var check = new ArchiveCheck(
             archive.Volume, archive.Store, fsid, archive.Archive, archive.Said.Add, archive.Time);
         await check.RunAsync(archive.Positions, None);
-        Assert.That((check.CountCopies, check.CountFaults), Is.EqualTo((3L, 0L)));
+        Assert.That((check.CountCopies, check.FaultCount), Is.EqualTo((3L, 0L)));
 
         // The files as a rebuild leaves them: offline, with a note of their copy.
         foreach (var (name, contents) in Files)
@@ -67,7 +67,7 @@ internal sealed class FirstReleaseTests
         var cleaner = new CatalogueCleaner(
             archive.Volume, archive.Store, new CleanSettings(default, default), archive.Time);
         var result = await cleaner.CleanAsync(fsid, isDry: false, null, None);
-        Assert.That(result.CountForgotten, Is.EqualTo(1), "The first version of plain");
+        Assert.That(result.ForgottenCount, Is.EqualTo(1), "The first version of plain");
         Assert.That((await ReadAsync(archive, fsid))["hole"].Copy, Is.EqualTo(records["hole"].Copy));
         foreach (var (name, contents) in Files)
         {

@@ -177,7 +177,7 @@ internal sealed class ContainerTests
         var dry = await CleanAsync(archive, isDry: true);
         Assert.That(archive.Store.Objects.Keys, Is.EqualTo(before));
         Assert.That(await CleanAsync(archive), Is.EqualTo(dry));
-        Assert.That(dry.CountForgotten, Is.EqualTo(countForgotten));
+        Assert.That(dry.ForgottenCount, Is.EqualTo(countForgotten));
         Assert.That(archive.KeysIn("contents").SingleOrDefault()?[^6..], Is.EqualTo(ending));
         Assert.That(archive.KeysIn("indexes"), Is.EqualTo(archive.KeysIn("contents").Select(ContainerKey.IndexOf)));
         Assert.That((await archive.VerifyAsync()).Faults, Is.Zero);
@@ -222,7 +222,7 @@ internal sealed class ContainerTests
         archive.Volume.Delete(All[8]);
         archive.Volume.Write(All[9], "", [1]);
         await archive.ArchiveAsync();
-        Assert.That((await CleanAsync(archive)).CountRepacked, Is.EqualTo(1));
+        Assert.That((await CleanAsync(archive)).RepackedCount, Is.EqualTo(1));
         rollBack();
         await AssertRecalledAsync(archive, All[8..]);
     }
@@ -236,7 +236,7 @@ internal sealed class ContainerTests
         archive.Volume.Write(99, "other", [1]);
         await archive.ArchiveAsync();
         archive.Time.Pass(Keep * 2);
-        Assert.That((await CleanAsync(archive)).CountForgotten, Is.Zero);
+        Assert.That((await CleanAsync(archive)).ForgottenCount, Is.Zero);
         await AssertRecalledAsync(archive, All);
     }
 
@@ -324,7 +324,7 @@ internal sealed class ContainerTests
     private static async Task DeleteAsync(SimulatedArchive archive, ulong[] inos)
     {
         Array.ForEach(inos, archive.Volume.Delete);
-        Assert.That((await CleanAsync(archive)).CountForgotten, Is.Zero);
+        Assert.That((await CleanAsync(archive)).ForgottenCount, Is.Zero);
         archive.Time.Pass(Keep + TimeSpan.FromDays(1));
     }
 

@@ -212,7 +212,7 @@ internal sealed class FileOperationTests
 
     private async Task<FileArchiving> MakeArchivingAsync() => new(
         _archive.Volume,
-        await VolumeLife.FindAsync(_archive.Volume, _archive.Store, CancellationToken.None),
+        await VolumeEpoch.FindAsync(_archive.Volume, _archive.Store, CancellationToken.None),
         new ChangeArchiver(
             _archive.Volume, _archive.Store, _archive.Archive, _archive.Contents, _archive.Report, _archive.Time),
         _archive.Contents,

@@ -77,7 +77,7 @@ internal sealed class StatusReaderTests
 
     private static async Task<ArchiveStatus> ReadAsync(SimulatedArchive archive, TimeProvider? time = null) =>
         await new StatusReader(archive.Volume, archive.Store, time ?? new ShortPauses()).ReadAsync(
-            await VolumeLife.FindAsync(archive.Volume, archive.Store, None), archive.Release, None);
+            await VolumeEpoch.FindAsync(archive.Volume, archive.Store, None), archive.Release, None);
 
     private static async Task RunOnceAsync(SimulatedArchive archive, string name = "one")
     {

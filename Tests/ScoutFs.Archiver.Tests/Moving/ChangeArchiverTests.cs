@@ -248,10 +248,10 @@ internal sealed class ChangeArchiverTests
         var cleaner = new CatalogueCleaner(archive.Volume, archive.Store, Keep, archive.Time);
 
         var result = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
-        Assert.That((result.CountDeleted, result.CountForgotten), Is.EqualTo((1L, 0L)));
+        Assert.That((result.DeletedCount, result.ForgottenCount), Is.EqualTo((1L, 0L)));
         archive.Time.Pass(TimeSpan.FromDays(31));
         result = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: true, null, CancellationToken.None);
-        Assert.That(result.CountForgotten, Is.EqualTo(2));
+        Assert.That(result.ForgottenCount, Is.EqualTo(2));
         Assert.That(CountContents(), Is.EqualTo(5));
         _ = await cleaner.CleanAsync(SimulatedVolume.Fsid, isDry: false, null, CancellationToken.None);
         Assert.That(CountContents(), Is.EqualTo(3));

@@ -7,7 +7,7 @@ namespace ScoutFs.Archiver.Tests.Planning;
 /// <summary>A position is given to others only when nothing before it can be lost.</summary>
 internal sealed class ChangePositionsTests
 {
-    private static readonly int[] All = [.. Enumerable.Range(0, WorkShares.Count)];
+    private static readonly int[] All = [.. Enumerable.Range(0, ShardAssignment.Count)];
 
     [Test]
     public void Position_IsDurable_WhenTagsAreCommitted()

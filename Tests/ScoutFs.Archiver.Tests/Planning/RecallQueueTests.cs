@@ -25,7 +25,7 @@ internal sealed class RecallQueueTests
         Assert.That(queue.Take(), Is.Null, "Three run");
         queue.End(ofCp);
         Assert.That(queue.Take()!.Ino, Is.EqualTo(3));
-        Assert.That(queue.CountWaiting, Is.EqualTo(1));
+        Assert.That(queue.WaitingCount, Is.EqualTo(1));
     }
 
     [Test]
@@ -54,6 +54,6 @@ internal sealed class RecallQueueTests
         queue.Add(request with { SinceMs = 5 });
         queue.End(running);
         Assert.That(queue.Take()!.SinceMs, Is.EqualTo(5));
-        Assert.That(queue.CountRunning, Is.EqualTo(1));
+        Assert.That(queue.RunningCount, Is.EqualTo(1));
     }
 }

@@ -13,7 +13,7 @@ namespace ScoutFs.Archiver.Tests.Simulated;
 /// <summary>A volume, a store, and what the archiver does between them, step by step.</summary>
 internal sealed class SimulatedArchive
 {
-    public static readonly IReadOnlySet<int> AllShares = Enumerable.Range(0, WorkShares.Count).ToHashSet();
+    public static readonly IReadOnlySet<int> AllShares = Enumerable.Range(0, ShardAssignment.Count).ToHashSet();
 
     public SimulatedVolume Volume { get; } = new();
 
@@ -54,7 +54,7 @@ internal sealed class SimulatedArchive
         Volume.Commit();
         var check = new ArchiveCheck(Volume, Store, SimulatedVolume.Fsid, Archive, Said.Add, Time);
         await check.RunAsync(Positions, CancellationToken.None);
-        return (check.CountFaults, check.CountRepaired);
+        return (check.FaultCount, check.RepairedCount);
     }
 
     /// <summary>Keys of the objects in a folder of the archive.</summary>

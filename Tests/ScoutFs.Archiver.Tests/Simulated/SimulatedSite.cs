@@ -151,7 +151,7 @@ internal sealed class SimulatedSite
         using var replicator = new Replicator(Volume, Fsid, contents, Archive, Say, Time);
         var check = new ArchiveCheck(Volume, contents.Store, Fsid, Archive, Say, Time) { Replicator = replicator };
         await check.RunAsync((await MoverGroup.ReadAllAsync(contents.Store, Fsid, None)).Positions, None);
-        return (check.CountFaults, check.CountRepaired);
+        return (check.FaultCount, check.RepairedCount);
     }
 
     /// <summary>Continues the daily scrub in a new process, for some inodes.</summary>

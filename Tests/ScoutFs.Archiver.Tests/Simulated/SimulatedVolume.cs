@@ -202,7 +202,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public Task<LifeMark> FindMarkAsync(CancellationToken cancellationToken)
+    public Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken)
     {
         lock (_latch)
         {
@@ -214,7 +214,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken) =>
         Task.FromResult(OtherMark);
 
-    public Task SetMarkAsync(LifeMark mark, CancellationToken cancellationToken)
+    public Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken)
     {
         lock (_latch)
         {
@@ -681,7 +681,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
         public bool IsPinned { get; init; }
 
-        public LifeMark Mark { get; init; }
+        public EpochMarker Mark { get; init; }
 
         public string[] Index { get; init; } = [];
 

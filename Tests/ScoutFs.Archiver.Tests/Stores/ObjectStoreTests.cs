@@ -51,7 +51,7 @@ internal sealed class ObjectStoreTests(string kind)
 
     [Test]
     public async Task Object_OfAnyLength_ComesBack(
-        [Values(0, 1, S3Store.LeastPartBytes, (2 * S3Store.LeastPartBytes) + 12345)] int length)
+        [Values(0, 1, S3Store.MinPartBytes, (2 * S3Store.MinPartBytes) + 12345)] int length)
     {
         byte[] bytes = Bytes(length);
         await WriteAsync("a/b/c", bytes);
@@ -63,7 +63,7 @@ internal sealed class ObjectStoreTests(string kind)
     }
 
     [Test]
-    public async Task Object_Unfinished_DoesNotExist([Values(10, S3Store.LeastPartBytes + 10)] int length)
+    public async Task Object_Unfinished_DoesNotExist([Values(10, S3Store.MinPartBytes + 10)] int length)
     {
         await WriteAsync("key", [1, 2, 3]);
         await using (var writer = _store.Create("key", length))
@@ -76,8 +76,8 @@ internal sealed class ObjectStoreTests(string kind)
     public async Task Rest_OfAnInterruptedObject_IsDropped()
     {
         // Never disposed, as when the program dies.
-        var writer = _store.Create("volumes/abc/key", S3Store.LeastPartBytes + 10);
-        await writer.WriteAsync(Bytes(S3Store.LeastPartBytes + 10), CancellationToken.None);
+        var writer = _store.Create("volumes/abc/key", S3Store.MinPartBytes + 10);
+        await writer.WriteAsync(Bytes(S3Store.MinPartBytes + 10), CancellationToken.None);
         await WriteAsync("volumes/abc/other", [1]);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddDays(-1), CancellationToken.None);
         await _store.DropUnfinishedAsync(DateTime.UtcNow.AddMinutes(1), CancellationToken.None);

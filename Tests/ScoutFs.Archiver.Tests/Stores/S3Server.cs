@@ -19,7 +19,7 @@ internal sealed class S3Server : IDisposable
     public const string Secret = "trialsecret";
 
     private const string Program = "weed";
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("scoutfs-s3-").FullName;
     private readonly Process _process;
@@ -83,7 +83,7 @@ internal sealed class S3Server : IDisposable
                 _ = await client.PutBucketAsync(bucket);
                 return server;
             }
-            catch (Exception exception) when (start.Elapsed < Patience && exception is AmazonServiceException
+            catch (Exception exception) when (start.Elapsed < WaitTimeout && exception is AmazonServiceException
                 or AmazonClientException or System.Net.Http.HttpRequestException)
             {
                 await Task.Delay(200);

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Acceptance;
 
-/// <summary>Acceptance rows of engine §15 that one node can show; docs/ACCEPTANCE.md has the list.</summary>
+/// <summary>Acceptance rows of engine §15 that one node can show; docs/internals/acceptance.md has the list.</summary>
 internal abstract class AcceptanceFixture : MountedFixture
 {
     /// <summary>The count of a test: as in the row when SCOUTFS_ROWS is "full", which takes minutes.</summary>

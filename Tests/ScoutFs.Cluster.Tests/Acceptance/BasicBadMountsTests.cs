@@ -18,9 +18,9 @@ namespace ScoutFs.Cluster.Tests.Acceptance;
 internal sealed class BasicBadMountsTests
 {
     private static readonly CancellationToken None = CancellationToken.None;
-    private static readonly LocalNodeOptions Good = new() { Settle = TimeSpan.Zero };
+    private static readonly StandaloneNodeOptions Good = new() { Settle = TimeSpan.Zero };
 
-    private static readonly LocalNodeOptions[] BadOptions =
+    private static readonly StandaloneNodeOptions[] BadOptions =
     [
         Mounted(new MountOptions { DataPreallocBlocks = 0 }),
         Mounted(new MountOptions { DataPreallocBlocks = 1UL << 52 }),
@@ -43,7 +43,7 @@ internal sealed class BasicBadMountsTests
     [TearDown]
     public async Task NothingIsMountedAndALaterMountIsFineAsync()
     {
-        var (error, use) = await VolumeClaim.InspectAsync(_meta, None);
+        var (error, use) = await StandaloneOwnership.InspectAsync(_meta, None);
         Assert.That((error, use!.IsInUse), Is.EqualTo((FsError.None, false)));
         var mounted = await TestNode.StartAsync(_meta, _data, 9);
         await mounted.UnmountAsync();
@@ -51,10 +51,10 @@ internal sealed class BasicBadMountsTests
     }
 
     [TestCaseSource(nameof(BadOptions))]
-    public async Task Mount_OptionOutOfRange_IsInvalid(LocalNodeOptions options)
+    public async Task Mount_OptionOutOfRange_IsInvalid(StandaloneNodeOptions options)
     {
         var (error, node, message) = await StartAsync(_meta, _data, options);
-        Assert.That((error, node), Is.EqualTo((FsError.Invalid, (LocalNode?)null)));
+        Assert.That((error, node), Is.EqualTo((FsError.Invalid, (StandaloneNode?)null)));
         Assert.That(message, Is.Not.Empty);
     }
 
@@ -86,7 +86,7 @@ internal sealed class BasicBadMountsTests
     {
         using var cancel = new CancellationTokenSource();
         var stuck = new StuckDevice(_meta, reads, cancel);
-        var (error, node, _) = await LocalNode.StartAsync(
+        var (error, node, _) = await StandaloneNode.StartAsync(
             stuck, _data, Good, TimeProvider.System, new Prng(3), cancel.Token);
         Assert.That(error, Is.EqualTo(cancel.IsCancellationRequested ? FsError.Cancelled : FsError.None));
         if (node is null)
@@ -95,11 +95,11 @@ internal sealed class BasicBadMountsTests
         await node.DisposeAsync();
     }
 
-    private static LocalNodeOptions Mounted(MountOptions options) => Good with { Mount = options };
+    private static StandaloneNodeOptions Mounted(MountOptions options) => Good with { Mount = options };
 
-    private static async Task<(FsError Error, LocalNode? Node, string Message)> StartAsync(
-        IBlockDevice meta, IBlockDevice data, LocalNodeOptions options) =>
-        await LocalNode.StartAsync(meta, data, options, TimeProvider.System, new Prng(3), None);
+    private static async Task<(FsError Error, StandaloneNode? Node, string Message)> StartAsync(
+        IBlockDevice meta, IBlockDevice data, StandaloneNodeOptions options) =>
+        await StandaloneNode.StartAsync(meta, data, options, TimeProvider.System, new Prng(3), None);
 
     private static async Task FailsAsync(IBlockDevice meta, IBlockDevice data)
     {

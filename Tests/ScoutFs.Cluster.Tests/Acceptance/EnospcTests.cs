@@ -12,7 +12,7 @@ namespace ScoutFs.Cluster.Tests.Acceptance;
 internal sealed class EnospcTests : AcceptanceFixture
 {
     // As few as a volume may have, so that it does not take long to fill.
-    private const ulong MetaBlocks = MetaReserve.LeastTotalBlocks;
+    private const ulong MetaBlocks = MetaReserve.MinTotalBlocks;
     private const ulong DataBlocks = 500_000;
 
     [Test]

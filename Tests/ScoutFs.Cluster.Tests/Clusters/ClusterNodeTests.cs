@@ -476,7 +476,7 @@ internal sealed class ClusterNodeTests
         {
             await cluster.FormatAsync();
             var sent = new List<(int To, QuorumMessage Message)>();
-            var options = new LocalNodeOptions
+            var options = new StandaloneNodeOptions
             {
                 SendHeartbeat = (to, message, fsid) => sent.Add((to.Nr, message)),
             };

@@ -345,7 +345,7 @@ internal sealed class ClusterSpaceTests
                 _fs.Open(ino);
         }
 
-        public Task ForgetAsync(ulong[] inos) => Task.CompletedTask;
+        public Task InvalidateAsync(ulong[] inos) => Task.CompletedTask;
 
         public Task EvictAsync(ulong[] inos, CancellationToken cancellationToken)
         {

@@ -102,7 +102,7 @@ internal sealed class CorruptLeaderTests
     [Test]
     public void Cut_WithAWriteInFlight_IsDrainedOnlyAfterIt()
     {
-        var cut = new DeviceCut();
+        var cut = new IsolationSwitch();
         Assert.That(cut.TryEnter(), Is.True);
         cut.Make();
         Assert.That((cut.TryEnter(), cut.IsDrained), Is.EqualTo((false, false)));

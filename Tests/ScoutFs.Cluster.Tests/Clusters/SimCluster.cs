@@ -127,19 +127,19 @@ internal sealed class SimCluster : IFencing
     /// <summary>Tries a standalone mount, which must fail.</summary>
     public async Task<(FsError Error, string Message)> TryMountAloneAsync()
     {
-        var (error, node, message) = await LocalNode.StartAsync(
-            _meta.Open("alone"), _data.Open("alone"), new LocalNodeOptions(), _time, _prng.Fork("alone"), None);
+        var (error, node, message) = await StandaloneNode.StartAsync(
+            _meta.Open("alone"), _data.Open("alone"), new StandaloneNodeOptions(), _time, _prng.Fork("alone"), None);
         Assert.That(node, Is.Null);
         return (error, message);
     }
 
     /// <summary>Mounts on a node that has the volume alone.</summary>
-    public async Task<LocalNode> MountAloneAsync(LocalNodeOptions? options = null)
+    public async Task<StandaloneNode> MountAloneAsync(StandaloneNodeOptions? options = null)
     {
-        var (error, node, message) = await LocalNode.StartAsync(
+        var (error, node, message) = await StandaloneNode.StartAsync(
             _meta.Open("alone"),
             _data.Open("alone"),
-            options ?? new LocalNodeOptions(),
+            options ?? new StandaloneNodeOptions(),
             _time,
             _prng.Fork("alone"),
             None);
@@ -157,7 +157,7 @@ internal sealed class SimCluster : IFencing
     /// <summary>The quorum blocks as they are now.</summary>
     public async Task<QuorumSnapshot> ReadRecordsAsync()
     {
-        var (_, use) = await VolumeClaim.InspectAsync(OpenMeta(), None);
+        var (_, use) = await StandaloneOwnership.InspectAsync(OpenMeta(), None);
         return use!.Quorum;
     }
 

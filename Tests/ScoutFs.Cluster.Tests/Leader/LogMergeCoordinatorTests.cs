@@ -114,12 +114,12 @@ internal sealed class LogMergeCoordinatorTests
         uint before = await FingerprintAsync(world);
         int states = 0;
         ulong last = world.Leader.Super.FsRoot.Ref.Blkno;
-        using (var workers = new Workers(world, mounts, maxDirtyBlocks: 12) { OnRound = LookAsync })
+        using (var workers = new Workers(world, mounts, maxDirtyBlocks: 12) { OnRound = PollAsync })
             await workers.RunAsync();
         Assert.That(states, Is.GreaterThan(1));
         Assert.That(world.Leader.Super.LogMerge.IsEmpty, Is.True);
 
-        async Task LookAsync()
+        async Task PollAsync()
         {
             ulong root = world.Leader.Super.FsRoot.Ref.Blkno;
             if (root == last)
@@ -198,7 +198,7 @@ internal sealed class LogMergeCoordinatorTests
             await world.CheckAsync();
         }
 
-        await world.Leader.LogFreeing.Idle;
+        await world.Leader.LogTreeFreer.Idle;
         await AssertMergedAsync(world);
     }
 
@@ -235,7 +235,7 @@ internal sealed class LogMergeCoordinatorTests
     // Trees finalised since the merge began are the next one's.
     private static async Task AssertMergedAsync(LeaderWorld world, int finalized = 0)
     {
-        await world.Leader.LogFreeing.Idle;
+        await world.Leader.LogTreeFreer.Idle;
         Assert.That(world.Leader.Super.LogMerge.IsEmpty, Is.True, "no item of a merge is left");
         Assert.That(
             world.Leader.Commit.Stable.Logs.Values.Count(log => log.IsFinalized), Is.EqualTo(finalized));
@@ -331,7 +331,7 @@ internal sealed class LogMergeCoordinatorTests
             }
 
             if (waitForFreeing)
-                await _world.Leader.LogFreeing.Idle;
+                await _world.Leader.LogTreeFreer.Idle;
         }
 
         public void Dispose() => _cache.Dispose();

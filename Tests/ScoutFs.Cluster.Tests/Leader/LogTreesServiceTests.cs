@@ -32,10 +32,10 @@ internal sealed class LogTreesServiceTests
     }
 
     [TestCase(200_000UL, 1, 0U)]
-    [TestCase(MetaReserve.LeastTotalBlocks, 1, 0U)]
+    [TestCase(MetaReserve.MinTotalBlocks, 1, 0U)]
     [TestCase(4000UL, 1, 1U)]
     [TestCase(200_000UL, 18, 0U)]
-    [TestCase(MetaReserve.LeastTotalBlocks, 14, 1U)]
+    [TestCase(MetaReserve.MinTotalBlocks, 14, 1U)]
     public async Task MetaAvail_OfASmallVolumeForItsMounts_IsLow(ulong metaBlocks, int mounts, uint flags)
     {
         await using var world = await LeaderWorld.CreateAsync(metaBlocks);

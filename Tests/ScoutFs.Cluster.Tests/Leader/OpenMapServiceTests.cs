@@ -73,7 +73,7 @@ internal sealed class OpenMapServiceTests : IOpenMapPort
     {
         _service.Request(2, 50, group: 11);
         _service.Remove(2);
-        Assert.That(_service.CountSearches, Is.Zero);
+        Assert.That(_service.SearchCount, Is.Zero);
         _lines.Clear();
         Answer(1, search: 1, bits: 2);
         Answer(3, search: 1, bits: 2);

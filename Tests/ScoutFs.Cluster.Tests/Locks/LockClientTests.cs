@@ -57,9 +57,9 @@ internal sealed class LockClientTests
 
             await Task.Delay(TimeSpan.FromMilliseconds(4), time);
             Assert.That(leader.Answers, Is.EqualTo(new[] { LockMode.Read }));
-            Assert.That(leader.CountRequests, Is.EqualTo(requestsAtOnce));
+            Assert.That(leader.RequestCount, Is.EqualTo(requestsAtOnce));
             await Task.Delay(TimeSpan.FromMilliseconds(4), time);
-            Assert.That(leader.CountRequests, Is.EqualTo(2));
+            Assert.That(leader.RequestCount, Is.EqualTo(2));
             lock (gate)
                 locks.OnGrant(Message(LockMode.Read, LockMode.Write));
             Assert.That((await writer).Error, Is.EqualTo(FsError.None));
@@ -246,11 +246,11 @@ internal sealed class LockClientTests
                 locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Null));
             var missing = locks.WaitAsync(Range, LockMode.Write, CancellationToken.None).AsTask();
             await Task.Delay(TimeSpan.FromMilliseconds(GivingUpMs), time);
-            int requests = leader.CountRequests;
+            int requests = leader.RequestCount;
             leader.Carried.SetResult();
             for (int i = 0; i < 100; i++)
                 await Task.Yield();
-            Assert.That(leader.CountRequests, Is.EqualTo(requests + 1), "it is asked for again");
+            Assert.That(leader.RequestCount, Is.EqualTo(requests + 1), "it is asked for again");
             lock (gate)
             {
                 locks.OnGrant(Message(LockMode.Null, LockMode.Write));
@@ -287,7 +287,7 @@ internal sealed class LockClientTests
     private static WireLock Message(LockMode from, LockMode to) =>
         new() { Key = Range.Start, OldMode = (byte)from, NewMode = (byte)to };
 
-    private sealed class Borrower : ILockBorrower
+    private sealed class Borrower : IPageCacheLeaseHolder
     {
         public bool IsAsked { get; private set; }
 
@@ -311,9 +311,9 @@ internal sealed class LockClientTests
 
         public bool IsLedByLinux { get; set; }
 
-        public int CountRequests { get; private set; }
+        public int RequestCount { get; private set; }
 
-        public void Request(in WireLock request) => CountRequests++;
+        public void Request(in WireLock request) => RequestCount++;
 
         public void AnswerInvalidation(ulong requestId, in WireLock answer) => Answers.Add((LockMode)answer.NewMode);
 

@@ -63,7 +63,7 @@ internal sealed class LockServerModelTests
             Assert.That(Mounts.Where(mount => !mount.IsQuiet).Select(mount => mount.Rid), Is.Empty);
             foreach (var mount in Mounts)
                 Leave(mount);
-            Assert.That(_server.CountLocks, Is.Zero);
+            Assert.That(_server.LockCount, Is.Zero);
         }
 
         public ulong NextSeq() => ++_seq;

@@ -110,7 +110,7 @@ internal sealed class LockServerTests
             Request(1, id, LockMode.Read);
             Request(1, id + 1, LockMode.Null);
             Answer(1, LockMode.Null);
-            Assert.That(_server.CountLocks, Is.Zero);
+            Assert.That(_server.LockCount, Is.Zero);
             Assert.That(_port.Take(), Has.Length.EqualTo(3));
         }
     }
@@ -154,7 +154,7 @@ internal sealed class LockServerTests
     public void Request_UnknownMode_IsRefused()
     {
         Assert.That(_server.OnRequest(1, 1, Wire(0, (LockMode)4)), Is.EqualTo(FsError.Invalid));
-        Assert.That(_server.CountLocks, Is.Zero);
+        Assert.That(_server.LockCount, Is.Zero);
     }
 
     [Test]
@@ -205,7 +205,7 @@ internal sealed class LockServerTests
         Assert.That(_port.Take(), Is.EqualTo(new[] { "grant 3 #1 16.0 Null>Write seq 103" }));
         _server.Reclaim(3);
         _server.Reclaim(3);
-        Assert.That(_server.CountLocks, Is.Zero);
+        Assert.That(_server.LockCount, Is.Zero);
         Assert.That(_port.Take(), Is.Empty);
     }
 
@@ -225,7 +225,7 @@ internal sealed class LockServerTests
         _server.Describe(text);
         Assert.That(text.ToString(), Does.Not.Contain("0000000000000001"));
         _server.Reclaim(2);
-        Assert.That(_server.CountLocks, Is.Zero);
+        Assert.That(_server.LockCount, Is.Zero);
     }
 
     [Test]
@@ -315,7 +315,7 @@ internal sealed class LockServerTests
             "grant 3 #1 16.0 Null>Write seq 101",
             "recovered 1 last True",
         }));
-        Assert.That(_server.CountLocks, Is.EqualTo(1));
+        Assert.That(_server.LockCount, Is.EqualTo(1));
     }
 
     [Test]
@@ -357,7 +357,7 @@ internal sealed class LockServerTests
         }
 
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
-        Assert.That(port.CountGrants, Is.EqualTo(120_000));
+        Assert.That(port.GrantCount, Is.EqualTo(120_000));
     }
 
     private static WireLock Wire(ulong ino, LockMode mode) => new()
@@ -388,13 +388,13 @@ internal sealed class LockServerTests
     {
         private ulong _seq;
 
-        public int CountGrants { get; private set; }
+        public int GrantCount { get; private set; }
 
         public ulong NextSeq() => ++_seq;
 
         public void RaiseSeq(ulong seq) => _seq = Math.Max(_seq, seq);
 
-        public void SendGrant(ulong rid, ulong requestId, in WireLock grant) => CountGrants++;
+        public void SendGrant(ulong rid, ulong requestId, in WireLock grant) => GrantCount++;
 
         public void SendInvalidation(ulong rid, in WireLock request)
         {

@@ -30,7 +30,7 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(8192);
         ulong ino = await MakeFileAsync("f", old);
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
 
         await WriteAsync(ino, 0, Random(4096, 6));
         await CrashAndMountAsync(NoTimer);
@@ -56,7 +56,7 @@ internal sealed class ContentVersionTests : MountedFixture
         await SyncAsync();
         await WriteAsync(ino, 4096, Random(4096, 6));
         byte[] copy = await ContentsAsync(ino);
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
         await CrashAndMountAsync(NoTimer);
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(version));
@@ -67,7 +67,7 @@ internal sealed class ContentVersionTests : MountedFixture
     public async Task Write_OverAnOpenFile_NeedsNeitherVersionNorCommit()
     {
         ulong ino = await MakeFileAsync("f", Random(8192));
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         await WriteAsync(ino, 0, Random(4096, 6));
         var before = await InodeAsync(ino);
         ulong commits = Commits;
@@ -111,8 +111,8 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong old = await MakeFileAsync("old", Random(100));
         ulong space = await CreateAsync("space");
         Assert.That(await Fs.FallocateAsync(space, 0, 3 * Block, true, None), Is.EqualTo(FsError.None));
-        _ = await ClaimAsync(old);
-        _ = await ClaimAsync(space);
+        _ = await PinVersionAsync(old);
+        _ = await PinVersionAsync(space);
         ulong commits = Commits;
 
         ulong created = await MakeFileAsync("new", Random(8192));
@@ -134,7 +134,7 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(8192);
         ulong ino = await MakeFileAsync("f", old);
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
         ulong commits = Commits;
         _ = await TruncateAsync(ino, 4096);
         _ = await TruncateAsync(ino, 8192);
@@ -153,7 +153,7 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(3 * 4096);
         ulong ino = await MakeFileAsync("f", old);
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
         Assert.That(await Fs.ReleaseAsync(ino, Block, 2 * Block, version, None), Is.EqualTo(FsError.None));
         await SyncAsync();
         ulong commits = Commits;
@@ -168,7 +168,7 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(100);
         ulong ino = await MakeFileAsync("f", old);
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
         ulong commits = Commits;
         Assert.That(await Fs.FallocateAsync(ino, 0, 3 * Block, false, None), Is.EqualTo(FsError.None));
         Assert.That(Commits, Is.EqualTo(commits));
@@ -183,7 +183,7 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(8192);
         ulong from = await MakeFileAsync("from", old);
-        ulong version = await ClaimAsync(from);
+        ulong version = await PinVersionAsync(from);
         ulong to = await CreateAsync("to");
         Assert.That(
             await Fs.MoveBlocksAsync(new BlockMove(from, 0, 8192, to, 0, false, 0), None), Is.EqualTo(FsError.None));
@@ -200,7 +200,7 @@ internal sealed class ContentVersionTests : MountedFixture
     public async Task Write_OverClaimedContentsOfAFullVolume_Succeeds()
     {
         ulong ino = await MakeFileAsync("f", Random(8192));
-        ulong version = await ClaimAsync(ino);
+        ulong version = await PinVersionAsync(ino);
         ulong rest = await CreateAsync("rest");
         ulong free = (await Fs.GetSpaceAsync(None)).Space.FreeDataBlocks;
         Assert.That(await Fs.FallocateAsync(rest, 0, free * Block, true, None), Is.EqualTo(FsError.None));
@@ -218,20 +218,20 @@ internal sealed class ContentVersionTests : MountedFixture
     public async Task Settle_DurableOrNot_WaitsForTheRestOnly()
     {
         ulong ino = await MakeFileAsync("f", Random(4096));
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         (ulong commits, int flushes) = (Commits, Device.CountFlushes);
-        var (_, _, claim) = await Fs.ClaimAsync(ino, None);
-        var settling = Fs.SettleAsync(claim, None).AsTask();
+        var (_, _, claim) = await Fs.PinVersionAsync(ino, None);
+        var settling = Fs.WaitUntilDurableAsync(claim, None).AsTask();
         Assert.That(settling.IsCompletedSuccessfully, Is.True);
         Assert.That((Commits, Device.CountFlushes), Is.EqualTo((commits, flushes)));
 
         // Opened by one commit; then a second write under the same version.
         await WriteAsync(ino, 0, Random(4096, 6));
         (commits, flushes) = (Commits, Device.CountFlushes);
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         Assert.That((Commits, Device.CountFlushes), Is.EqualTo((commits, flushes + 1)));
         await WriteAsync(ino, 4096, Random(4096, 7));
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         Assert.That(Commits, Is.EqualTo(commits + 1));
     }
 
@@ -242,12 +242,12 @@ internal sealed class ContentVersionTests : MountedFixture
         ulong ino = await OpenForOverwritingAsync();
         byte[] claimed = Random(4096, 8);
         await WriteAsync(ino, 0, claimed);
-        var (_, item, claim) = await Fs.ClaimAsync(ino, None);
+        var (_, item, claim) = await Fs.PinVersionAsync(ino, None);
         if (isRelease)
             Assert.That(await Fs.ReleaseAsync(ino, 0, Block, item.DataVersion, None), Is.EqualTo(FsError.None));
         else
             _ = await TruncateAsync(ino, 0);
-        Assert.That(await Fs.SettleAsync(claim, None), Is.EqualTo(FsError.None));
+        Assert.That(await Fs.WaitUntilDurableAsync(claim, None), Is.EqualTo(FsError.None));
         await CrashAndMountAsync(NoTimer);
 
         Assert.That(await VersionAsync(ino), Is.EqualTo(item.DataVersion.Value));
@@ -296,7 +296,7 @@ internal sealed class ContentVersionTests : MountedFixture
             while (!stop.IsCancellationRequested)
             {
                 _ = await Fs.GetCommittedSeqAsync(None);
-                _ = await ClaimAsync(ino);
+                _ = await PinVersionAsync(ino);
                 _ = Interlocked.Increment(ref claims);
             }
         });
@@ -317,11 +317,11 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(8192);
         ulong ino = await MakeFileAsync("f", old);
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         await HoldCommitsAsync();
         var writing = Fs.WriteAsync(ino, 0, new byte[10], false, false, None).AsTask();
         ulong version = await OpeningAsync(ino);
-        var claiming = ClaimAsync(ino);
+        var claiming = PinVersionAsync(ino);
         var releasing = Fs.ReleaseAsync(ino, 0, 2 * Block, version, None).AsTask();
         Assert.That(claiming.IsCompleted, Is.False);
         Device.Release();
@@ -339,12 +339,12 @@ internal sealed class ContentVersionTests : MountedFixture
     {
         byte[] old = Random(8192);
         ulong ino = await MakeFileAsync("f", old);
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         using var cancel = new CancellationTokenSource();
         await HoldCommitsAsync();
         var writing = Fs.WriteAsync(ino, 0, new byte[10], false, false, cancel.Token).AsTask();
         _ = await OpeningAsync(ino);
-        var claiming = ClaimAsync(ino);
+        var claiming = PinVersionAsync(ino);
         await cancel.CancelAsync();
         Assert.That((await writing).Error, Is.EqualTo(FsError.Cancelled));
         Device.Release();
@@ -357,11 +357,11 @@ internal sealed class ContentVersionTests : MountedFixture
     public async Task Isolation_WhileAWriteAndAClaimWait_EndsBoth()
     {
         ulong ino = await MakeFileAsync("f", Random(8192));
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         await HoldCommitsAsync();
         var writing = Fs.WriteAsync(ino, 0, new byte[10], false, false, None).AsTask();
         _ = await OpeningAsync(ino);
-        var claiming = Fs.ClaimAsync(ino, None).AsTask();
+        var claiming = Fs.PinVersionAsync(ino, None).AsTask();
         Node.Mount.Isolate("test");
         Device.Release();
         Assert.That((await writing).Error, Is.EqualTo(FsError.Isolated));
@@ -464,11 +464,11 @@ internal sealed class ContentVersionTests : MountedFixture
     }
 
     /// <summary>A version that an agent has learnt.</summary>
-    private async Task<ulong> ClaimAsync(ulong ino)
+    private async Task<ulong> PinVersionAsync(ulong ino)
     {
-        var (error, item, claim) = await Fs.ClaimAsync(ino, None);
+        var (error, item, claim) = await Fs.PinVersionAsync(ino, None);
         Assert.That(error, Is.EqualTo(FsError.None));
-        Assert.That(await Fs.SettleAsync(claim, None), Is.EqualTo(FsError.None));
+        Assert.That(await Fs.WaitUntilDurableAsync(claim, None), Is.EqualTo(FsError.None));
         return item.DataVersion;
     }
 
@@ -486,7 +486,7 @@ internal sealed class ContentVersionTests : MountedFixture
     private async Task<ulong> OpenForOverwritingAsync()
     {
         ulong ino = await MakeFileAsync("open", Random(4096));
-        _ = await ClaimAsync(ino);
+        _ = await PinVersionAsync(ino);
         await WriteAsync(ino, 0, Random(4096, 6));
         await WriteAsync(ino, 0, Random(4096, 7));
         await Node.Mount.Transaction.CommitAsync(None);

@@ -64,10 +64,10 @@ internal sealed class ExchangeTests : MountedFixture
                 Thread.SpinWait(i % 97 * 10);
             }
         });
-        var patience = Stopwatch.StartNew();
+        var timeout = Stopwatch.StartNew();
         for (int moves = 0; moves < 100;)
         {
-            Assert.That(patience.Elapsed.TotalSeconds, Is.LessThan(60));
+            Assert.That(timeout.Elapsed.TotalSeconds, Is.LessThan(60));
             if (await RenameAsync(home, "file", below, "file") != FsError.None)
                 continue;
             moves++;

@@ -207,7 +207,7 @@ internal sealed class OfflinePastEndTests : MountedFixture
         inode.Size = Block;
         inode.Flags = inode.Flags | InodeItem.FlagTruncate;
         await PutInodeAsync(ino, inode);
-        var (error, claimed, _) = await Fs.ClaimAsync(ino, None);
+        var (error, claimed, _) = await Fs.PinVersionAsync(ino, None);
         Assert.That(error, Is.EqualTo(FsError.None));
         Assert.That((claimed.OnlineBlocks.Value, claimed.OfflineBlocks.Value), Is.EqualTo((1UL, 0UL)));
     }

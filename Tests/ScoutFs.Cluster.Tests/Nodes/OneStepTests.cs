@@ -57,7 +57,7 @@ internal sealed class OneStepTests : MountedFixture
     {
         ulong ino = await CreateAsync("f");
         ulong replaced = await CreateAsync("name");
-        var terms = new RenameTerms(ino, Replaced: Name("name"));
+        var terms = new RenamePreconditions(ino, Replaced: Name("name"));
         _ = await CreateAsync("NAME");
         Assert.That(await TryRenameAsync(terms), Is.EqualTo(FsError.Exists), "both are there");
         await UnlinkAsync("NAME");
@@ -68,7 +68,7 @@ internal sealed class OneStepTests : MountedFixture
         Assert.That((await InodeAsync(Root)).Size.Value, Is.EqualTo(4UL), "bytes of names");
     }
 
-    private ValueTask<FsError> TryRenameAsync(RenameTerms terms) =>
+    private ValueTask<FsError> TryRenameAsync(RenamePreconditions terms) =>
         Fs.RenameAsync(Root, Name("f"), Root, Name("NAME"), false, None, terms);
 
     private async Task CheckXattrsAsync(ulong ino)

@@ -13,7 +13,7 @@ namespace ScoutFs.Cluster.Tests.Nodes;
 /// <summary>More callers at once than the cache of metadata blocks has places.</summary>
 internal sealed class SmallCacheTests
 {
-    private const int CountFiles = 300;
+    private const int FileCount = 300;
     private const int CountCallers = 200;
     private const uint RegularMode = FileMode.Regular | 0x1a4;
 
@@ -30,7 +30,7 @@ internal sealed class SmallCacheTests
             await world.FormatAsync();
             await world.MountAsync();
             var inos = new List<ulong>();
-            for (int i = 0; i < CountFiles; i++)
+            for (int i = 0; i < FileCount; i++)
             {
                 inos.Add(await world.CreateAsync($"f{i}", RegularMode));
                 await SetAsync(world, inos[i], i);

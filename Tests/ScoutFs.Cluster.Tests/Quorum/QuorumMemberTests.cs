@@ -49,7 +49,7 @@ internal sealed class QuorumMemberTests
         {
             "persist Term 5", "send RequestVote 5 to 1", "send RequestVote 5 to 2",
         }));
-        Assert.That(Hear(QuorumMessageKind.Vote, 2, 5), Is.EqualTo(new[]
+        Assert.That(Receive(QuorumMessageKind.Vote, 2, 5), Is.EqualTo(new[]
         {
             "send Heartbeat 5 to 1", "send Heartbeat 5 to 2", "persist Elect 5", "start server 5",
         }));
@@ -71,7 +71,7 @@ internal sealed class QuorumMemberTests
     {
         Start();
         Timeout();
-        Hear(QuorumMessageKind.Vote, 2, 1);
+        Receive(QuorumMessageKind.Vote, 2, 1);
         _server = LeaderServerStatus.Up;
         Poll();
         Assert.That(Do(() => _member.HandOver(1, _server, _effects)), Is.EqualTo(new[] { "stop server 1" }));
@@ -91,10 +91,10 @@ internal sealed class QuorumMemberTests
         Create(slots: 0b11111);
         Start();
         Timeout();
-        Assert.That(Hear(QuorumMessageKind.Vote, 1, 1), Is.Empty);
-        Assert.That(Hear(QuorumMessageKind.Vote, 1, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Vote, 1, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Vote, 1, 1), Is.Empty);
         Assert.That(_member.CountDuplicateVotes, Is.EqualTo(1));
-        Assert.That(Hear(QuorumMessageKind.Vote, 4, 1), Does.Contain("start server 1"));
+        Assert.That(Receive(QuorumMessageKind.Vote, 4, 1), Does.Contain("start server 1"));
     }
 
     [TestCase(0b001, 0)]
@@ -110,7 +110,7 @@ internal sealed class QuorumMemberTests
         for (int from = 1; from <= others; from++)
         {
             Assert.That(effects, Does.Not.Contain("start server 1"));
-            effects = Hear(QuorumMessageKind.Vote, from, 1);
+            effects = Receive(QuorumMessageKind.Vote, from, 1);
         }
 
         Assert.That(effects, Does.Contain("start server 1"));
@@ -120,9 +120,9 @@ internal sealed class QuorumMemberTests
     public void Candidate_ThatIsUnwanted_LeavesTheVoteToAnother()
     {
         Start();
-        _member.Unwanted = 0b010;
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 3), Is.EqualTo(new[] { "persist Term 3" }));
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 2, 3), Is.EqualTo(new[] { "send Vote 3 to 2" }));
+        _member.IneligibleSlots = 0b010;
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 3), Is.EqualTo(new[] { "persist Term 3" }));
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 2, 3), Is.EqualTo(new[] { "send Vote 3 to 2" }));
     }
 
     [Test]
@@ -133,7 +133,7 @@ internal sealed class QuorumMemberTests
         Assert.That(Timeout(), Does.Contain("persist Term 2").And.Contain("send RequestVote 2 to 1"));
 
         // A vote of the last round is too late.
-        Assert.That(Hear(QuorumMessageKind.Vote, 1, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Vote, 1, 1), Is.Empty);
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Candidate));
     }
 
@@ -152,12 +152,12 @@ internal sealed class QuorumMemberTests
         // H-1, H-2.
         Start();
         _now = _member.Deadline + TimeSpan.FromSeconds(5);
-        Assert.That(Hear(QuorumMessageKind.Heartbeat, 1, 0), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 0), Is.Empty);
         Assert.That(_member.Deadline, Is.EqualTo(_now + TimeSpan.FromSeconds(10)));
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Follower));
         Start();
         _now = _member.Deadline + TimeSpan.FromSeconds(5);
-        Assert.That(Hear(QuorumMessageKind.Vote, 1, 0), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Vote, 1, 0), Is.Empty);
     }
 
     [Test]
@@ -165,7 +165,7 @@ internal sealed class QuorumMemberTests
     {
         Start(elect: 3, stop: 3);
         _now = _member.Deadline + TimeSpan.FromSeconds(5);
-        Assert.That(Hear(QuorumMessageKind.Heartbeat, 1, 2), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 2), Is.Empty);
         Assert.That(Timeout(), Does.Contain("persist Term 4"));
     }
 
@@ -173,13 +173,13 @@ internal sealed class QuorumMemberTests
     public void Vote_HigherTerm_IsGivenOnceAfterTheTermIsDurable()
     {
         Start();
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 3), Is.EqualTo(new[]
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 3), Is.EqualTo(new[]
         {
             "persist Term 3", "send Vote 3 to 1",
         }));
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 2, 3), Is.Empty);
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 3), Is.Empty);
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 2, 2), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 2, 3), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 3), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 2, 2), Is.Empty);
     }
 
     [Test]
@@ -187,8 +187,8 @@ internal sealed class QuorumMemberTests
     {
         // DEV-4: an earlier life may have voted.
         Start(elect: 3, stop: 3);
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 3), Is.Empty);
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 4), Does.Contain("send Vote 4 to 1"));
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 3), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 4), Does.Contain("send Vote 4 to 1"));
     }
 
     [Test]
@@ -197,23 +197,23 @@ internal sealed class QuorumMemberTests
         // DEV-19.
         Start();
         Timeout();
-        Assert.That(Hear(QuorumMessageKind.Heartbeat, 1, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 1), Is.Empty);
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Follower));
-        Assert.That(Hear(QuorumMessageKind.Vote, 2, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.Vote, 2, 1), Is.Empty);
         Assert.That(_member.Deadline, Is.EqualTo(_now + TimeSpan.FromSeconds(10)));
 
         // It has voted for itself in this term.
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 2, 1), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 2, 1), Is.Empty);
     }
 
     [Test]
     public void Resignation_OfTheTerm_ShortensTheWait()
     {
         Start();
-        Hear(QuorumMessageKind.Heartbeat, 1, 4);
-        Hear(QuorumMessageKind.Resignation, 1, 3);
+        Receive(QuorumMessageKind.Heartbeat, 1, 4);
+        Receive(QuorumMessageKind.Resignation, 1, 3);
         Assert.That(_member.Deadline, Is.EqualTo(_now + TimeSpan.FromSeconds(10)));
-        Hear(QuorumMessageKind.Resignation, 1, 4);
+        Receive(QuorumMessageKind.Resignation, 1, 4);
         Assert.That(_member.Deadline - _now, Is.LessThan(TimeSpan.FromMilliseconds(350)));
     }
 
@@ -221,7 +221,7 @@ internal sealed class QuorumMemberTests
     public void Leader_HearsAHigherTerm_StopsItsServerAndRecordsIt()
     {
         BecomeLeader();
-        Assert.That(Hear(QuorumMessageKind.Heartbeat, 1, 9), Is.EqualTo(new[] { "persist Term 9", "stop server 1" }));
+        Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 9), Is.EqualTo(new[] { "persist Term 9", "stop server 1" }));
         _server = LeaderServerStatus.Stopping;
         Assert.That(Poll(), Is.Empty);
 
@@ -243,7 +243,7 @@ internal sealed class QuorumMemberTests
             "persist Stop 1", "send Resignation 1 to 1", "send Resignation 1 to 2",
         }));
         Assert.That(_member.Role, Is.EqualTo(QuorumRole.Follower));
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 2, 2), Does.Contain("send Vote 2 to 2"));
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 2, 2), Does.Contain("send Vote 2 to 2"));
         Assert.That(Timeout(), Does.Not.Contain("send Heartbeat 2 to 1"));
     }
 
@@ -253,7 +253,7 @@ internal sealed class QuorumMemberTests
         // DEV-3.
         Start();
         Timeout();
-        Hear(QuorumMessageKind.Vote, 1, 1);
+        Receive(QuorumMessageKind.Vote, 1, 1);
         _server = LeaderServerStatus.Starting;
         Assert.That(Poll(), Is.Empty);
         _server = LeaderServerStatus.Stopping;
@@ -296,7 +296,7 @@ internal sealed class QuorumMemberTests
         BecomeLeader();
         Assert.That(Do(() => _member.Fail(_server, _effects)), Is.EqualTo(new[] { "stop server 1", "end" }));
         Assert.That(Timeout(), Is.Empty);
-        Assert.That(Hear(QuorumMessageKind.RequestVote, 1, 9), Is.Empty);
+        Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 9), Is.Empty);
     }
 
     [Test]
@@ -316,7 +316,7 @@ internal sealed class QuorumMemberTests
     {
         Start();
         Timeout();
-        Hear(QuorumMessageKind.Vote, 1, 1);
+        Receive(QuorumMessageKind.Vote, 1, 1);
         _server = LeaderServerStatus.Up;
         Poll();
     }
@@ -330,7 +330,7 @@ internal sealed class QuorumMemberTests
         return Do(() => _member.Start(snapshot, _now, _effects));
     }
 
-    private string[] Hear(QuorumMessageKind kind, int from, ulong term) =>
+    private string[] Receive(QuorumMessageKind kind, int from, ulong term) =>
         Do(() => _member.Step(new QuorumMessage(kind, from, term), _server, _now, _effects));
 
     private string[] Timeout()

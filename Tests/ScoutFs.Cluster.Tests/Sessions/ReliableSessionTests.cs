@@ -50,18 +50,18 @@ internal sealed class ReliableSessionTests
         var request = Deliver(_mount, _leader);
         Assert.That(request, Is.EqualTo((WireCommand.GetRoots, false, id)));
         _leader.Respond(3, WireCommand.GetRoots, id, error: 0, new byte[72]);
-        Assert.That(_mount.CountRequests, Is.EqualTo(1));
+        Assert.That(_mount.RequestCount, Is.EqualTo(1));
         byte[] frame = Take(_leader);
         Assert.That(_mount.Receive(frame, out var received), Is.EqualTo(FrameVerdict.Deliver));
         Assert.That(received.State, Is.EqualTo("state"));
         Assert.That(received.Payload.Length, Is.EqualTo(72));
-        Assert.That(_mount.CountQueued, Is.Zero);
+        Assert.That(_mount.QueuedCount, Is.Zero);
 
         // The answer stays at the leader until a later frame acknowledges it.
-        Assert.That(_leader.CountQueued, Is.EqualTo(1));
+        Assert.That(_leader.QueuedCount, Is.EqualTo(1));
         _mount.Request(WireCommand.StatFs, default, state: null);
         Deliver(_mount, _leader);
-        Assert.That(_leader.CountQueued, Is.Zero);
+        Assert.That(_leader.QueuedCount, Is.Zero);
     }
 
     [Test]
@@ -215,7 +215,7 @@ internal sealed class ReliableSessionTests
         var abandoned = new List<object>();
         _mount.Abandon(abandoned);
         Assert.That(abandoned, Is.EqualTo(new object[] { "a", "b" }));
-        Assert.That(_mount.CountQueued, Is.Zero);
+        Assert.That(_mount.QueuedCount, Is.Zero);
     }
 
     [Test]
@@ -356,7 +356,7 @@ internal sealed class ReliableSessionTests
             Step(30 + (i % 4 * 20));
         Assert.That(answered, Has.Count.EqualTo((int)requests));
         Assert.That(mountSeen, Is.EqualTo(leaderSent));
-        Assert.That(_mount.CountRequests, Is.Zero);
+        Assert.That(_mount.RequestCount, Is.Zero);
     }
 
     private static byte[] Bytes(string hex) => Convert.FromHexString(hex.Replace(" ", "", StringComparison.Ordinal));

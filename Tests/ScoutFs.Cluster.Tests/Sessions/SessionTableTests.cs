@@ -14,7 +14,7 @@ namespace ScoutFs.Cluster.Tests.Sessions;
 /// <summary>Mounts and a leader in one process: channel, link, session table, locks and open map together.</summary>
 internal sealed class SessionTableTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private CancellationTokenSource _stopping = null!;
     private FakeLeader _leader = null!;
@@ -81,7 +81,7 @@ internal sealed class SessionTableTests
         using var cancel = new CancellationTokenSource();
         var call = mount.Channel.GetRootsAsync(cancel.Token).AsTask();
         await cancel.CancelAsync();
-        Assert.That((await call.WaitAsync(Patience)).Error, Is.EqualTo(FsError.Cancelled));
+        Assert.That((await call.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.Cancelled));
         gate.SetResult();
         Assert.That((await mount.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.None));
     }
@@ -94,15 +94,15 @@ internal sealed class SessionTableTests
         var call = mount.Channel.GetRootsAsync(default).AsTask();
         var commit = mount.Channel.CommitLogTreesAsync(default, default).AsTask();
         mount.Channel.Isolate();
-        Assert.That((await call.WaitAsync(Patience)).Error, Is.EqualTo(FsError.Isolated));
-        Assert.That(await commit.WaitAsync(Patience), Is.EqualTo(FsError.Isolated));
+        Assert.That((await call.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.Isolated));
+        Assert.That(await commit.WaitAsync(WaitTimeout), Is.EqualTo(FsError.Isolated));
         Assert.That((await mount.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.Isolated));
         Assert.That(await mount.Channel.FarewellAsync(default), Is.EqualTo(FsError.Isolated));
         mount.RequestLock(0, LockMode.Read);
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         Assert.That(_table.IsConnected(1), Is.False);
         var again = InProcessLink.Connect(mount.Channel, _table.Accept(default));
-        await again.Completion.WaitAsync(Patience);
+        await again.Completion.WaitAsync(WaitTimeout);
         Assert.That(_leader.Calls.Count(call => call.StartsWith("greet", StringComparison.Ordinal)), Is.EqualTo(1));
     }
 
@@ -175,7 +175,7 @@ internal sealed class SessionTableTests
         second.RequestLock(0, LockMode.Write);
         await first.NextAsync();
         link.Close();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
 
         // Said while nobody listens, in both directions.
         first.AnswerAll();
@@ -184,13 +184,13 @@ internal sealed class SessionTableTests
         _table.SendSyncLogTrees(1);
         var again = InProcessLink.Connect(first.Channel, _table.Accept(default));
         Assert.That(await second.NextAsync(), Is.EqualTo("grant 0 Null>Write"));
-        Assert.That((await roots.WaitAsync(Patience)).Error, Is.EqualTo(FsError.None));
+        Assert.That((await roots.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.None));
         string[] said = [await first.NextAsync(), await first.NextAsync()];
         Assert.That(said, Is.EquivalentTo(new[] { "grant 1024 Null>Read", "sync" }));
         Assert.That(first.HasMore, Is.False);
         Assert.That(_leader.Calls, Does.Contain("greet 1 term 3 flags 2 port 0"));
         again.Close();
-        await again.Completion.WaitAsync(Patience);
+        await again.Completion.WaitAsync(WaitTimeout);
     }
 
     [Test]
@@ -198,11 +198,11 @@ internal sealed class SessionTableTests
     {
         var (mount, link) = await MountAsync(1);
         link.Close();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         _table.Close(1);
         var call = mount.Channel.GetRootsAsync(default).AsTask();
         InProcessLink.Connect(mount.Channel, _table.Accept(default));
-        Assert.That((await call.WaitAsync(Patience)).Error, Is.EqualTo(FsError.Isolated));
+        Assert.That((await call.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.Isolated));
         Assert.That(mount.Channel.IsIsolated, Is.True);
     }
 
@@ -217,7 +217,7 @@ internal sealed class SessionTableTests
         second.RequestLock(0, LockMode.Write);
         await first.NextAsync();
         _table.Stop();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
 
         // L10: an answer to the old leader must not count for the new one, which asks the mount again.
         StartLeader(term: 4);
@@ -241,7 +241,7 @@ internal sealed class SessionTableTests
         first.AnswerAll();
         InProcessLink.Connect(first.Channel, _table.Accept(default));
         Assert.That(await first.NextAsync(), Is.EqualTo("invalidate 0 Write>Null"));
-        Assert.That((await trees.WaitAsync(Patience)).Error, Is.EqualTo(FsError.None));
+        Assert.That((await trees.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.None));
         Assert.That(second.HasMore, Is.False);
         first.AnswerAll();
         Assert.That(await second.NextAsync(), Is.EqualTo("grant 0 Null>Write"));
@@ -260,7 +260,7 @@ internal sealed class SessionTableTests
         // DEV-10.
         var (mount, link) = await MountAsync(1);
         _table.Stop();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         StartLeader(term: 4);
         _leader.GreetingOutcome = FsError.Isolated;
         InProcessLink.Connect(mount.Channel, _table.Accept(default));
@@ -273,11 +273,11 @@ internal sealed class SessionTableTests
         StartLeader(term: 4);
         var (mount, link) = await MountAsync(1);
         _table.Stop();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         StartLeader(term: 3);
         _leader.GreetingOutcome = FsError.Isolated;
         var past = InProcessLink.Connect(mount.Channel, _table.Accept(default));
-        await past.Completion.WaitAsync(Patience);
+        await past.Completion.WaitAsync(WaitTimeout);
         Assert.That(mount.Channel.IsIsolated, Is.False);
     }
 
@@ -287,10 +287,10 @@ internal sealed class SessionTableTests
         var (mount, link) = await MountAsync(1);
         _leader.Outcome = FsError.Isolated;
         var call = mount.Channel.GetRootsAsync(default).AsTask();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         Assert.That(call.IsCompleted, Is.False);
         InProcessLink.Connect(mount.Channel, _table.Accept(default));
-        Assert.That((await call.WaitAsync(Patience)).Error, Is.EqualTo(FsError.Isolated));
+        Assert.That((await call.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.Isolated));
     }
 
     [Test]
@@ -301,11 +301,11 @@ internal sealed class SessionTableTests
         await _stopping.CancelAsync();
         var call = mount.Channel.GetRootsAsync(default).AsTask();
         _table.Stop();
-        await link.Completion.WaitAsync(Patience);
+        await link.Completion.WaitAsync(WaitTimeout);
         StartLeader(term: 4);
         _table.ExpectMount(1);
         InProcessLink.Connect(mount.Channel, _table.Accept(default));
-        Assert.That((await call.WaitAsync(Patience)).Error, Is.EqualTo(FsError.None));
+        Assert.That((await call.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.None));
     }
 
     [Test]
@@ -318,7 +318,7 @@ internal sealed class SessionTableTests
         Assert.That((await first.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.None));
         Assert.That(map.IsCompleted, Is.False);
         _table.DropOpenMap(2);
-        Assert.That((await map.WaitAsync(Patience)).Error, Is.EqualTo(FsError.None));
+        Assert.That((await map.WaitAsync(WaitTimeout)).Error, Is.EqualTo(FsError.None));
     }
 
     [Test]
@@ -327,8 +327,8 @@ internal sealed class SessionTableTests
         var (mount, link) = await MountAsync(1);
         Assert.That(await mount.Channel.FarewellAsync(default), Is.EqualTo(FsError.None));
         link.Close();
-        await link.Completion.WaitAsync(Patience);
-        Assert.That(_table.CountSessions, Is.Zero);
+        await link.Completion.WaitAsync(WaitTimeout);
+        Assert.That(_table.SessionCount, Is.Zero);
         Assert.That(_table.IsConnected(1), Is.False);
     }
 
@@ -432,7 +432,7 @@ internal sealed class SessionTableTests
     {
         var mount = new FakeMount(rid);
         var link = InProcessLink.Connect(mount.Channel, _table.Accept(new InetAddress { Port = 7 }));
-        Assert.That(await mount.Channel.GreetAsync(default).AsTask().WaitAsync(Patience), Is.EqualTo(FsError.None));
+        Assert.That(await mount.Channel.GreetAsync(default).AsTask().WaitAsync(WaitTimeout), Is.EqualTo(FsError.None));
         return (mount, link);
     }
 

@@ -64,7 +64,7 @@ internal sealed class ClusterShareTests
         var fs = nodes[1].Node.Fs;
         var made = await fs.CreateInUseAsync(
             FormatConstants.RootIno, "f"u8.ToArray(), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), None,
-            new CreationTerms([], 0, Made: ino => fs.Shares!.AcquireNew(Whole(ino))));
+            new CreationOptions([], 0, Made: ino => fs.Shares!.AcquireNew(Whole(ino))));
         Assert.That(await TakeAsync(nodes[2], await nodes[2].LookUpAsync("f")), Is.EqualTo(FsError.WouldBlock));
         fs.Shares!.Release(Whole(made.Ino));
         fs.Close(made.Ino, hasNoLinks: false);

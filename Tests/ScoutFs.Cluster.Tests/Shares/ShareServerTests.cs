@@ -70,7 +70,7 @@ internal sealed class ShareServerTests
         server.OnRecalled(1, Of(None));
         port.Expect("2 gets Reads");
         server.OnReport(2, Of(None));
-        Assert.That(server.CountFiles, Is.Zero);
+        Assert.That(server.FileCount, Is.Zero);
     }
 
     [Test]
@@ -83,7 +83,7 @@ internal sealed class ShareServerTests
         server.Reclaim(1);
         port.Expect("recall 1", "3 gets All");
         server.Reclaim(3);
-        Assert.That(server.CountFiles, Is.Zero);
+        Assert.That(server.FileCount, Is.Zero);
     }
 
     [Test]

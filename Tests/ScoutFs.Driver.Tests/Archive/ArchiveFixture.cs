@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.Tests.Archive;
 
 /// <summary>Tests that call the archive interface of a mounted volume.</summary>
-internal abstract class ArchiveFixture : MountedFixture, IFileCaches
+internal abstract class ArchiveFixture : MountedFixture, IPageCacheControl
 {
     private ArchiveInterface _archive = null!;
 
@@ -45,7 +45,7 @@ internal abstract class ArchiveFixture : MountedFixture, IFileCaches
 
     public void DropAttributes(ulong ino) => Dropped.Add($"{ino}");
 
-    public async ValueTask ForgetAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
+    public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
         await WritesOut(ino);
         if (await step())
@@ -53,7 +53,7 @@ internal abstract class ArchiveFixture : MountedFixture, IFileCaches
     }
 
     public ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step) =>
-        ForgetAsync(ino, offset, length, async () =>
+        InvalidateAsync(ino, offset, length, async () =>
         {
             await step();
             return true;
@@ -68,7 +68,7 @@ internal abstract class ArchiveFixture : MountedFixture, IFileCaches
         return DisturbedHolds-- <= 0;
     }
 
-    public bool TakeRefusal(ulong ino)
+    public bool TakeWriteError(ulong ino)
     {
         bool hasRefused = HasRefused;
         HasRefused = false;

@@ -12,7 +12,7 @@ internal sealed class FuseInterruptionsTests
     private const uint EndedThread = int.MaxValue;
     private const ulong Unique = 8;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private FakeRequest _request = null!;
 
@@ -32,7 +32,7 @@ internal sealed class FuseInterruptionsTests
             return _request;
         });
         interruptions.Add(Unique);
-        await lookedThrice.Task.WaitAsync(Patience);
+        await lookedThrice.Task.WaitAsync(WaitTimeout);
         Assert.That(_request.Interrupted.IsCancellationRequested, Is.False);
         _request.End();
     }
@@ -56,7 +56,7 @@ internal sealed class FuseInterruptionsTests
             return found;
         });
         interruptions.Add(Unique);
-        await looked.Task.WaitAsync(Patience);
+        await looked.Task.WaitAsync(WaitTimeout);
         Begin(EndedThread);
         await WaitForEndAsync();
     }
@@ -76,6 +76,6 @@ internal sealed class FuseInterruptionsTests
     {
         var ended = new TaskCompletionSource();
         await using var registration = _request.Interrupted.Register(ended.SetResult);
-        await ended.Task.WaitAsync(Patience);
+        await ended.Task.WaitAsync(WaitTimeout);
     }
 }

@@ -28,7 +28,7 @@ internal sealed class WinFspAgentTests : WinFspFixture
         var files = new ArchiveFiles(Fs, Windows.Caches);
         var writer = await OpenAsync(@"\f");
         Assert.That(await files.ReleaseAsync(ino, 0, 8192, version, None), Is.EqualTo(FsError.Stale));
-        Assert.That((await files.ClaimAsync(ino, None)).Item.DataVersion.Value, Is.Not.EqualTo(version));
+        Assert.That((await files.PinVersionAsync(ino, None)).Item.DataVersion.Value, Is.Not.EqualTo(version));
         await CloseAsync(writer);
         Assert.That(await files.ReleaseAsync(ino, 0, 8192, version, None), Is.EqualTo(FsError.None));
         Assert.That(await CountsAsync(ino), Is.EqualTo((0UL, 2UL)));

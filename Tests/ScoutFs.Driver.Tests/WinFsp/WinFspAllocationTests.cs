@@ -18,7 +18,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
     {
         var file = await FileAsync();
         long bytes = await MeasureAsync(
-            () => CompletedAnswer.TryTake(Windows.ReadAsync(file, 0, _buffer, None), out _));
+            () => CompletedResult.TryTake(Windows.ReadAsync(file, 0, _buffer, None), out _));
         Assert.That(bytes, Is.Zero);
     }
 
@@ -27,7 +27,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
     {
         var file = await FileAsync();
         long bytes = await MeasureAsync(
-            () => CompletedAnswer.TryTake(Windows.WriteAsync(file, 0, _buffer, WriteForms.None, None), out _));
+            () => CompletedResult.TryTake(Windows.WriteAsync(file, 0, _buffer, WriteMode.None, None), out _));
         Assert.That(bytes, Is.Zero);
     }
 
@@ -38,7 +38,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
         await CloseAsync(await FileAsync());
         long bytes = await MeasureAsync(() =>
         {
-            bool isDone = CompletedAnswer.TryTake(
+            bool isDone = CompletedResult.TryTake(
                 Windows.OpenAsync(@"\a", OpenOptions.None, ReadWrite, ProcessId, None), out var opened);
             Windows.Close(opened.Value.File);
             return isDone;
@@ -50,7 +50,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
     public async Task GetFacts_OpenFile_AllocatesNothing()
     {
         var file = await FileAsync();
-        long bytes = await MeasureAsync(() => CompletedAnswer.TryTake(Windows.GetFactsAsync(file, None), out _));
+        long bytes = await MeasureAsync(() => CompletedResult.TryTake(Windows.GetFactsAsync(file, None), out _));
         Assert.That(bytes, Is.Zero);
     }
 
@@ -59,14 +59,14 @@ internal sealed class WinFspAllocationTests : WinFspFixture
     {
         _ = await FileAsync();
         long bytes = await MeasureAsync(
-            () => CompletedAnswer.TryTake(Windows.GetSecurityByNameAsync(@"\a", true, None), out _));
+            () => CompletedResult.TryTake(Windows.GetSecurityByNameAsync(@"\a", true, None), out _));
         Assert.That(bytes, Is.Zero);
     }
 
     private async Task<OpenFile> FileAsync()
     {
         var file = await MakeAsync(@"\a");
-        _ = await Windows.WriteAsync(file, 0, _buffer, WriteForms.None, None);
+        _ = await Windows.WriteAsync(file, 0, _buffer, WriteMode.None, None);
         return file;
     }
 

@@ -21,10 +21,10 @@ internal sealed class WinFspContentTests : WinFspFixture
         byte[] contents = Random(10_000);
         Assert.That(await WriteAsync(file, 5, contents), Is.EqualTo(contents.Length));
         byte[] read = new byte[20_000];
-        Assert.That(await Windows.ReadAsync(file, 5, read, None), Is.EqualTo((Answer<int>)contents.Length));
+        Assert.That(await Windows.ReadAsync(file, 5, read, None), Is.EqualTo((NtResult<int>)contents.Length));
         Assert.That(read.AsSpan(0, contents.Length).SequenceEqual(contents), Is.True);
         Assert.That((await Windows.ReadAsync(file, 10_005, read, None)).Status, Is.EqualTo(NtStatus.EndOfFile));
-        Assert.That(await WriteAsync(file, ulong.MaxValue, Random(3), WriteForms.Appends), Is.EqualTo(3));
+        Assert.That(await WriteAsync(file, ulong.MaxValue, Random(3), WriteMode.Appends), Is.EqualTo(3));
         Assert.That((await FactsAsync(file)).SizeBytes, Is.EqualTo(10_008));
         await CloseAsync(file);
     }
@@ -34,8 +34,8 @@ internal sealed class WinFspContentTests : WinFspFixture
     {
         var file = await MakeAsync(@"\f");
         _ = await WriteAsync(file, 0, Random(5000));
-        Assert.That(await WriteAsync(file, 4096, Random(4096, 6), WriteForms.KeepsSize), Is.EqualTo(904));
-        Assert.That(await WriteAsync(file, 8192, Random(4096, 6), WriteForms.KeepsSize), Is.Zero);
+        Assert.That(await WriteAsync(file, 4096, Random(4096, 6), WriteMode.KeepsSize), Is.EqualTo(904));
+        Assert.That(await WriteAsync(file, 8192, Random(4096, 6), WriteMode.KeepsSize), Is.Zero);
         Assert.That((await FactsAsync(file)).SizeBytes, Is.EqualTo(5000));
         byte[] expected = [.. Random(5000)[..4096], .. Random(4096, 6)[..904]];
         Assert.That(await ContentsAsync(file.Ino), Is.EqualTo(expected));
@@ -103,7 +103,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         Windows.RecallTimedOut = _ => Interlocked.Increment(ref timedOut);
         var (file, contents, version) = await ReleaseAsync();
         var reading = Windows.ReadAsync(file, 0, new byte[10], None).AsTask();
-        var writing = Windows.WriteAsync(file, 0, new byte[10], WriteForms.None, None).AsTask();
+        var writing = Windows.WriteAsync(file, 0, new byte[10], WriteMode.None, None).AsTask();
         _ = await WaitersAsync(1);
         time.Advance(options.RecallLimit);
         Assert.That((await reading).Status, Is.EqualTo(NtStatus.FileIsOffline));
@@ -222,7 +222,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     {
         const int most = 256;
         var (file, _, _) = await ReleaseAsync();
-        var waiting = new Task<Answer<int>>[most];
+        var waiting = new Task<NtResult<int>>[most];
         for (int i = 0; i < most; i++)
             waiting[i] = Windows.ReadAsync(file, 0, new byte[10], None).AsTask();
         Assert.That((await Windows.ReadAsync(file, 0, new byte[10], None)).Status, Is.EqualTo(NtStatus.FileIsOffline));
@@ -240,7 +240,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         var (file, _, _) = await ReleaseAsync();
         await CloseAsync(file);
         file = await OpenAsync(@"\f", options: OpenOptions.NeverRecalls);
-        var (status, _) = await Windows.WriteAsync(file, 0, new byte[4096], WriteForms.KeepsSize, None);
+        var (status, _) = await Windows.WriteAsync(file, 0, new byte[4096], WriteMode.KeepsSize, None);
         Assert.That((status, lost), Is.EqualTo((NtStatus.FileIsOffline, @"\f FileIsOffline")));
         await CloseAsync(file);
     }
@@ -258,7 +258,7 @@ internal sealed class WinFspContentTests : WinFspFixture
         Windows.ProgramOf = static _ => "notepad";
         file = await OpenAsync(@"\f", options: OpenOptions.NeverRecalls);
         Assert.That(
-            (await Windows.WriteAsync(file, 0, new byte[10], WriteForms.None, None)).Status,
+            (await Windows.WriteAsync(file, 0, new byte[10], WriteMode.None, None)).Status,
             Is.EqualTo(NtStatus.FileIsOffline));
         await CloseAsync(file);
     }
@@ -293,7 +293,7 @@ internal sealed class WinFspContentTests : WinFspFixture
     }
 
     private async Task<int> WriteAsync(
-        OpenFile file, ulong offset, byte[] contents, WriteForms forms = WriteForms.None)
+        OpenFile file, ulong offset, byte[] contents, WriteMode forms = WriteMode.None)
     {
         var (status, written) = await Windows.WriteAsync(file, offset, contents, forms, None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));

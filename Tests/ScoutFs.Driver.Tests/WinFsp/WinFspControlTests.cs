@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.Tests.WinFsp;
 /// <summary>Calls of archive agents, each with its one buffer.</summary>
 internal sealed class WinFspControlTests : WinFspFixture
 {
-    private const int CountBytes = 8;
+    private const int ByteCount = 8;
 
     [Test]
     public async Task Agent_WithAFileOpen_LearnsItsVersionAndReleasesIt()
@@ -27,7 +27,7 @@ internal sealed class WinFspControlTests : WinFspFixture
 
         // Offset, length, and that it is offline.
         answer = await CallAsync(file, ControlFunction.ListRanges, [0, ulong.MaxValue]);
-        Assert.That(ReadAt(answer, -CountBytes), Is.EqualTo(1));
+        Assert.That(ReadAt(answer, -ByteCount), Is.EqualTo(1));
         Assert.That((ReadAt(answer, 0), ReadAt(answer, 8), ReadAt(answer, 16)), Is.EqualTo((0UL, 8192UL, 1UL)));
         await CloseAsync(file);
     }
@@ -45,7 +45,7 @@ internal sealed class WinFspControlTests : WinFspFixture
             await TryCallAsync(agent, ControlFunction.Release, [0, 8192, version]), Is.EqualTo(NtStatus.FileInvalid));
         const ulong staleHandle = 116;
         answer = await CallAsync(agent, ControlFunction.LastError, []);
-        Assert.That(ReadAt(answer, -CountBytes), Is.EqualTo(staleHandle), "as on Linux");
+        Assert.That(ReadAt(answer, -ByteCount), Is.EqualTo(staleHandle), "as on Linux");
         await CloseAsync(writer);
         answer = await CallAsync(agent, ControlFunction.Stat, []);
         Assert.That(ReadAt(answer, 16), Is.EqualTo(version));
@@ -63,7 +63,7 @@ internal sealed class WinFspControlTests : WinFspFixture
 
         // Flags, the place to go on from, where entries go in the buffer, and how many have room.
         byte[] answer = await CallAsync(file, ControlFunction.ListWaiting, [0, 0, 0, 40, 4, 0, 0, 0, 0, 0, 0]);
-        Assert.That(ReadAt(answer, -CountBytes), Is.EqualTo(1));
+        Assert.That(ReadAt(answer, -ByteCount), Is.EqualTo(1));
         Assert.That((ReadAt(answer, 40), ReadAt(answer, 48), ReadAt(answer, 56)), Is.EqualTo((ino, 1UL, 1UL)));
         Windows.EndRecalls();
         Assert.That((await reading).Status, Is.EqualTo(NtStatus.VolumeDismounted));
@@ -81,8 +81,8 @@ internal sealed class WinFspControlTests : WinFspFixture
         // The inode number that the caller gives does not count.
         byte[] answer = await CallAsync(
             file, ControlFunction.ListLinks, [ino + 1, 0, 0, 40, 200, .. new ulong[30]]);
-        Assert.That(ReadAt(answer, -CountBytes), Is.EqualTo(2));
-        Assert.That(answer[CountBytes + 40 + 29], Is.EqualTo((byte)'a'));
+        Assert.That(ReadAt(answer, -ByteCount), Is.EqualTo(2));
+        Assert.That(answer[ByteCount + 40 + 29], Is.EqualTo((byte)'a'));
         await CloseAsync(file);
     }
 
@@ -141,7 +141,7 @@ internal sealed class WinFspControlTests : WinFspFixture
             Assert.That(
                 status, Is.Not.EqualTo(NtStatus.UnexpectedIoError).And.Not.EqualTo(NtStatus.FileCorruptError));
             if (status == NtStatus.Success)
-                Assert.That(answer, Has.Length.InRange(CountBytes, outputBytes), function.ToString());
+                Assert.That(answer, Has.Length.InRange(ByteCount, outputBytes), function.ToString());
         }
 
         Assert.That(
@@ -159,8 +159,8 @@ internal sealed class WinFspControlTests : WinFspFixture
         byte[] version = BitConverter.GetBytes(await VersionAsync(ino));
         byte[] release = [.. new byte[sizeof(ulong)], .. BitConverter.GetBytes(8192UL), .. version];
         var (status, answer) = await Windows.ControlAsync(
-            file, CodeOf(ControlFunction.Release), release, CountBytes, None);
-        Assert.That((status, answer.Length), Is.EqualTo((NtStatus.Success, CountBytes)));
+            file, CodeOf(ControlFunction.Release), release, ByteCount, None);
+        Assert.That((status, answer.Length), Is.EqualTo((NtStatus.Success, ByteCount)));
         Assert.That(await CountsAsync(ino), Is.EqualTo((0UL, 2UL)));
         await CloseAsync(file);
     }
@@ -175,7 +175,7 @@ internal sealed class WinFspControlTests : WinFspFixture
     private async Task<NtStatus> TryCallAsync(OpenFile file, ControlFunction function, ulong[] input) =>
         (await CallWindowsAsync(file, function, input)).Status;
 
-    private ValueTask<Answer<byte[]>> CallWindowsAsync(OpenFile file, ControlFunction function, ulong[] input)
+    private ValueTask<NtResult<byte[]>> CallWindowsAsync(OpenFile file, ControlFunction function, ulong[] input)
     {
         byte[] bytes = new byte[input.Length * sizeof(ulong)];
         Buffer.BlockCopy(input, 0, bytes, 0, bytes.Length);
@@ -186,5 +186,5 @@ internal sealed class WinFspControlTests : WinFspFixture
 
     // At an offset of the buffer; the count lies before it.
     private static ulong ReadAt(byte[] answer, int offset) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(CountBytes + offset));
+        BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount + offset));
 }

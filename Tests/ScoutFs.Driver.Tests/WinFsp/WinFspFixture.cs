@@ -51,7 +51,7 @@ internal abstract class WinFspFixture : MountedFixture
     }
 
     /// <summary>Opens what exists: the question for its security first.</summary>
-    protected async Task<Answer<OpenedFile>> TryOpenAsync(
+    protected async Task<NtResult<OpenedFile>> TryOpenAsync(
         string path, AccessRights granted = ReadWrite, OpenOptions options = OpenOptions.None)
     {
         var (status, _) = await Windows.GetSecurityByNameAsync(path, wantsDescriptor: true, None);
@@ -69,7 +69,7 @@ internal abstract class WinFspFixture : MountedFixture
     }
 
     /// <summary>Creates a file or directory: the question for its parent first.</summary>
-    protected async Task<Answer<OpenedFile>> TryCreateAsync(
+    protected async Task<NtResult<OpenedFile>> TryCreateAsync(
         string path,
         OpenOptions options = OpenOptions.None,
         WindowsAttributes attributes = WindowsAttributes.None,
@@ -130,14 +130,14 @@ internal abstract class WinFspFixture : MountedFixture
         return status;
     }
 
-    protected async Task<FileFacts> FactsAsync(OpenFile file)
+    protected async Task<FileStat> FactsAsync(OpenFile file)
     {
         var (status, facts) = await Windows.GetFactsAsync(file, None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         return facts;
     }
 
-    protected async Task<FileFacts> FactsAsync(string path)
+    protected async Task<FileStat> FactsAsync(string path)
     {
         var file = await OpenAsync(path);
         var facts = await FactsAsync(file);

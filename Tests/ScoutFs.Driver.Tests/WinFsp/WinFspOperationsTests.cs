@@ -88,7 +88,7 @@ internal sealed class WinFspOperationsTests : WinFspFixture
     public async Task Overwriting_AFile_LeavesItsNumberAndNothingElse()
     {
         var file = await MakeAsync(@"\f", attributes: WindowsAttributes.System);
-        _ = await Windows.WriteAsync(file, 0, Random(9000), WriteForms.None, None);
+        _ = await Windows.WriteAsync(file, 0, Random(9000), WriteMode.None, None);
         await SetXattrAsync(file.Ino, "user.NOTE", "x");
         await SetXattrAsync(file.Ino, "user.DosStream.s:$DATA", "y\0");
         var (status, facts) = await Windows.OverwriteAsync(file, WindowsAttributes.Hidden, false, default, None);
@@ -136,7 +136,7 @@ internal sealed class WinFspOperationsTests : WinFspFixture
         Assert.That((await InodeAsync(file.Ino)).Mtime.Sec.Value, Is.EqualTo(1_577_836_800));
 
         // Also when the program writes afterwards, as copies do that set times early.
-        _ = await Windows.WriteAsync(file, 0, Random(10), WriteForms.None, None);
+        _ = await Windows.WriteAsync(file, 0, Random(10), WriteMode.None, None);
         await CloseAsync(file);
         Assert.That((await FactsAsync(@"\f")).WriteTime, Is.EqualTo(Time + 2));
     }

@@ -55,7 +55,7 @@ internal sealed class WinFspRemovingTests : WinFspFixture
     {
         // As with POSIX semantics: the handle that asked is closed, others go on.
         var reader = await MakeAsync(@"\f");
-        _ = await Windows.WriteAsync(reader, 0, Random(100), WriteForms.None, None);
+        _ = await Windows.WriteAsync(reader, 0, Random(100), WriteMode.None, None);
         await CloseAsync(await OpenAsync(@"\f"), CleanupTasks.Delete);
         var next = await MakeAsync(@"\f");
         Assert.That(next.Ino, Is.Not.EqualTo(reader.Ino));
@@ -75,7 +75,7 @@ internal sealed class WinFspRemovingTests : WinFspFixture
         Assert.That(
             await Windows.RenameAsync(file, @"\g", false, None), Is.EqualTo(NtStatus.CannotDelete));
         Assert.That(
-            (await Windows.WriteAsync(file, 0, new byte[1], WriteForms.None, None)).Status,
+            (await Windows.WriteAsync(file, 0, new byte[1], WriteMode.None, None)).Status,
             Is.EqualTo(NtStatus.AccessDenied));
         _ = await Fs.RestoreAsync(file.Ino, new ArchiveAttributes { IsRetained = false }, None);
         await CloseAsync(file);
@@ -180,7 +180,7 @@ internal sealed class WinFspRemovingTests : WinFspFixture
         await CloseAsync(await OpenAsync(@"\f"));
     }
 
-    private async Task<Driver.WinFsp.Attributes.FileFacts> FactsOfNewAsync(string path)
+    private async Task<Driver.WinFsp.Attributes.FileStat> FactsOfNewAsync(string path)
     {
         await MakeClosedAsync(path);
         return await FactsAsync(path);

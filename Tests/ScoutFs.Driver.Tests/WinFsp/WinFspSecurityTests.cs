@@ -44,7 +44,7 @@ internal sealed class WinFspSecurityTests : WinFspFixture
         Assert.That(
             await Windows.SetSecurityAsync(file, SecuritySections.Dacl, wanted, None), Is.EqualTo(NtStatus.Success));
         byte[] before = (await Windows.GetSecurityAsync(file, None)).Value;
-        _ = await Windows.WriteAsync(file, 0, new byte[1], WriteForms.None, None);
+        _ = await Windows.WriteAsync(file, 0, new byte[1], WriteMode.None, None);
         byte[] after = (await Windows.GetSecurityAsync(file, None)).Value;
         Initialize(new WinFspOptions { MountPoint = "X:" });
         file = await OpenAsync(@"\f");

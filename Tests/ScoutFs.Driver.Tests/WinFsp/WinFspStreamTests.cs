@@ -18,7 +18,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
         var main = await MakeAsync(@"\f");
         var stream = await MakeStreamAsync(@"\f:Zone.Identifier");
         var (status, written) = await Windows.WriteAsync(
-            stream, 0, Encoding.ASCII.GetBytes("ZoneId=3"), WriteForms.None, None);
+            stream, 0, Encoding.ASCII.GetBytes("ZoneId=3"), WriteMode.None, None);
         Assert.That((status, written.Facts.SizeBytes), Is.EqualTo((NtStatus.Success, 8UL)));
         Assert.That(
             (await Fs.GetXattrAsync(main.Ino, Name("user.DosStream.Zone.Identifier:$DATA"), None)).Value,
@@ -33,7 +33,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
         Assert.That(
             (await Windows.ReadAsync(opened.Value.File, 8, read, None)).Status, Is.EqualTo(NtStatus.EndOfFile));
         Assert.That((await Windows.SetSizeAsync(opened.Value.File, 2, None)).Value.SizeBytes, Is.EqualTo(2));
-        (_, written) = await Windows.WriteAsync(opened.Value.File, 4, Name("x"), WriteForms.None, None);
+        (_, written) = await Windows.WriteAsync(opened.Value.File, 4, Name("x"), WriteMode.None, None);
         Assert.That(written.Facts.SizeBytes, Is.EqualTo(5));
         _ = await Windows.ReadAsync(opened.Value.File, 0, read, None);
         Assert.That(read[..5], Is.EqualTo(Name("Zo\0\0x")));
@@ -46,7 +46,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
     {
         var main = await MakeAsync(@"\f");
         var stream = await MakeStreamAsync(@"\f:one");
-        _ = await Windows.WriteAsync(stream, 0, Name("12345678"), WriteForms.None, None);
+        _ = await Windows.WriteAsync(stream, 0, Name("12345678"), WriteMode.None, None);
         Assert.That((await Windows.SetAllocationAsync(stream, 4096, None)).Value.SizeBytes, Is.EqualTo(8));
         Assert.That((await Windows.SetAllocationAsync(stream, 1 << 20, None)).Value.SizeBytes, Is.EqualTo(8));
         Assert.That((await Windows.SetAllocationAsync(stream, 0, None)).Value.SizeBytes, Is.Zero);
@@ -58,16 +58,16 @@ internal sealed class WinFspStreamTests : WinFspFixture
     public async Task Streams_OfAFile_AreListedBehindItsContents()
     {
         var file = await MakeAsync(@"\f");
-        _ = await Windows.WriteAsync(file, 0, Random(10), WriteForms.None, None);
+        _ = await Windows.WriteAsync(file, 0, Random(10), WriteMode.None, None);
         foreach (string name in new[] { "one", "two" })
         {
             var stream = await MakeStreamAsync($@"\f:{name}");
-            _ = await Windows.WriteAsync(stream, 0, Name(name + "!"), WriteForms.None, None);
+            _ = await Windows.WriteAsync(stream, 0, Name(name + "!"), WriteMode.None, None);
             await CloseAsync(stream);
         }
 
         var (_, streams) = await Windows.ListStreamsAsync(file, None);
-        Assert.That(streams[0], Is.EqualTo(new StreamFacts("", 10, 4096)));
+        Assert.That(streams[0], Is.EqualTo(new StreamStat("", 10, 4096)));
         Assert.That(
             Sorted(streams[1..].Select(static stream => $"{stream.Name} {stream.SizeBytes}")),
             Is.EqualTo(new[] { "one 4", "two 4" }));
@@ -86,10 +86,10 @@ internal sealed class WinFspStreamTests : WinFspFixture
         await MakeClosedAsync(@"\f");
         var stream = await MakeStreamAsync(@"\f:s");
         byte[] contents = Random(StreamNames.MaxBytes);
-        var (status, written) = await Windows.WriteAsync(stream, 0, contents, WriteForms.None, None);
+        var (status, written) = await Windows.WriteAsync(stream, 0, contents, WriteMode.None, None);
         Assert.That((status, written.Bytes), Is.EqualTo((NtStatus.Success, contents.Length)));
         Assert.That(
-            (await Windows.WriteAsync(stream, 0, new byte[1], WriteForms.Appends, None)).Status,
+            (await Windows.WriteAsync(stream, 0, new byte[1], WriteMode.Appends, None)).Status,
             Is.EqualTo(NtStatus.FileTooLarge));
         Assert.That(
             (await Windows.SetSizeAsync(stream, (ulong)contents.Length + 1, None)).Status,

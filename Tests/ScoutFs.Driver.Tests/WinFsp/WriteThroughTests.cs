@@ -25,7 +25,7 @@ internal sealed class WriteThroughTests : WinFspFixture
         await MakeClosedAsync(@"\f");
         await MakeClosedAsync(@"\f:s");
         var stream = await OpenAsync(@"\f:s", options: OpenOptions.IsWriteThrough);
-        var (status, _) = await Windows.WriteAsync(stream, 0, Utf16("kept"), WriteForms.None, None);
+        var (status, _) = await Windows.WriteAsync(stream, 0, Utf16("kept"), WriteMode.None, None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         await CrashAsync(stream);
         Assert.That((await FactsAsync(@"\f:s")).SizeBytes, Is.EqualTo(8));

@@ -8,7 +8,7 @@ using ScoutFs.Devices;
 namespace ScoutFs.Integration.Tests.Devices;
 
 /// <summary>Answers that a disk of Windows would give, byte for byte. It does not know any other question.</summary>
-internal sealed class TestDiskAnswers : IDiskAnswers
+internal sealed class TestDiskAnswers : IDiskIoctls
 {
     private const int InvalidFunction = 1;
 
@@ -21,7 +21,7 @@ internal sealed class TestDiskAnswers : IDiskAnswers
     public byte[] LastQuestion { get; private set; } = [];
 
     public TestDiskAnswers Online(bool isReadOnly = false) =>
-        With(DiskFacts.GetAttributes, TestWindowsDisks.Attributes(isOffline: false, isReadOnly));
+        With(DiskProperties.GetAttributes, TestWindowsDisks.Attributes(isOffline: false, isReadOnly));
 
     public TestDiskAnswers With(uint code, byte[] answer, byte property = 0)
     {
@@ -70,16 +70,16 @@ internal sealed class TestWindowsDisks : IWindowsDisks
     public TestDiskAnswers AddDisk(int number, params byte[][] ids)
     {
         var disk = new TestDiskAnswers()
-            .With(DiskFacts.GetNumber, Words(7, number, 0))
-            .With(DiskFacts.QueryProperty, IdPage(ids), DiskFacts.IdPage)
-            .With(DiskFacts.QueryProperty, Description("MSFT    ", "Virtual HD      ", " 0042 "), DiskFacts.Description)
-            .With(DiskFacts.GetGeometry, [.. Words(1000, 0, 12, 255, 63, 512), .. Long(1L << 40)])
-            .With(DiskFacts.GetAttributes, Attributes(isOffline: true, isReadOnly: false))
-            .With(DiskFacts.GetLayout, Layout(kind: 2));
+            .With(DiskProperties.GetNumber, Words(7, number, 0))
+            .With(DiskProperties.QueryProperty, IdPage(ids), DiskProperties.IdPage)
+            .With(DiskProperties.QueryProperty, Description("MSFT    ", "Virtual HD      ", " 0042 "), DiskProperties.Description)
+            .With(DiskProperties.GetGeometry, [.. Words(1000, 0, 12, 255, 63, 512), .. Long(1L << 40)])
+            .With(DiskProperties.GetAttributes, Attributes(isOffline: true, isReadOnly: false))
+            .With(DiskProperties.GetLayout, Layout(kind: 2));
         string path = $@"\\?\scsi#disk&ven_msft#{number}#{{53f56307-b6bf-11d0-94f2-00a0c91efb8b}}";
         _disks.Add(path);
         _things[path] = disk;
-        _things[DiskGate.PathOf(number)] = disk;
+        _things[WindowsDiskGuard.PathOf(number)] = disk;
         return disk;
     }
 
@@ -99,7 +99,7 @@ internal sealed class TestWindowsDisks : IWindowsDisks
 
     public IReadOnlyList<string> FindMountPoints(string volume) => _mountPoints[volume];
 
-    public IDiskAnswers? TryOpen(string path)
+    public IDiskIoctls? TryOpen(string path)
     {
         if (!_things.TryGetValue(path, out var thing))
             return null;

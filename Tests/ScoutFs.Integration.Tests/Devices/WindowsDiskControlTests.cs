@@ -32,7 +32,7 @@ public sealed class WindowsDiskControlTests
     {
         byte[] cache = new byte[28];
         (cache[24], cache[25], cache[26]) = (1, isSet ? (byte)1 : (byte)0, 1);
-        var disk = new TestDiskAnswers().With(DiskFacts.QueryProperty, cache, property: 4);
+        var disk = new TestDiskAnswers().With(DiskProperties.QueryProperty, cache, property: 4);
         Assert.That(WindowsDiskControl.FindDroppedFlushes("disk", disk), isSet ? Does.Contain("flush") : Is.Null);
     }
 

@@ -21,7 +21,7 @@ internal sealed class CrossDriveTests
     private const uint FileNotFound = 2, AccessDenied = 5, SharingViolation = 32;
     private const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     [Test]
     public async Task Drives_OfThreeNodes_ShowOneVolume()
@@ -232,7 +232,7 @@ internal sealed class CrossDriveTests
         long before = FreeBytes();
         Expect(holder.Calls.CloseHandle(file));
         for (long start = Environment.TickCount64; FreeBytes() < before + (sizeBytes / 2); await Task.Delay(20))
-            Assert.That(Environment.TickCount64 - start, Is.LessThan(Patience.TotalMilliseconds));
+            Assert.That(Environment.TickCount64 - start, Is.LessThan(WaitTimeout.TotalMilliseconds));
 
         long FreeBytes()
         {
@@ -288,7 +288,7 @@ internal sealed class CrossDriveTests
         while (!heard.Contains((action, name)))
         {
             Assert.That(
-                Environment.TickCount64 - start, Is.LessThan(Patience.TotalMilliseconds),
+                Environment.TickCount64 - start, Is.LessThan(WaitTimeout.TotalMilliseconds),
                 $"{action} {name} is not told, but: {string.Join(", ", heard)}");
             await Task.Delay(20);
             heard.AddRange(watch.Take());

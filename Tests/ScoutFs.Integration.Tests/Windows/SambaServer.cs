@@ -15,7 +15,7 @@ internal sealed class SambaServer : IAsyncDisposable
     private const string Share = "//127.0.0.1/volume";
     private const string Ready = "waiting for connections";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(1);
 
     private readonly string _folder;
     private readonly Process _server;
@@ -59,7 +59,7 @@ internal sealed class SambaServer : IAsyncDisposable
         var samba = new SambaServer(folder, server);
         try
         {
-            await samba.WaitUntilReadyAsync().WaitAsync(Patience);
+            await samba.WaitUntilReadyAsync().WaitAsync(WaitTimeout);
             return samba;
         }
         catch

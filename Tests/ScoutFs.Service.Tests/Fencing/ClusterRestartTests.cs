@@ -124,7 +124,7 @@ internal sealed class ClusterRestartTests
         var refusal = await Assert.ThrowsAsync<NodeException>(() => MountAsync(1));
         Assert.That(refusal!.Message, Does.Contain("uses fence=confirm, but this node uses fence=program"));
         Assert.That(_log.Lines, Has.Some.Contains("uses fence=program, but this node uses fence=confirm"));
-        Assert.That((await VolumeClaim.InspectAsync(_meta, None)).Use!.Holders, Has.Count.EqualTo(1));
+        Assert.That((await StandaloneOwnership.InspectAsync(_meta, None)).Use!.Holders, Has.Count.EqualTo(1));
     }
 
     [Test]
@@ -162,7 +162,7 @@ internal sealed class ClusterRestartTests
         await network.ListenAsync(None);
         if (isAlive)
         {
-            using var datagrams = new VoterDatagrams(_log);
+            using var datagrams = new QuorumUdpTransport(_log);
             datagrams.Send(_slots[0], new QuorumMessage(QuorumMessageKind.RequestVote, 1, 1), _fsid);
             await UntilAsync(() => network.HasOverheard(_slots[1]));
         }
@@ -176,12 +176,12 @@ internal sealed class ClusterRestartTests
     public async Task TakeOver_StandaloneNodeSendsHeartbeats_IsRefused()
     {
         await FormatAsync(2);
-        var options = new LocalNodeOptions { Slot = 1 };
+        var options = new StandaloneNodeOptions { Slot = 1 };
         await using var standalone =
-            (await LocalNode.StartAsync(_meta, _data, options, TimeProvider.System, new Prng(3), None)).Node!;
+            (await StandaloneNode.StartAsync(_meta, _data, options, TimeProvider.System, new Prng(3), None)).Node!;
         await using var network = new GrpcNodeNetwork(_slots[0], _fsid, null, _log);
         await network.ListenAsync(None);
-        using var datagrams = new VoterDatagrams(_log);
+        using var datagrams = new QuorumUdpTransport(_log);
         datagrams.Send(_slots[0], new QuorumMessage(QuorumMessageKind.Heartbeat, 1, standalone.Term), _fsid);
         await UntilAsync(() => network.HasOverheard(_slots[1]));
         await using var fences = CreateFences();
@@ -197,7 +197,7 @@ internal sealed class ClusterRestartTests
         _ = await MountAsync(0);
         var refusal = await Assert.ThrowsAsync<NodeException>(() => MountAsync(1, takesOverAlone: true));
         Assert.That(refusal!.Message, Does.Contain("the cluster node in slot 0 is running").And.Contain("-o cluster"));
-        Assert.That((await VolumeClaim.InspectAsync(_meta, None)).Use!.Holders, Has.Count.EqualTo(1));
+        Assert.That((await StandaloneOwnership.InspectAsync(_meta, None)).Use!.Holders, Has.Count.EqualTo(1));
         await CrashAllAsync();
         Assert.That((await MountAsync(1, takesOverAlone: true)).Mount, Is.Not.Null);
     }
@@ -212,8 +212,8 @@ internal sealed class ClusterRestartTests
     private static Task UntilReclaimedAsync(params VolumeNode[] nodes) =>
         UntilAsync(() => nodes.Any(node => node.ClusterStatus!.Sessions.Count == nodes.Length));
 
-    private NodeFences CreateFences() =>
-        new(new MountRecords(_folder.FullName, "boot"), false, new ConfirmedFence(), TimeProvider.System, _log);
+    private FenceCoordinator CreateFences() =>
+        new(new LocalMountRegistry(_folder.FullName, "boot"), false, new ManualFence(), TimeProvider.System, _log);
 
     private async Task FormatAsync(int countSlots)
     {
@@ -246,7 +246,7 @@ internal sealed class ClusterRestartTests
     {
         string slot = host < _slots.Count ? $",quorum_slot_nr={host}" : "";
         string cluster = $"cluster,quorum_heartbeat_timeout_ms=2000,{_options}{slot}";
-        var plan = new NodePlan
+        var plan = new MountConfiguration
         {
             Name = "test",
             Meta = "meta",
@@ -256,7 +256,7 @@ internal sealed class ClusterRestartTests
             IsTakeOver = takesOverAlone,
             SocketPath = "unused",
         };
-        var records = new MountRecords(
+        var records = new LocalMountRegistry(
             Path.Combine(_folder.FullName, $"host {host}"),
             $"boot {_boot}",
             new HostIdentity(identity ?? $"host {host}", "there is no UUID"));

@@ -15,7 +15,7 @@ namespace ScoutFs.Service.Tests.Fencing;
 /// <remarks>One command at a time, since libiscsi knows no threads.</remarks>
 internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 {
-    private const int MostBytes = 256 << 10;
+    private const int MaxBytes = 256 << 10;
 
     private readonly Lock _latch = new();
     private readonly int _lun;
@@ -88,9 +88,9 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
             var error = FsError.None;
             foreach (var buffer in buffers)
             {
-                for (int at = 0; at < buffer.Length && error == FsError.None; at += MostBytes)
+                for (int at = 0; at < buffer.Length && error == FsError.None; at += MaxBytes)
                 {
-                    var part = buffer.Span[at..Math.Min(buffer.Length, at + MostBytes)];
+                    var part = buffer.Span[at..Math.Min(buffer.Length, at + MaxBytes)];
                     error = Transfer(0x88, offsetBytes + at, [], part);
                 }
 
@@ -111,9 +111,9 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
             var error = FsError.None;
             foreach (var buffer in buffers)
             {
-                for (int at = 0; at < buffer.Length && error == FsError.None; at += MostBytes)
+                for (int at = 0; at < buffer.Length && error == FsError.None; at += MaxBytes)
                 {
-                    var part = buffer.Span[at..Math.Min(buffer.Length, at + MostBytes)];
+                    var part = buffer.Span[at..Math.Min(buffer.Length, at + MaxBytes)];
                     error = Transfer(0x8a, offsetBytes + at, part, []);
                 }
 

@@ -20,10 +20,10 @@ namespace ScoutFs.Service.Tests.Fencing;
 /// <summary>A node with disks, network and fences of its own, as on a machine of its own.</summary>
 internal sealed class IscsiNode : IAsyncDisposable
 {
-    private readonly NodeFences _fences;
+    private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
 
-    private IscsiNode(IscsiDisk meta, IscsiDisk data, NodeFences fences, GrpcNodeNetwork network, ClusterNode node)
+    private IscsiNode(IscsiDisk meta, IscsiDisk data, FenceCoordinator fences, GrpcNodeNetwork network, ClusterNode node)
     {
         Meta = meta;
         Data = data;
@@ -56,8 +56,8 @@ internal sealed class IscsiNode : IAsyncDisposable
             new DiskReservation(meta.Name, [meta], rid), new DiskReservation(data.Name, [data], rid),
             TimeProvider.System, log);
         await agent.JoinAsync([], CancellationToken.None);
-        var records = new MountRecords(folder.CreateSubdirectory(machine).FullName, "boot");
-        var fences = new NodeFences(records, areLocalImages: false, agent, TimeProvider.System, log);
+        var records = new LocalMountRegistry(folder.CreateSubdirectory(machine).FullName, "boot");
+        var fences = new FenceCoordinator(records, areLocalImages: false, agent, TimeProvider.System, log);
         var network = new GrpcNodeNetwork(slots.All[slot], fsid, credentials: null, log);
         await network.ListenAsync(GrpcCluster.Token);
         var options = new ClusterNodeOptions

@@ -51,10 +51,10 @@ internal sealed class IscsiTarget : IAsyncDisposable
         var target = new IscsiTarget();
         try
         {
-            var patience = Stopwatch.StartNew();
+            var timeout = Stopwatch.StartNew();
             while (await target.TryControlAsync("target", "show") is { Length: > 0 } fault)
             {
-                Assert.That(patience.Elapsed, Is.LessThan(TimeSpan.FromSeconds(20)), fault);
+                Assert.That(timeout.Elapsed, Is.LessThan(TimeSpan.FromSeconds(20)), fault);
                 await Task.Delay(50);
             }
 

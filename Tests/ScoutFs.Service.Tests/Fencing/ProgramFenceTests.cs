@@ -58,9 +58,9 @@ internal sealed class ProgramFenceTests
     public async Task Try_ProgramHangs_IsEndedWithAllThatItStarted(CancellationToken cancellationToken)
     {
         string mark = Path.Combine(_folder.FullName, "mark");
-        var answer = await Create($"(sleep 3; touch {mark}) & sleep 100", patienceMs: 500)
+        var answer = await Create($"(sleep 3; touch {mark}) & sleep 100", timeoutMs: 500)
             .TryAsync(Request, cancellationToken);
-        Assert.That(answer, Is.EqualTo(new FenceAnswer(
+        Assert.That(answer, Is.EqualTo(new FenceResult(
             false, $"{_folder.FullName}/fence did not end within 0.5 s.")));
         Assert.That(File.Exists(mark), Is.False);
     }
@@ -108,11 +108,11 @@ internal sealed class ProgramFenceTests
         Assert.That(_log.Lines, Is.Empty);
     }
 
-    private ProgramFence Create(string script, int patienceMs = 20_000)
+    private ProgramFence Create(string script, int timeoutMs = 20_000)
     {
         string path = Path.Combine(_folder.FullName, "fence");
         File.WriteAllText(path, "#!/bin/sh\n" + script + "\n");
         File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-        return new ProgramFence(path, TimeSpan.FromMilliseconds(patienceMs), TimeProvider.System, _log);
+        return new ProgramFence(path, TimeSpan.FromMilliseconds(timeoutMs), TimeProvider.System, _log);
     }
 }

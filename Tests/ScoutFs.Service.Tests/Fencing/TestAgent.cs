@@ -14,14 +14,14 @@ internal sealed class TestAgent : IFenceAgent
 
     public string Remedy => "See to the test";
 
-    public bool IsHarmless { get; init; }
+    public bool IsSafeForDeadMounts { get; init; }
 
-    public int CountTries => _countTries;
+    public int TryCount => _countTries;
 
     /// <summary>What the tries wait for.</summary>
-    public TaskCompletionSource<FenceAnswer> Answer { get; set; } = new();
+    public TaskCompletionSource<FenceResult> Answer { get; set; } = new();
 
-    public Task<FenceAnswer> TryAsync(FenceRequest request, CancellationToken cancellationToken)
+    public Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken)
     {
         _ = Interlocked.Increment(ref _countTries);
         return Answer.Task.WaitAsync(cancellationToken);

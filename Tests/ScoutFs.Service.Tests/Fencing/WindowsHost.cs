@@ -10,7 +10,7 @@ namespace ScoutFs.Service.Tests.Fencing;
 /// </summary>
 /// <param name="path">The path below the class driver.</param>
 /// <param name="enumerator">First part of the disk's interface path.</param>
-internal sealed class WindowsHost(IScsiPath path, string enumerator) : IWindowsDisks, IDiskAnswers
+internal sealed class WindowsHost(IScsiPath path, string enumerator) : IWindowsDisks, IDiskIoctls
 {
     public string Enumerator { get; set; } = enumerator;
 
@@ -32,7 +32,7 @@ internal sealed class WindowsHost(IScsiPath path, string enumerator) : IWindowsD
 
     public IReadOnlyList<string> FindMountPoints(string volume) => [];
 
-    public IDiskAnswers? TryOpen(string name) => name == Interface ? this : null;
+    public IDiskIoctls? TryOpen(string name) => name == Interface ? this : null;
 
     public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes)
     {

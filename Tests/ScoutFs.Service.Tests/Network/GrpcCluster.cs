@@ -25,7 +25,7 @@ namespace ScoutFs.Service.Tests.Network;
 internal sealed class GrpcCluster : IFencing, IAsyncDisposable
 {
     // Longer than nodes wait for one that is gone.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(50);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(50);
 
     private readonly MemoryBlockDevice _meta = new("meta", 400_000L * FormatConstants.LargeBlockBytes);
     private readonly MemoryBlockDevice _data = new("data", 3_000_000L * FormatConstants.SmallBlockBytes);
@@ -122,7 +122,7 @@ internal sealed class GrpcCluster : IFencing, IAsyncDisposable
         var living = _members.Where(member => member.Node.IsolationReason.Length == 0).ToArray();
         var unmounts = Array.ConvertAll(living, static member => member.Node.UnmountAsync().AsTask());
         var all = Task.WhenAll(unmounts);
-        if (await Task.WhenAny(all, Task.Delay(Patience, Token)) != all)
+        if (await Task.WhenAny(all, Task.Delay(WaitTimeout, Token)) != all)
             Assert.Fail("Some node does not leave.\n" + Describe(living));
         Assert.That(await all, Is.All.EqualTo(FsError.None), () => Describe(living));
         await DisposeAsync();
@@ -175,7 +175,7 @@ internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node)
     }
 
     /// <summary>Uses a file without sharing it, for good.</summary>
-    public ValueTask<FsError> ClaimAsync(ulong ino) =>
+    public ValueTask<FsError> PinVersionAsync(ulong ino) =>
         Node.Fs.Shares!.AcquireAsync(new ShareClaim(new ShareKey(ino), ShareBits.All), GrpcCluster.Token);
 
     /// <summary>Lets nodes with the Linux module in, from addresses of this machine.</summary>

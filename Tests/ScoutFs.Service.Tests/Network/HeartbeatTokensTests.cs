@@ -21,7 +21,7 @@ internal sealed class HeartbeatTokensTests
     {
         (_heard, _clock) = ([], new Clock());
         _tokens = new HeartbeatTokens(_clock, _heard.Add);
-        _tokens.Hear(Beat, Token);
+        _tokens.Receive(Beat, Token);
         _heard.Clear();
     }
 
@@ -58,7 +58,7 @@ internal sealed class HeartbeatTokensTests
         _ = _tokens.TryHearDatagram(resignation, Token);
         Assert.That(_heard, Is.Empty);
 
-        _tokens.Hear(resignation, Token);
+        _tokens.Receive(resignation, Token);
         _clock.Now = TimeSpan.FromSeconds(2);
         _ = _tokens.TryHearDatagram(Beat, Token);
         _ = _tokens.TryHearDatagram(resignation, Token);

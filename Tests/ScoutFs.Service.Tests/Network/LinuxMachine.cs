@@ -93,10 +93,10 @@ internal sealed class LinuxMachine : IFrameLink, IAsyncDisposable
     private async Task CarryAsync(IPEndPoint leader)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-        using (var patience = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
+        using (var timeout = CancellationTokenSource.CreateLinkedTokenSource(_end.Token))
         {
-            patience.CancelAfter(TimeSpan.FromSeconds(1));
-            await socket.ConnectAsync(leader, patience.Token);
+            timeout.CancelAfter(TimeSpan.FromSeconds(1));
+            await socket.ConnectAsync(leader, timeout.Token);
         }
 
         socket.NoDelay = true;

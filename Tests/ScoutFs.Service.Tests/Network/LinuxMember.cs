@@ -27,7 +27,7 @@ internal sealed class LinuxMember : IAsyncDisposable
     private readonly LoopbackSlots _slots;
     private readonly int _nr;
     private readonly ulong _fsid;
-    private readonly TimeSpan _patience;
+    private readonly TimeSpan _timeout;
     private readonly CancellationTokenSource _end = new();
     private readonly Task _life;
     private int _countElections;
@@ -40,10 +40,10 @@ internal sealed class LinuxMember : IAsyncDisposable
     /// <param name="nr">Its slot.</param>
     /// <param name="fsid">Volume.</param>
     /// <param name="term">Greatest term of the volume's quorum blocks.</param>
-    /// <param name="patience">How long it trusts a silent leader.</param>
-    public LinuxMember(IBlockDevice meta, LoopbackSlots slots, int nr, ulong fsid, ulong term, TimeSpan patience)
+    /// <param name="timeout">How long it trusts a silent leader.</param>
+    public LinuxMember(IBlockDevice meta, LoopbackSlots slots, int nr, ulong fsid, ulong term, TimeSpan timeout)
     {
-        (_meta, _slots, _nr, _fsid, _term, _patience) = (meta, slots, nr, fsid, term, patience);
+        (_meta, _slots, _nr, _fsid, _term, _timeout) = (meta, slots, nr, fsid, term, timeout);
         _life = Task.Run(LiveAsync);
     }
 
@@ -65,7 +65,7 @@ internal sealed class LinuxMember : IAsyncDisposable
     private async Task LiveAsync()
     {
         await LinuxRecords.WriteAsync(_meta, _nr, Rid, QuorumEventKind.Begin, _term);
-        long deadline = Environment.TickCount64 + (long)_patience.TotalMilliseconds;
+        long deadline = Environment.TickCount64 + (long)_timeout.TotalMilliseconds;
         var socket = _slots.SocketOf(_nr);
         while (!_end.IsCancellationRequested)
         {
@@ -86,7 +86,7 @@ internal sealed class LinuxMember : IAsyncDisposable
                 }
 
                 if (datagram[KindAt] == Heartbeat)
-                    deadline = Environment.TickCount64 + (long)_patience.TotalMilliseconds;
+                    deadline = Environment.TickCount64 + (long)_timeout.TotalMilliseconds;
                 continue;
             }
 

@@ -14,15 +14,15 @@ namespace ScoutFs.Service.Tests.Network;
 [CancelAfter(60_000)]
 internal sealed class LinuxMemberTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
 
     [Test]
     public async Task LinuxMember_BesideOurLeaders_FollowsThem()
     {
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
-        var linux = new LinuxMember(cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, Patience);
-        await Task.Delay(Patience * 2, GrpcCluster.Token);
+        var linux = new LinuxMember(cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, WaitTimeout);
+        await Task.Delay(WaitTimeout * 2, GrpcCluster.Token);
         Assert.That(linux.CountElections, Is.Zero);
 
         // Until somebody leads again it stands, and its term runs away from the others'.
@@ -37,7 +37,7 @@ internal sealed class LinuxMemberTests
         _ = await other.CreateAsync("after");
         Assert.That(linux.Term, Is.EqualTo(other.Node.Term));
         int before = linux.CountElections;
-        await Task.Delay(Patience * 2, GrpcCluster.Token);
+        await Task.Delay(WaitTimeout * 2, GrpcCluster.Token);
         await linux.DisposeAsync();
         Assert.That(linux.CountElections, Is.EqualTo(before));
         await cluster.UnmountAsync();
@@ -52,8 +52,8 @@ internal sealed class LinuxMemberTests
         cluster.Slots.Free(1);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
         await using var linux = new LinuxMember(
-            cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, Patience);
-        await Task.Delay(Patience, GrpcCluster.Token);
+            cluster.Meta, cluster.Slots, 2, cluster.Fsid, nodes[0].Node.Term, WaitTimeout);
+        await Task.Delay(WaitTimeout, GrpcCluster.Token);
         var leader = nodes.Single(static node => node.Node.IsLeading);
         leader.Node.Isolate("The test wants it so.");
         await leader.Network.DisposeAsync();

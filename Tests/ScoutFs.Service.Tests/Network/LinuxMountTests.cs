@@ -50,7 +50,7 @@ internal sealed class LinuxMountTests
             _ = await nodes[i % 3].CreateAsync($"file {i}");
         }
 
-        Assert.That(mount.CountInvalidations, Is.GreaterThan(5));
+        Assert.That(mount.InvalidationCount, Is.GreaterThan(5));
         opened = await mount.CommitAsync(opened);
 
         // The same leader knows it again.

@@ -20,12 +20,12 @@ namespace ScoutFs.Service.Tests.Network;
 /// <see cref="Fault"/>.</remarks>
 internal sealed class LinuxNetwork : INodeNetwork
 {
-    private static readonly TimeSpan GreetingPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(3);
 
     private readonly QuorumSlot _own;
     private readonly ulong _fsid;
-    private readonly NetworkJournal _journal;
-    private readonly VoterDatagrams _datagrams;
+    private readonly NetworkErrorLog _journal;
+    private readonly QuorumUdpTransport _datagrams;
     private readonly CancellationTokenSource _end = new();
     private readonly ConcurrentDictionary<LinuxFrameLink, bool> _links = new();
     private INodeReceiver? _receiver;
@@ -33,8 +33,8 @@ internal sealed class LinuxNetwork : INodeNetwork
 
     public LinuxNetwork(QuorumSlot own, ulong fsid, ListLog log)
     {
-        _datagrams = new VoterDatagrams(log);
-        (_own, _fsid, _journal) = (own, fsid, new NetworkJournal(log));
+        _datagrams = new QuorumUdpTransport(log);
+        (_own, _fsid, _journal) = (own, fsid, new NetworkErrorLog(log));
     }
 
     /// <summary>What a real one would not have forgiven; null: nothing.</summary>
@@ -45,7 +45,7 @@ internal sealed class LinuxNetwork : INodeNetwork
     public void Open(INodeReceiver receiver)
     {
         _receiver = receiver;
-        if (!_datagrams.TryListen(_own, Hear))
+        if (!_datagrams.TryListen(_own, Receive))
             throw new InvalidOperationException("The UDP port of the slot is taken.");
         _listening = Task.Run(ListenAsync);
     }
@@ -105,7 +105,7 @@ internal sealed class LinuxNetwork : INodeNetwork
     }
 
     // It looks at nobody's address, and takes everybody's word.
-    private void Hear(ReadOnlySpan<byte> datagram, IPAddress from)
+    private void Receive(ReadOnlySpan<byte> datagram, IPAddress from)
     {
         if (QuorumMessage.TryRead(datagram, _fsid, _receiver!.Slots, out var message))
             _receiver.OnMessage(message);
@@ -138,7 +138,7 @@ internal sealed class LinuxNetwork : INodeNetwork
         socket.NoDelay = true;
         var end = (IPEndPoint)socket.RemoteEndPoint!;
         var link = LinkOf(socket);
-        byte[]? first = await link.PeekAsync(GreetingPatience);
+        byte[]? first = await link.PeekAsync(GreetingTimeout);
         if (first?[26] != (byte)WireCommand.Greeting && !_end.IsCancellationRequested)
             Fault ??= $"{end} connected and did not greet";
         if (_receiver!.Accept(PeerAddresses.ToVolume(end.Address, end.Port)) is { } endpoint)

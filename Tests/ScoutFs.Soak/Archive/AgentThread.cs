@@ -15,7 +15,7 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
     private const int MaxStages = 3;
 
     // Longer than any way in which contents can be missing for good reason: a copy is complete before its release.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Caller _caller = new(board, isAgent: true);
     private readonly Dictionary<(long Ino, long Version), long> _missing = [];
@@ -105,7 +105,7 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
     /// <summary>Copies a file again that there is a copy of.</summary>
     public void CopyAnyAgain()
     {
-        Copy(InodeOf(board.Files[prng.NextInt32(Board.CountFiles)]), mayRepeat: true);
+        Copy(InodeOf(board.Files[prng.NextInt32(Board.FileCount)]), mayRepeat: true);
     }
 
     /// <summary>Inodes that have the names of the files now.</summary>
@@ -115,7 +115,7 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
     /// <param name="mayGoBehind">The part may go beyond the end of the file, as the calls allow.</param>
     public void ReleaseAny(bool mayGoBehind)
     {
-        var file = board.Files[prng.NextInt32(Board.CountFiles)];
+        var file = board.Files[prng.NextInt32(Board.FileCount)];
         if (file.IsKept)
             return;
         long ino = InodeOf(file);
@@ -199,7 +199,7 @@ internal sealed unsafe class AgentThread(Board board, string directory, CopyStor
             // The version may have changed since the contents were complete again.
             var key = (waiter.Ino, state.Version);
             long now = Environment.TickCount64;
-            if (!_missing.TryAdd(key, now) && now - _missing[key] > Patience.TotalMilliseconds)
+            if (!_missing.TryAdd(key, now) && now - _missing[key] > WaitTimeout.TotalMilliseconds)
                 throw Lost(file, waiter.Ino, state);
             Thread.Sleep(5);
             return;

@@ -20,14 +20,14 @@ namespace ScoutFs.Soak.Archive;
 /// </remarks>
 internal sealed class ArchiveSoak
 {
-    private const int CountWriters = 3;
-    private const int CountReaders = 2;
+    private const int WriterCount = 3;
+    private const int ReaderCount = 2;
     private const int LeastWorkMs = 500;
     private const int MostWorkMs = 5000;
     private const int LeastWrites = 100;
 
     // A process may take some time to start and to end on a busy machine; what hangs in a call is found earlier.
-    private static readonly TimeSpan Patience = HangWatch.Patience + TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WaitTimeout = HangWatch.WaitTimeout + TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(5);
 
@@ -54,7 +54,7 @@ internal sealed class ArchiveSoak
         _options = options;
         string name = $"scoutfs-archive-{Environment.ProcessId}";
         _place = Path.Combine(options.Directory, name);
-        if (options.On is null && options.CountNodes == 2)
+        if (options.On is null && options.NodeCount == 2)
         {
             _volume = new SoakVolume(_place) { Options = "cluster,quorum_slot_nr=0" };
             _other = new SoakVolume(_place, "other") { Options = "cluster,quorum_slot_nr=1" };
@@ -123,7 +123,7 @@ internal sealed class ArchiveSoak
             Report();
             Console.Error.WriteLine($"WRONG, seed {_seed}: {what}");
             string without = _options.Abilities.Without is "-" ? "" : $" --without {_options.Abilities.Without}";
-            string where = _options.On is null ? $" --nodes {_options.CountNodes}" : $" --on {_options.On}";
+            string where = _options.On is null ? $" --nodes {_options.NodeCount}" : $" --on {_options.On}";
             Console.Error.WriteLine($"Again: dotnet run build.cs soak archive --seeds {_seed}{without}{where}");
             KeepLogs();
             Console.Error.WriteLine(
@@ -165,10 +165,10 @@ internal sealed class ArchiveSoak
     private void Round(Prng prng)
     {
         _board.Phase = Phase.Working;
-        for (int i = 0; i < CountWriters + CountReaders; i++)
-            _workers.Add(Start(i < CountWriters ? "writer" : "reader", Ways[i % Ways.Length], prng.NextUInt64() >> 8));
+        for (int i = 0; i < WriterCount + ReaderCount; i++)
+            _workers.Add(Start(i < WriterCount ? "writer" : "reader", Ways[i % Ways.Length], prng.NextUInt64() >> 8));
         var end = _watch.Elapsed + TimeSpan.FromMilliseconds(LeastWorkMs + prng.NextInt32(MostWorkMs - LeastWorkMs));
-        var latest = end + HangWatch.Patience;
+        var latest = end + HangWatch.WaitTimeout;
         long least = _board.Get(Count.Writes) + LeastWrites;
 
         // On a busy machine programs take their time to start.
@@ -254,8 +254,8 @@ internal sealed class ArchiveSoak
             _other?.Unmount();
             volume.Unmount();
         });
-        if (!unmount.HasEnded(HangWatch.Patience))
-            throw new SoakFailure($"Unmounting takes longer than {HangWatch.Patience.TotalSeconds} s.");
+        if (!unmount.HasEnded(HangWatch.WaitTimeout))
+            throw new SoakFailure($"Unmounting takes longer than {HangWatch.WaitTimeout.TotalSeconds} s.");
         if (unmount.Failure is { } failure)
             throw failure;
     }
@@ -297,14 +297,14 @@ internal sealed class ArchiveSoak
 
     private void Await(List<Step> steps, string otherwise)
     {
-        var end = _watch.Elapsed + Patience;
+        var end = _watch.Elapsed + WaitTimeout;
         foreach (var step in steps)
         {
             while (!step.HasEnded(TimeSpan.FromMilliseconds(20)))
             {
                 ThrowIfFailed();
                 if (_watch.Elapsed > end)
-                    throw new SoakFailure($"{otherwise} within {Patience.TotalSeconds} s.");
+                    throw new SoakFailure($"{otherwise} within {WaitTimeout.TotalSeconds} s.");
             }
 
             if (step.Failure is { } failure)

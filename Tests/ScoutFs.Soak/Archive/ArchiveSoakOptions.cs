@@ -24,7 +24,7 @@ internal sealed record ArchiveSoakOptions
     public string? On { get; private init; }
 
     /// <summary>Nodes that have the volume, 1 or 2.</summary>
-    public int CountNodes { get; private init; } = 1;
+    public int NodeCount { get; private init; } = 1;
 
     /// <summary>What programs and agent do.</summary>
     public Abilities Abilities { get; private init; } = Abilities.But("-")!;
@@ -37,7 +37,7 @@ internal sealed record ArchiveSoakOptions
     {
         var parsed = OptionPairs.Parse<ArchiveSoakOptions>(
             arguments, static (parsed, option, value) => parsed.With(option, value));
-        if (parsed is { CountNodes: > 1 })
+        if (parsed is { NodeCount: > 1 })
             parsed = parsed with { Abilities = parsed.Abilities.And("unasked") };
         return parsed?.On is null || new DriveInfo(parsed.On).DriveFormat == "tmpfs"
             ? parsed
@@ -62,7 +62,7 @@ internal sealed record ArchiveSoakOptions
         {
             "--minutes" when number > 0 => this with { Limit = TimeSpan.FromMinutes(number) },
             "--kills" when number > 0 => this with { CountKills = number },
-            "--nodes" when number is 1 or 2 => this with { CountNodes = number },
+            "--nodes" when number is 1 or 2 => this with { NodeCount = number },
             "--seeds" => this with { Seed = (ulong)number },
             _ => null,
         };

@@ -48,7 +48,7 @@ internal enum Count
 internal sealed unsafe class Board : IDisposable
 {
     /// <summary>Files that are written.</summary>
-    public const int CountFiles = 10;
+    public const int FileCount = 10;
 
     /// <summary>Threads that may make calls at a time.</summary>
     public const int CountSlots = 256;
@@ -58,7 +58,7 @@ internal sealed unsafe class Board : IDisposable
 
     private const long SlotsOffset = 1 << 12;
     private const long ModelsOffset = SlotsOffset + (CountSlots * CallSlot.SizeBytes);
-    private const long EndsOffset = ModelsOffset + (CountFiles * FileModel.RoomBytes);
+    private const long EndsOffset = ModelsOffset + (FileCount * FileModel.RoomBytes);
 
     private readonly string _path;
     private readonly MemoryMappedFile _file;
@@ -77,12 +77,12 @@ internal sealed unsafe class Board : IDisposable
         _view.SafeMemoryMappedViewHandle.AcquirePointer(ref _start);
         _head = (Head*)_start;
         _ends = (long*)(_start + EndsOffset);
-        for (int i = 0; i < CountFiles; i++)
+        for (int i = 0; i < FileCount; i++)
             Files[i] = new FileModel(this, i, _start + ModelsOffset + (i * FileModel.RoomBytes));
     }
 
     /// <summary>Models of the files.</summary>
-    public FileModel[] Files { get; } = new FileModel[CountFiles];
+    public FileModel[] Files { get; } = new FileModel[FileCount];
 
     /// <summary>What writers and readers are to do.</summary>
     public Phase Phase

@@ -8,7 +8,7 @@ namespace ScoutFs.Soak.Archive;
 internal sealed class HangWatch : IDisposable
 {
     /// <summary>No call takes longer.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(20);
 
     private readonly Board _board;
     private readonly Timer _timer;
@@ -45,7 +45,7 @@ internal sealed class HangWatch : IDisposable
                 (oldest, waiting) = (i, slot);
         }
 
-        if (oldest >= 0 && Environment.TickCount64 - waiting.Since > Patience.TotalMilliseconds)
+        if (oldest >= 0 && Environment.TickCount64 - waiting.Since > WaitTimeout.TotalMilliseconds)
             Fail(oldest, waiting);
     }
 

@@ -121,12 +121,12 @@ internal sealed class Inspection(Board board, string directory, string? archive)
             Thread.Sleep(5);
             if (board.HasFailed)
                 throw new StoppedException();
-            if (Environment.TickCount64 - start > HangWatch.Patience.TotalMilliseconds)
+            if (Environment.TickCount64 - start > HangWatch.WaitTimeout.TotalMilliseconds)
             {
                 throw Fail(file, string.Create(
                     CultureInfo.InvariantCulture,
                     $"It was changed in transaction {last}, but the agent has heard of none after {board.Position} for "
-                    + $"{HangWatch.Patience.TotalSeconds} s."));
+                    + $"{HangWatch.WaitTimeout.TotalSeconds} s."));
             }
         }
 

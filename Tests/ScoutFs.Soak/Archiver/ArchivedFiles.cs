@@ -21,8 +21,8 @@ internal sealed class ArchivedFiles
     private const int SavedEvery = 20;
 
     // Longer than nodes take to come back.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     private readonly string[] _mounts;
     private readonly int _count;
@@ -72,7 +72,7 @@ internal sealed class ArchivedFiles
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
                 // Its node died just now, and comes back.
-                if (start.Elapsed > Patience)
+                if (start.Elapsed > WaitTimeout)
                     throw new SoakFailure($"{path} cannot be read for long: {exception.Message}");
                 Thread.Sleep(200);
             }
@@ -89,9 +89,9 @@ internal sealed class ArchivedFiles
         ChangeCursor? place = null;
         while (released.Count < _count)
         {
-            if (sinceLast.Elapsed > Patience * 2)
+            if (sinceLast.Elapsed > WaitTimeout * 2)
                 throw new SoakFailure($"{_count - released.Count} files are not released.");
-            await Task.Delay(BetweenLooks);
+            await Task.Delay(PollInterval);
             try
             {
                 await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Anything, place))

@@ -16,7 +16,7 @@ internal sealed class ArchiverSoak
     private const int SigKill = 9;
     private const int SigTerm = 15;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(10);
 
     private readonly ArchiverSoakOptions _options;
@@ -41,7 +41,7 @@ internal sealed class ArchiverSoak
         _options = options;
         _place = Path.Combine(options.Directory, $"scoutfs-archiver-{Environment.ProcessId}");
         _archive = Path.Combine(_place, "archive");
-        _files = new ArchivedFiles(_mounts, options.CountFiles, options.Seed);
+        _files = new ArchivedFiles(_mounts, options.FileCount, options.Seed);
     }
 
     /// <summary>Runs it.</summary>
@@ -71,7 +71,7 @@ internal sealed class ArchiverSoak
     private void Run()
     {
         _ = Directory.CreateDirectory(_archive);
-        Mount("mnt", [.. Enumerable.Range(1, _options.CountNodes).Select(node => $"mnt/{node}")]);
+        Mount("mnt", [.. Enumerable.Range(1, _options.NodeCount).Select(node => $"mnt/{node}")]);
         During("written", _files.Write, isKilling: false);
         _ = _programs.Run("sync", _mounts[0]);
         Configure(startPercent: 0);
@@ -107,7 +107,7 @@ internal sealed class ArchiverSoak
     // A small volume goes back to a snapshot, and gives the same versions and seqs to other contents.
     private void SetBack()
     {
-        const int CountFiles = 100;
+        const int FileCount = 100;
         WriteAndArchive(turn: 1);
         CopyImages("back", "snapshot");
         WriteAndArchive(turn: 2);
@@ -127,7 +127,7 @@ internal sealed class ArchiverSoak
         StopArchivers();
         Unmount("again");
 
-        ArchivedFiles FilesOf(uint turn) => new(_mounts, CountFiles, _options.Seed + turn);
+        ArchivedFiles FilesOf(uint turn) => new(_mounts, FileCount, _options.Seed + turn);
 
         void WriteAndArchive(uint turn)
         {
@@ -163,7 +163,7 @@ internal sealed class ArchiverSoak
     {
         _mounts = Array.ConvertAll(mounts, mount => Path.Combine(_place, mount));
         _archivers = new Process?[mounts.Length];
-        _files = new ArchivedFiles(_mounts, _options.CountFiles, _options.Seed);
+        _files = new ArchivedFiles(_mounts, _options.FileCount, _options.Seed);
         string[] arguments = ["up", Path.Combine(_place, name), "--nodes", $"{mounts.Length}", "--size", "32G"];
         string log = Path.Combine(_place, name + ".log");
         File.Delete(log);
@@ -304,8 +304,8 @@ internal sealed class ArchiverSoak
         var start = Stopwatch.StartNew();
         while (!condition())
         {
-            if (start.Elapsed > Patience)
-                throw new SoakFailure($"{otherwise} within {Patience.TotalMinutes} minutes.");
+            if (start.Elapsed > WaitTimeout)
+                throw new SoakFailure($"{otherwise} within {WaitTimeout.TotalMinutes} minutes.");
             Thread.Sleep(500);
         }
     }
@@ -315,8 +315,8 @@ internal sealed class ArchiverSoak
         if (process is null or { HasExited: true })
             return;
         _ = Programs.Kill(process.Id, SigTerm);
-        if (!process.WaitForExit(Patience))
-            throw new SoakFailure($"Process {process.Id} does not end within {Patience.TotalMinutes} minutes.");
+        if (!process.WaitForExit(WaitTimeout))
+            throw new SoakFailure($"Process {process.Id} does not end within {WaitTimeout.TotalMinutes} minutes.");
     }
 
     private void End()
@@ -330,6 +330,6 @@ internal sealed class ArchiverSoak
         _ = Programs.Kill(nodes.Id, SigTerm);
         Thread.Sleep(1000);
         _ = Programs.Kill(nodes.Id, SigTerm);
-        _ = nodes.WaitForExit(Patience);
+        _ = nodes.WaitForExit(WaitTimeout);
     }
 }

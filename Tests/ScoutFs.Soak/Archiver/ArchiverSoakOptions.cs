@@ -9,10 +9,10 @@ namespace ScoutFs.Soak.Archiver;
 internal sealed record ArchiverSoakOptions
 {
     /// <summary>Files.</summary>
-    public int CountFiles { get; private init; } = 100_000;
+    public int FileCount { get; private init; } = 100_000;
 
     /// <summary>Nodes, each with an archiver.</summary>
-    public int CountNodes { get; private init; } = 3;
+    public int NodeCount { get; private init; } = 3;
 
     /// <summary>Time between two kills.</summary>
     public TimeSpan BetweenKills { get; private init; } = TimeSpan.FromSeconds(20);
@@ -35,8 +35,8 @@ internal sealed record ArchiverSoakOptions
             return null;
         return option switch
         {
-            "--files" when number > 0 => this with { CountFiles = number },
-            "--nodes" when number is > 1 and < 16 => this with { CountNodes = number },
+            "--files" when number > 0 => this with { FileCount = number },
+            "--nodes" when number is > 1 and < 16 => this with { NodeCount = number },
             "--kill-every" when number > 0 => this with { BetweenKills = TimeSpan.FromSeconds(number) },
             "--seeds" => this with { Seed = (ulong)number },
             _ => null,

@@ -32,7 +32,7 @@ internal static class FaultSoak
         """;
 
     // Some faults show as a hang.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>Runs it, in the root of the sources.</summary>
     /// <param name="ids">Numbers of faults, such as H-1; none: all.</param>
@@ -108,7 +108,7 @@ internal static class FaultSoak
     {
         string filter = string.Join('|', classes.Split('|').Select(static name => $"FullyQualifiedName~.{name}."));
         string program = Path.Combine(copy, "artifacts", "bin", Tests, "release", Tests + ".dll");
-        return Execute("dotnet", [program, "--filter", filter], copy, id, id.Length == 0 ? 4 * Patience : Patience);
+        return Execute("dotnet", [program, "--filter", filter], copy, id, id.Length == 0 ? 4 * WaitTimeout : WaitTimeout);
     }
 
     private static bool TryPlant(out Dictionary<string, string> planted)
@@ -138,7 +138,7 @@ internal static class FaultSoak
 
     // Null: it did not end in time.
     private static (int? Code, string Output) Execute(
-        string program, string[] arguments, string folder, string id, TimeSpan patience)
+        string program, string[] arguments, string folder, string id, TimeSpan timeout)
     {
         var start = new ProcessStartInfo(program, arguments)
         {
@@ -154,7 +154,7 @@ internal static class FaultSoak
         process.ErrorDataReceived += Add;
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
-        bool hasEnded = process.WaitForExit(patience);
+        bool hasEnded = process.WaitForExit(timeout);
         if (!hasEnded)
             process.Kill(entireProcessTree: true);
         process.WaitForExit();

@@ -8,7 +8,7 @@ internal static class PlantedFaults
     private const string Voter = "Cluster/ScoutFs.Cluster/Nodes/Voter.cs";
     private const string Member = "Cluster/ScoutFs.Cluster/Quorum/QuorumMember.cs";
     private const string Records = "Cluster/ScoutFs.Cluster/Quorum/QuorumRecords.cs";
-    private const string Claim = "Cluster/ScoutFs.Cluster/Quorum/VolumeClaim.cs";
+    private const string Claim = "Cluster/ScoutFs.Cluster/Quorum/StandaloneOwnership.cs";
     private const string Term = "Cluster/ScoutFs.Cluster/Nodes/LeaderTerm.cs";
     private const string LockServer = "Cluster/ScoutFs.Cluster/Locks/LockServer.cs";
     private const string LockClient = "Volume/ScoutFs.Volume/Locking/LockClient.cs";
@@ -25,7 +25,7 @@ internal static class PlantedFaults
     private const string OpenMap = "Cluster/ScoutFs.Cluster/Leader/OpenMapService.cs";
     private const string Srch = "Cluster/ScoutFs.Cluster/Leader/SrchCoordinator.cs";
     private const string Ledger = "Cluster/ScoutFs.Cluster/Nodes/FenceLedger.cs";
-    private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogFreeing.cs";
+    private const string Freeing = "Cluster/ScoutFs.Cluster/Leader/LogTreeFreer.cs";
 
     /// <summary>All, by their numbers.</summary>
     public static PlantedFault[] All { get; } =

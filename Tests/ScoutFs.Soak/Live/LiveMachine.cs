@@ -25,7 +25,7 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
         done
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
     private readonly string _scoutfs = Programs.Find("ScoutFs.Cli", "scoutfs");
     private readonly Namespaces _inside = new();
@@ -109,7 +109,7 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
         var watch = Stopwatch.StartNew();
         while (!IsMounted)
         {
-            if (_node!.WaitForExit(50) || watch.Elapsed > Patience)
+            if (_node!.WaitForExit(50) || watch.Elapsed > WaitTimeout)
                 throw new SoakFailure($"{Name} does not mount.");
         }
 
@@ -120,7 +120,7 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
     public void Unmount()
     {
         _life = null;
-        if (!Use.TryEnter(Patience))
+        if (!Use.TryEnter(WaitTimeout))
             throw new SoakFailure($"A program on {Name} hangs.");
         Use.Exit();
         _ = Command("umount");
@@ -151,7 +151,7 @@ internal sealed class LiveMachine : ILiveHost, IDisposable
     {
         _life = null;
         _node?.Kill();
-        if (_node?.WaitForExit(Patience) == false)
+        if (_node?.WaitForExit(WaitTimeout) == false)
             throw new SoakFailure($"{Name} cannot be killed.");
         _node?.Dispose();
         _node = null;

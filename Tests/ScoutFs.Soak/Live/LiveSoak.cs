@@ -18,7 +18,7 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
     private const int SigCont = 18;
     private const int SigStop = 19;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
 
     private readonly string _program = Programs.Find("ScoutFs.Service", "scoutfsd");
@@ -56,8 +56,8 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
     {
         foreach (var step in steps)
         {
-            if (!step.HasEnded(Patience))
-                throw new SoakFailure($"{what} did not end within {Patience.TotalMinutes} minutes.");
+            if (!step.HasEnded(WaitTimeout))
+                throw new SoakFailure($"{what} did not end within {WaitTimeout.TotalMinutes} minutes.");
             if (step.Failure is { } failure)
                 throw failure;
         }

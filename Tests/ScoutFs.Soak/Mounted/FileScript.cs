@@ -12,7 +12,7 @@ namespace ScoutFs.Soak.Mounted;
 /// file beside the old one, a rename over it, and an fsync before, after, both or neither.</remarks>
 internal sealed class FileScript(ulong seed)
 {
-    private const int CountNames = 40;
+    private const int NameCount = 40;
     private const int MaxWriteBytes = 1 << 17;
 
     private readonly Prng _prng = new(seed);
@@ -77,7 +77,7 @@ internal sealed class FileScript(ulong seed)
 
     private void Draw()
     {
-        string name = string.Create(CultureInfo.InvariantCulture, $"file{_prng.NextInt32(CountNames)}");
+        string name = string.Create(CultureInfo.InvariantCulture, $"file{_prng.NextInt32(NameCount)}");
         bool isThere = _files.ContainsKey(name);
         int choice = _prng.NextInt32(100);
         if (!isThere || choice < 40)
@@ -89,7 +89,7 @@ internal sealed class FileScript(ulong seed)
         else if (choice < 85)
             _next.Enqueue(new FileStep(FileAct.Delete, name));
         else
-            _next.Enqueue(new FileStep(FileAct.Rename, name, $"file{_prng.NextInt32(CountNames)}x"));
+            _next.Enqueue(new FileStep(FileAct.Rename, name, $"file{_prng.NextInt32(NameCount)}x"));
         if (choice is < 75 or >= 85)
             MaySync(_next.Last() is { NewName.Length: > 0 } last ? last.NewName : name);
     }

@@ -10,7 +10,7 @@ namespace ScoutFs.Soak.Mounted;
 /// after one of the steps: the last that was synced, or a later one.</remarks>
 internal sealed class FilesLoad(LoadPlace place) : Load(place)
 {
-    private const int CountWriters = 4;
+    private const int WriterCount = 4;
 
     private ulong _seed;
 
@@ -23,7 +23,7 @@ internal sealed class FilesLoad(LoadPlace place) : Load(place)
     public override void Work()
     {
         _seed = Place.Prng.NextUInt64();
-        for (int i = 0; i < CountWriters; i++)
+        for (int i = 0; i < WriterCount; i++)
             _ = Place.Programs.Run("mkdir", $"{Place.Mounted}/{i}");
         _ = Place.Programs.Run("sync", Place.Mounted);
         _ = Place.Programs.Run(
@@ -33,7 +33,7 @@ internal sealed class FilesLoad(LoadPlace place) : Load(place)
             Place.Mounted,
             LedgerPath,
             _seed.ToString(CultureInfo.InvariantCulture),
-            CountWriters.ToString(CultureInfo.InvariantCulture));
+            WriterCount.ToString(CultureInfo.InvariantCulture));
     }
 
     /// <inheritdoc/>
@@ -41,7 +41,7 @@ internal sealed class FilesLoad(LoadPlace place) : Load(place)
     {
         long steps = 0;
         long later = 0;
-        for (int i = 0; i < CountWriters; i++)
+        for (int i = 0; i < WriterCount; i++)
         {
             string directory = $"{Place.Mounted}/{i}";
             string path = $"{LedgerPath}.{i}";

@@ -7,7 +7,7 @@ namespace ScoutFs.Soak.Mounted;
 /// <summary>Clones a repository and commits to the clone.</summary>
 internal sealed class GitLoad(LoadPlace place) : CopyLoad(place)
 {
-    private const int CountFiles = 1000;
+    private const int FileCount = 1000;
     private const int CountCommits = 4;
     private const string Note = "notes";
 
@@ -24,7 +24,7 @@ internal sealed class GitLoad(LoadPlace place) : CopyLoad(place)
         using (var writer = new StreamWriter(stream, append: false, new UTF8Encoding(false)))
         {
             for (int i = 1; i <= 60; i++)
-                WriteCommit(writer, i, i == 1 ? CountFiles * Place.Scale : 50 * Place.Scale);
+                WriteCommit(writer, i, i == 1 ? FileCount * Place.Scale : 50 * Place.Scale);
         }
 
         _ = Place.Programs.Run("git", "init", "--quiet", "--bare", "--initial-branch=main", Source);
@@ -98,7 +98,7 @@ internal sealed class GitLoad(LoadPlace place) : CopyLoad(place)
         for (int i = 0; i < countFiles; i++)
         {
             string text = SampleTree.Text(Place.Prng.NextInt32(200), Place.Prng);
-            int file = nr == 1 ? i : Place.Prng.NextInt32(CountFiles * Place.Scale);
+            int file = nr == 1 ? i : Place.Prng.NextInt32(FileCount * Place.Scale);
             writer.Write($"M 100644 inline {NameOf(file)}\ndata {text.Length}\n{text}\n");
         }
     }

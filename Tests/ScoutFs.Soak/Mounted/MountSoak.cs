@@ -19,7 +19,7 @@ internal sealed class MountSoak
 {
     private const int LeastWorkMs = 300;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(6);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(6);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
@@ -132,7 +132,7 @@ internal sealed class MountSoak
         var time = TimeSpan.FromMilliseconds(LeastWorkMs + prng.NextInt32((int)_options.MaxWork.TotalMilliseconds));
         var work = new Step(load.Work);
         long begin = Stopwatch.GetTimestamp();
-        while (!load.HasWork && Stopwatch.GetElapsedTime(begin) < Patience && !work.HasEnded(Pause))
+        while (!load.HasWork && Stopwatch.GetElapsedTime(begin) < WaitTimeout && !work.HasEnded(Pause))
         {
         }
 
@@ -141,7 +141,7 @@ internal sealed class MountSoak
         _volume.Crash(kind, _programs);
 
         // Who uses a dead node gets errors, and ends.
-        if (!work.HasEnded(Patience))
+        if (!work.HasEnded(WaitTimeout))
             throw new SoakFailure("The load still waits for a node that is dead.");
         if (work.Failure is not ProgramFailure)
             throw work.Failure ?? new SoakFailure("The load ended without an error although its node died.");
@@ -160,7 +160,7 @@ internal sealed class MountSoak
         var mounted = Stopwatch.GetElapsedTime(start);
         string found = "";
         var verification = new Step(() => found = load.Verify());
-        if (!verification.HasEnded(Patience))
+        if (!verification.HasEnded(WaitTimeout))
             throw new SoakFailure("The recovered volume does not answer.");
         if (verification.Failure is { } failure)
             throw failure;

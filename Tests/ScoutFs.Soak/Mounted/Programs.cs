@@ -15,7 +15,7 @@ internal sealed partial class Programs
     private const int TailLines = 20;
 
     // Nothing here takes a tenth of it; who is still there then hangs.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(5);
 
     private readonly Lock _lock = new();
     private readonly HashSet<int> _groups = [];
@@ -53,7 +53,7 @@ internal sealed partial class Programs
                 _ = Kill(-process.Id, SigKill);
             },
             null,
-            Patience,
+            WaitTimeout,
             Timeout.InfiniteTimeSpan);
         var tail = new Queue<string>();
         while (process.StandardOutput.ReadLine() is { } line)
@@ -69,7 +69,7 @@ internal sealed partial class Programs
             _ = _groups.Remove(process.Id);
         string command = $"{program} {string.Join(' ', arguments)}";
         if (hangs)
-            throw new SoakFailure($"{command} did not end within {Patience.TotalMinutes} minutes.");
+            throw new SoakFailure($"{command} did not end within {WaitTimeout.TotalMinutes} minutes.");
         if (process.ExitCode != 0)
             throw new ProgramFailure($"{command} ended with {process.ExitCode}:\n{string.Join('\n', tail)}");
     }

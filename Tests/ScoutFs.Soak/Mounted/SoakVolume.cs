@@ -25,7 +25,7 @@ internal sealed class SoakVolume
     private const long MetaBytes = 10L << 30;
     private const long DataBytes = 8L << 30;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
     private readonly string _directory;
     private readonly Programs _programs = new();
@@ -173,11 +173,11 @@ internal sealed class SoakVolume
 
     private static void WaitUntil(Func<bool> isSo, string otherwise)
     {
-        long end = Environment.TickCount64 + (long)Patience.TotalMilliseconds;
+        long end = Environment.TickCount64 + (long)WaitTimeout.TotalMilliseconds;
         while (!isSo())
         {
             if (Environment.TickCount64 > end)
-                throw new SoakFailure($"After {Patience.TotalSeconds} s {otherwise}.");
+                throw new SoakFailure($"After {WaitTimeout.TotalSeconds} s {otherwise}.");
             Thread.Sleep(5);
         }
     }

@@ -32,5 +32,5 @@ internal sealed class Step
     /// <summary>What it threw, when it has ended.</summary>
     public Exception? Failure { get; private set; }
 
-    public bool HasEnded(TimeSpan patience) => _thread.Join(patience);
+    public bool HasEnded(TimeSpan timeout) => _thread.Join(timeout);
 }

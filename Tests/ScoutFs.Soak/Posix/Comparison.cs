@@ -23,7 +23,7 @@ internal sealed class Comparison(Side expected, Side actual)
     public Side Expected { get; } = expected;
 
     /// <summary>Calls so far.</summary>
-    public long CountCalls { get; private set; }
+    public long CallCount { get; private set; }
 
     /// <summary>Makes a call on both sides, and returns its result.</summary>
     /// <param name="node">The mount that it is made on.</param>
@@ -35,7 +35,7 @@ internal sealed class Comparison(Side expected, Side actual)
         var wanted = call(Expected);
         if (_history.Count == ShownCalls)
             _ = _history.Dequeue();
-        _history.Enqueue((++CountCalls, node, text, wanted));
+        _history.Enqueue((++CallCount, node, text, wanted));
         var got = call(actual);
         if (wanted with { Ino = 0 } != got with { Ino = 0 })
             throw Fail($"ext4: {wanted}; ScoutFs: {got}");
@@ -59,5 +59,5 @@ internal sealed class Comparison(Side expected, Side actual)
 
     private SoakFailure Fail(string difference) => new(
         string.Concat(_history.Select(static past => $"{past.Number} node {past.Node}: {past.Call} = {past.Reply}\n"))
-        + $"Call {CountCalls} differs: {difference}");
+        + $"Call {CallCount} differs: {difference}");
 }

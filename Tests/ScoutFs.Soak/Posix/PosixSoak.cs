@@ -113,22 +113,22 @@ internal sealed class PosixSoak
         long reported = 0;
         try
         {
-            while (comparison.CountCalls < _options.CountCalls && clock.Elapsed < _options.Limit && !_isStopped)
+            while (comparison.CallCount < _options.CallCount && clock.Elapsed < _options.Limit && !_isStopped)
             {
                 _ = watchdog.Change(HangMs, Timeout.Infinite);
                 calls.MakeNext();
-                if (comparison.CountCalls - reported >= ProgressCalls)
-                    Console.WriteLine($"{reported = comparison.CountCalls} calls in {clock.Elapsed.TotalSeconds:F0} s");
+                if (comparison.CallCount - reported >= ProgressCalls)
+                    Console.WriteLine($"{reported = comparison.CallCount} calls in {clock.Elapsed.TotalSeconds:F0} s");
             }
         }
         catch (SoakFailure difference)
         {
             string program = _options.Program is { } path ? $" --program {path}" : "";
             throw new SoakFailure($"{difference.Message}\nTo reproduce: "
-                + $"soak posix --seed {_options.Seed} --calls {comparison.CountCalls}{program}");
+                + $"soak posix --seed {_options.Seed} --calls {comparison.CallCount}{program}");
         }
 
-        Console.WriteLine($"{comparison.CountCalls} calls in {clock.Elapsed.TotalSeconds:F0} s; succeeded/made:");
+        Console.WriteLine($"{comparison.CallCount} calls in {clock.Elapsed.TotalSeconds:F0} s; succeeded/made:");
         Console.WriteLine(comparison.Summarize());
         if (_isStopped)
             throw new SoakFailure("Stopped by a signal.");

@@ -9,7 +9,7 @@ namespace ScoutFs.Soak.Posix;
 internal sealed record PosixSoakOptions
 {
     /// <summary>Most calls to make.</summary>
-    public long CountCalls { get; private init; } = long.MaxValue;
+    public long CallCount { get; private init; } = long.MaxValue;
 
     /// <summary>No call starts later.</summary>
     public TimeSpan Limit { get; private init; } = TimeSpan.MaxValue;
@@ -35,7 +35,7 @@ internal sealed record PosixSoakOptions
             "--dir" when value.Length > 0 => this with { Directory = Path.GetFullPath(value) },
             "--program" when File.Exists(value) => this with { Program = Path.GetFullPath(value) },
             "--seed" when isNumber => this with { Seed = (ulong)number },
-            "--calls" when number > 0 => this with { CountCalls = number },
+            "--calls" when number > 0 => this with { CallCount = number },
             "--seconds" when number is > 0 and <= int.MaxValue => this with { Limit = TimeSpan.FromSeconds(number) },
             _ => null,
         };

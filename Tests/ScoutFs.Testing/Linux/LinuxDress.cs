@@ -14,13 +14,13 @@ namespace ScoutFs.Testing.Linux;
 /// <param name="meta">Metadata device.</param>
 public sealed class LinuxDress(IBlockDevice meta) : PassingDevice(meta)
 {
-    private const long FirstBytes = (long)FormatConstants.QuorumBlkno * FormatConstants.SmallBlockBytes;
-    private const long EndBytes = FirstBytes + (FormatConstants.QuorumSlots * FormatConstants.SmallBlockBytes);
+    private const long ProtocolSniffer = (long)FormatConstants.QuorumBlkno * FormatConstants.SmallBlockBytes;
+    private const long EndBytes = ProtocolSniffer + (FormatConstants.QuorumSlots * FormatConstants.SmallBlockBytes);
 
     /// <inheritdoc/>
     public override ValueTask<FsError> WriteAsync(
         long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
-        offsetBytes is >= FirstBytes and < EndBytes
+        offsetBytes is >= ProtocolSniffer and < EndBytes
             ? WriteQuorumAsync(offsetBytes, buffer, cancellationToken)
             : base.WriteAsync(offsetBytes, buffer, cancellationToken);
 

@@ -54,7 +54,7 @@ public sealed class LinuxMount : IFrameEndpoint
     public int CountRefusals { get; private set; }
 
     /// <summary>Locks that leaders took back.</summary>
-    public int CountInvalidations { get; private set; }
+    public int InvalidationCount { get; private set; }
 
     /// <summary>Times that a leader asked for its locks.</summary>
     public int CountRecoveries { get; private set; }
@@ -300,7 +300,7 @@ public sealed class LinuxMount : IFrameEndpoint
 
     private void GiveBack(LinuxFrame request)
     {
-        CountInvalidations++;
+        InvalidationCount++;
         LockOf(request.Payload).Mode = request.Payload[NewModeAt];
         Answer(request, request.Payload);
     }

@@ -67,7 +67,7 @@ public sealed class ErrorMachine
     private const long MaxSteps = 20_000_000;
 
     // Longer than anything waits for good devices.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(10);
 
     private readonly ICrashSubject _subject;
     private readonly ErrorOptions _options;
@@ -234,13 +234,13 @@ public sealed class ErrorMachine
         // Waits for long, and longer once devices are good again.
         private async Task<bool> EndsAsync(Task task)
         {
-            var wait = Task.Delay(Patience, _world.Time);
+            var wait = Task.Delay(WaitTimeout, _world.Time);
             if (await Task.WhenAny(task, wait) == task)
                 return true;
             if (_way.Kind != ErrorKind.Outage)
                 return false;
             _world.Faults.Clear();
-            wait = Task.Delay(Patience, _world.Time);
+            wait = Task.Delay(WaitTimeout, _world.Time);
             return await Task.WhenAny(task, wait) == task;
         }
 
@@ -249,7 +249,7 @@ public sealed class ErrorMachine
             if (why is not null && _way.Kind != ErrorKind.ForGood)
                 return $"{why}.\n  {history}";
             var stop = target.DisposeAsync().AsTask();
-            if (await Task.WhenAny(stop, Task.Delay(Patience, _world.Time)) != stop)
+            if (await Task.WhenAny(stop, Task.Delay(WaitTimeout, _world.Time)) != stop)
                 return $"Stopping the mount hangs.\n  {history}";
             await stop;
             return null;

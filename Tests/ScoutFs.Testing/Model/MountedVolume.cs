@@ -17,9 +17,9 @@ public sealed class MountedVolume : IFsUnderTest
     private readonly CrashWorld _world;
     private readonly VolumeSubject _subject;
     private readonly FileSystemDriver _driver;
-    private LocalNode _node;
+    private StandaloneNode _node;
 
-    private MountedVolume(CrashWorld world, VolumeSubject subject, LocalNode node)
+    private MountedVolume(CrashWorld world, VolumeSubject subject, StandaloneNode node)
     {
         _world = world;
         _subject = subject;
@@ -28,7 +28,7 @@ public sealed class MountedVolume : IFsUnderTest
     }
 
     /// <summary>The node.</summary>
-    public LocalNode Node => _node;
+    public StandaloneNode Node => _node;
 
     /// <inheritdoc/>
     public string IsolationReason => _node.IsolationReason;
@@ -64,9 +64,9 @@ public sealed class MountedVolume : IFsUnderTest
         return op is RemountOp ? RemountAsync() : _driver.ApplyAsync(op);
     }
 
-    private static async Task<LocalNode> StartAsync(CrashWorld world, VolumeSubject subject)
+    private static async Task<StandaloneNode> StartAsync(CrashWorld world, VolumeSubject subject)
     {
-        var (error, node, message) = await LocalNode.StartAsync(
+        var (error, node, message) = await StandaloneNode.StartAsync(
             world.Meta.Open("node"),
             world.DataDisk.Open("node"),
             subject.Node,

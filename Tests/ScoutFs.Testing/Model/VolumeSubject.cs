@@ -63,7 +63,7 @@ public sealed class VolumeSubject : ICrashSubject
     public long DataBytes { get; init; } = 4L << 30;
 
     /// <summary>Small caches, so that they overflow; several thousand mounts a minute must be made.</summary>
-    public LocalNodeOptions Node { get; init; } = new()
+    public StandaloneNodeOptions Node { get; init; } = new()
     {
         Mount = new MountOptions
         {

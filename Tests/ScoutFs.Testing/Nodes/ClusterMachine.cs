@@ -95,7 +95,7 @@ public sealed class ClusterMachine(ClusterOptions options)
     private sealed class OneRun
     {
         // Longer than all that nodes wait for each other, one after the other.
-        private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+        private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(10);
 
         private readonly ClusterOptions _options;
         private readonly Prng _prng;
@@ -259,11 +259,11 @@ public sealed class ClusterMachine(ClusterOptions options)
 
         private async Task<string?> EndsAsync(Task work, string doing)
         {
-            using var patience = new CancellationTokenSource();
-            var tooLong = Task.Delay(Patience, World.Time, patience.Token);
+            using var timeout = new CancellationTokenSource();
+            var tooLong = Task.Delay(WaitTimeout, World.Time, timeout.Token);
             if (await Task.WhenAny(work, tooLong) == tooLong)
-                return $"{doing} did not end within {Patience}";
-            Stop(patience);
+                return $"{doing} did not end within {WaitTimeout}";
+            Stop(timeout);
             await work;
             return null;
         }

@@ -21,10 +21,10 @@ namespace ScoutFs.Testing.Nodes;
 public static class DamageMachine
 {
     // Longer than anything in a node waits for good devices.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(10);
 
     // A run takes less than a second, but a minute where others have the processors.
-    private static readonly TimeSpan RealPatience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RealTimeout = TimeSpan.FromMinutes(10);
 
     private static readonly Lazy<Origin[]> Origins = new(
         static () => [.. GoldenVolume.Names.Select(static name => new Origin(name))]);
@@ -63,7 +63,7 @@ public static class DamageMachine
         thread.Start();
 
         // One that comes too late must not end as a failure without a text.
-        var result = thread.Join(RealPatience)
+        var result = thread.Join(RealTimeout)
             ? ended!
             : new CrashResult { Seed = seed, CountCrashes = 1, Failure = "It goes in circles for ever." };
         return result.Failure is null
@@ -90,7 +90,7 @@ public static class DamageMachine
         {
             Seed = seed,
             CountCrashes = 1,
-            CountOperations = run.CountCalls,
+            CountOperations = run.CallCount,
             CountRollbacks = run.IsIsolated ? 1 : 0,
             CountNoSpace = run.IsRefused ? 1 : 0,
             Failure = failure,
@@ -163,7 +163,7 @@ public static class DamageMachine
 
         public bool IsCut => _visitor is { IsCut: true };
 
-        public long CountCalls => _visitor?.CountCalls ?? 0;
+        public long CallCount => _visitor?.CallCount ?? 0;
 
         public bool IsIsolated { get; private set; }
 
@@ -175,7 +175,7 @@ public static class DamageMachine
         {
             var time = new SimTime(_scheduler);
             var options = new VolumeSubject().Node;
-            var starting = LocalNode.StartAsync(
+            var starting = StandaloneNode.StartAsync(
                 volume.Meta, volume.Data, options, time, new Prng(seed), CancellationToken.None).AsTask();
             if (!await EndsAsync(starting, time))
                 return "Mounting hangs.";
@@ -186,7 +186,7 @@ public static class DamageMachine
             _visitor = new VolumeVisitor(node.Fs, time);
             (string Name, Func<Task> Do)[] steps =
             [
-                ("Looking", _visitor.LookAsync), ("Changing", _visitor.ChangeAsync), ("Removing", _visitor.RemoveAsync),
+                ("Looking", _visitor.PollAsync), ("Changing", _visitor.ChangeAsync), ("Removing", _visitor.RemoveAsync),
                 ("Waiting", () => Task.Delay(TimeSpan.FromSeconds(30), time)),
             ];
             foreach (var (name, step) in steps)
@@ -217,7 +217,7 @@ public static class DamageMachine
 
         private static async Task<bool> EndsAsync(Task task, TimeProvider time)
         {
-            if (await Task.WhenAny(task, Task.Delay(Patience, time)) != task)
+            if (await Task.WhenAny(task, Task.Delay(WaitTimeout, time)) != task)
                 return false;
             await task;
             return true;

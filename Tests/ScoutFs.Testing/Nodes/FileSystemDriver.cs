@@ -154,7 +154,7 @@ public sealed class FileSystemDriver
             Seen = [new SeenVersion(sync.Id, InoOf(sync.Id), 0)],
         },
         ClaimOp { Id: 0 } => await ClaimChangedAsync(),
-        ClaimOp claim => await ClaimAsync([InoOf(claim.Id)], 0),
+        ClaimOp claim => await PinVersionAsync([InoOf(claim.Id)], 0),
         _ => new FsAnswer { Error = FsError.Unsupported, IsUnsupported = true },
     };
 
@@ -329,22 +329,22 @@ public sealed class FileSystemDriver
         }
 
         return error == FsError.None
-            ? await ClaimAsync(changed.Select(static place => place.Ino), seq)
+            ? await PinVersionAsync(changed.Select(static place => place.Ino), seq)
             : new FsAnswer { Error = error };
     }
 
-    private async Task<FsAnswer> ClaimAsync(IEnumerable<ulong> inos, ulong seq)
+    private async Task<FsAnswer> PinVersionAsync(IEnumerable<ulong> inos, ulong seq)
     {
         var seen = new List<SeenVersion>();
         foreach (ulong ino in inos)
         {
-            var (error, item, claim) = await Fs.ClaimAsync(ino, None);
+            var (error, item, claim) = await Fs.PinVersionAsync(ino, None);
 
             // Deleted since it was listed.
             if (error == FsError.NotFound && seq > 0)
                 continue;
             if (error == FsError.None)
-                error = await Fs.SettleAsync(claim, None);
+                error = await Fs.WaitUntilDurableAsync(claim, None);
             if (error != FsError.None)
                 return new FsAnswer { Error = error };
             seen.Add(new SeenVersion(_ids.GetValueOrDefault(ino, ino), ino, item.DataVersion));

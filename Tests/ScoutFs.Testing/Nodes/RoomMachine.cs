@@ -58,7 +58,7 @@ public sealed class RoomMachine(RoomOptions options)
     private const int ContentsPerFile = 64 << 20;
     private const int XattrBytes = 60_000;
 
-    private static readonly TimeSpan MergePatience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MergeTimeout = TimeSpan.FromMinutes(5);
     private static readonly CancellationToken None = CancellationToken.None;
 
     private readonly byte[] _bytes = GC.AllocateArray<byte>(4 << 20, pinned: true);
@@ -230,25 +230,25 @@ public sealed class RoomMachine(RoomOptions options)
     private static async Task MergeAsync(TestNode node, ulong free, TimeProvider time)
     {
         var fs = node.Fs;
-        using var patience = new CancellationTokenSource(MergePatience, time);
+        using var timeout = new CancellationTokenSource(MergeTimeout, time);
         while (await CountFreeAsync(fs) + (MostMetaChunksLeft / 2) < free)
         {
             node.Leader.MergeStart.ForceFinalize = true;
             _ = await fs.CreateAsync(
                 FormatConstants.RootIno, NameOf(0), FileMode.Regular, 0, default, new Creator(0, 0, fs.Now), None);
             _ = await fs.UnlinkAsync(FormatConstants.RootIno, NameOf(0), false, None);
-            _ = await fs.SyncAsync(patience.Token);
-            await Task.Delay(TimeSpan.FromMilliseconds(20), time, patience.Token);
+            _ = await fs.SyncAsync(timeout.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), time, timeout.Token);
         }
 
         while (!node.Leader.Super.LogMerge.IsEmpty
             || node.Leader.Commit.Stable.Logs.Values.Any(static log => log.IsFinalized))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), time, patience.Token);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), time, timeout.Token);
         }
 
         // An unmount has little patience.
-        await node.Leader.DiscardAllAsync(MergePatience);
+        await node.Leader.DiscardAllAsync(MergeTimeout);
     }
 
     private static async Task<ulong> CountFreeAsync(FileSystem fs)

@@ -19,9 +19,9 @@ namespace ScoutFs.Testing.Nodes;
 /// <summary>A node that plays all parts, for tests of the engine: whatever fails throws.</summary>
 public sealed class TestNode : IAsyncDisposable
 {
-    private readonly LocalNode _node;
+    private readonly StandaloneNode _node;
 
-    private TestNode(LocalNode node) => _node = node;
+    private TestNode(StandaloneNode node) => _node = node;
 
     /// <summary>The mount.</summary>
     public Mount Mount => _node.Mount;
@@ -30,7 +30,7 @@ public sealed class TestNode : IAsyncDisposable
     public LeaderServer Leader => _node.Leader;
 
     /// <summary>Its data side.</summary>
-    public DataPort Data => _node.Mount.Data;
+    public FileIoContext Data => _node.Mount.Data;
 
     /// <summary>Its operations.</summary>
     public FileSystem Fs => _node.Fs;
@@ -81,14 +81,14 @@ public sealed class TestNode : IAsyncDisposable
         TimeProvider? time = null,
         ulong? reservedMetaBlocks = null)
     {
-        var node = new LocalNodeOptions
+        var node = new StandaloneNodeOptions
         {
             Mount = options ?? new MountOptions(),
             Leader = new LeaderOptions { ReservedMetaBlocks = reservedMetaBlocks },
             Settle = TimeSpan.Zero,
             Fencing = static (_, _) => new ValueTask<bool>(true),
         };
-        var (error, started, message) = await LocalNode.StartAsync(
+        var (error, started, message) = await StandaloneNode.StartAsync(
             meta, data, node, time ?? TimeProvider.System, new Prng(seed), CancellationToken.None);
         return new TestNode(started ?? throw new VolumeException(error, message));
     }

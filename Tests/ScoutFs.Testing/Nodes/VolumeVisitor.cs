@@ -21,7 +21,7 @@ internal sealed class VolumeVisitor(FileSystem fs, TimeProvider time)
     private const int MaxEntries = 150;
     private const int MaxListings = 20;
 
-    private static readonly TimeSpan ArchivePatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ArchiveTimeout = TimeSpan.FromSeconds(1);
 
     private readonly List<Visited> _found = [];
     private readonly byte[] _buffer = new byte[1 << 16];
@@ -33,13 +33,13 @@ internal sealed class VolumeVisitor(FileSystem fs, TimeProvider time)
     public bool IsCut => _found.Count >= MaxEntries;
 
     /// <summary>Calls made.</summary>
-    public long CountCalls { get; private set; }
+    public long CallCount { get; private set; }
 
     /// <summary>Some call was refused because the mount was cut off.</summary>
     public bool MetIsolation { get; private set; }
 
     /// <summary>Reads the tree from the root on, up to some entries.</summary>
-    public async Task LookAsync()
+    public async Task PollAsync()
     {
         await ListAsync("", FormatConstants.RootIno);
         for (int i = 0; i < _found.Count; i++)
@@ -168,9 +168,9 @@ internal sealed class VolumeVisitor(FileSystem fs, TimeProvider time)
 
     private async Task<T> CallAsync<T>(Func<CancellationToken, ValueTask<T>> call)
     {
-        CountCalls++;
+        CallCount++;
         var calling = call(CancellationToken.None).AsTask();
-        while (!calling.IsCompleted && await Task.WhenAny(calling, Task.Delay(ArchivePatience, time)) != calling)
+        while (!calling.IsCompleted && await Task.WhenAny(calling, Task.Delay(ArchiveTimeout, time)) != calling)
         {
             foreach (var waiting in fs.ListWaiting(0, 0, 100))
                 _ = fs.FailWaiting(waiting.Ino, waiting.Block, waiting.Block, waiting.Op, FsError.Io);

@@ -18,7 +18,7 @@ namespace ScoutFs.Testing.Simulation;
 /// <remarks>
 /// <para>Fault model. 1. Messages between voters are lost, repeated and overtake each other. 2. Frames of a connection
 /// arrive once and in order, however late, or the connection ends. 3. A cut, which may be one way, lets nothing pass; a
-/// connection over it ends on both sides after <see cref="Patience"/>. 4. A node that dies tells nobody: its
+/// connection over it ends on both sides after <see cref="WaitTimeout"/>. 4. A node that dies tells nobody: its
 /// connections end as over a cut, or at once when its machine lives on. 5. A node with the Linux module understands
 /// datagrams and its own sessions only, and nobody may call it in another language while it leads. Its sessions
 /// must pass <see cref="LinuxSessionRules"/>.</para>
@@ -27,7 +27,7 @@ namespace ScoutFs.Testing.Simulation;
 public sealed class SimNetwork
 {
     /// <summary>Silence after which a connection ends.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SimScheduler _scheduler;
     private readonly Prng _prng;
@@ -82,7 +82,7 @@ public sealed class SimNetwork
         _scheduler.Trace("cut", _peers.IndexOf(from));
         _ = _cuts.Add((from, to));
         foreach (var link in from.Links.Where(link => link.Connects(from, to)).ToArray())
-            _ = _scheduler.Schedule(Patience.Ticks, () => EndIfCut(link));
+            _ = _scheduler.Schedule(WaitTimeout.Ticks, () => EndIfCut(link));
     }
 
     /// <summary>Cuts a node off from everybody, in both directions.</summary>
@@ -107,7 +107,7 @@ public sealed class SimNetwork
     public void Kill(SimPeer node)
     {
         node.IsDead = true;
-        _ = _scheduler.Schedule(Patience.Ticks, node.Close);
+        _ = _scheduler.Schedule(WaitTimeout.Ticks, node.Close);
     }
 
     internal bool Passes(SimPeer from, SimPeer to) => !_cuts.Contains((from, to)) && from.IsThere && to.IsThere;

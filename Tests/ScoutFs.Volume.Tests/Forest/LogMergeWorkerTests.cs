@@ -179,7 +179,7 @@ public sealed class LogMergeWorkerTests
 
             foreach (var log in _logs)
             {
-                var (error, key, _) = await new BtreeFreeing(_world.Cache).FreeAsync(
+                var (error, key, _) = await new BtreeFreer(_world.Cache).FreeAsync(
                     log, ItemKey.Min, _world, int.MaxValue, CancellationToken.None);
                 Assert.That((error, key), Is.EqualTo((FsError.None, ItemKey.Max)));
             }
@@ -304,7 +304,7 @@ public sealed class LogMergeWorkerTests
 
         private async Task BuildLogsRootAsync()
         {
-            var (error, key, _) = await new BtreeFreeing(_world.Cache).FreeAsync(
+            var (error, key, _) = await new BtreeFreer(_world.Cache).FreeAsync(
                 _logsRoot, ItemKey.Min, _world, int.MaxValue, CancellationToken.None);
             Assert.That((error, key), Is.EqualTo((FsError.None, ItemKey.Max)));
             var items = new List<MetaItem>();

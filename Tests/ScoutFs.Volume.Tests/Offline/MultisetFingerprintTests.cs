@@ -26,7 +26,7 @@ internal sealed class MultisetFingerprintTests
         foreach (ulong member in members)
             fingerprint.Subtract(BucketOf(member), _digest.Of(member));
         Assert.That(fingerprint.IsZero, Is.True);
-        Assert.That(fingerprint.CountMismatches, Is.Zero);
+        Assert.That(fingerprint.MismatchCount, Is.Zero);
         Assert.That(fingerprint.Members, Is.EqualTo(20_000));
     }
 
@@ -52,7 +52,7 @@ internal sealed class MultisetFingerprintTests
             var expected = counts.Where(count => count.Value != 0).Select(count => BucketOf(count.Key)).ToHashSet();
             var actual = Enumerable.Range(0, MultisetFingerprint.Buckets).Where(fingerprint.IsMismatch);
             Assert.That(actual, Is.EquivalentTo(expected));
-            Assert.That(fingerprint.CountMismatches, Is.EqualTo(expected.Count));
+            Assert.That(fingerprint.MismatchCount, Is.EqualTo(expected.Count));
         }
     }
 

@@ -104,7 +104,7 @@ internal sealed partial class ScenarioPlayer
         }
 
         _lastAnswered = late;
-        _files.Answer(late, status, bytes);
+        _files.NtResult(late, status, bytes);
     }
 
     private void Notify(string verb, RecordedLine line)

@@ -67,7 +67,7 @@ internal sealed partial class SampleFileSystem
     }
 
     /// <summary>Does the work of a pending request, and gives its answer.</summary>
-    public void Answer(LateAnswer late, int status, uint bytes)
+    public void NtResult(LateAnswer late, int status, uint bytes)
     {
         FileInfo info;
         lock (_lock)

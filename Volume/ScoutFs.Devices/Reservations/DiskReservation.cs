@@ -56,7 +56,7 @@ public sealed partial class DiskReservation : IDisposable
     internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
 
     // Others change reservations at the same time, each a few times.
-    private const int MostTurns = 20;
+    private const int MaxAttempts = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private static readonly ScsiReply NoPath = new(ScsiOutcome.Failed, Text: "there is no path to it");
@@ -192,7 +192,7 @@ public sealed partial class DiskReservation : IDisposable
         var gone = new DiskUser(rid, address);
         lock (_latch)
         {
-            for (int turn = 0; turn < MostTurns; turn++)
+            for (int turn = 0; turn < MaxAttempts; turn++)
             {
                 var answer = LookNow(out var keys);
                 ulong found = keys.FirstOrDefault(gone.MayWriteBy);
@@ -222,7 +222,7 @@ public sealed partial class DiskReservation : IDisposable
             ListPaths();
             if (LeaveReplacedPaths() is { } left)
                 return left;
-            for (int turn = 0; turn < MostTurns; turn++)
+            for (int turn = 0; turn < MaxAttempts; turn++)
             {
                 var answer = LookNow(out var keys);
                 if (!answer.IsHeld)
@@ -357,7 +357,7 @@ public sealed partial class DiskReservation : IDisposable
     // Whoever holds it: what counts is that it is there, and stays.
     private ReservationAnswer Reserve()
     {
-        for (int turn = 0; turn < MostTurns; turn++)
+        for (int turn = 0; turn < MaxAttempts; turn++)
         {
             if (ReadReservation(out var held) is { } fault)
                 return Judge(fault, "does not say who has reserved it");
@@ -440,7 +440,7 @@ public sealed partial class DiskReservation : IDisposable
 
     private ScsiReply? ReadKeys(out IReadOnlyList<ulong> keys)
     {
-        const int MostBytes = ushort.MaxValue / sizeof(ulong) * sizeof(ulong);
+        const int MaxBytes = ushort.MaxValue / sizeof(ulong) * sizeof(ulong);
         byte[] room = new byte[4096];
         while (true)
         {
@@ -448,9 +448,9 @@ public sealed partial class DiskReservation : IDisposable
             keys = PersistentReserve.KeysOf(room.AsSpan(0, Math.Max(0, reply.AnswerBytes)), out long neededBytes);
             if (reply.Outcome != ScsiOutcome.Done)
                 return reply;
-            if (neededBytes <= room.Length || room.Length == MostBytes)
+            if (neededBytes <= room.Length || room.Length == MaxBytes)
                 return null;
-            room = new byte[MostBytes];
+            room = new byte[MaxBytes];
         }
     }
 
@@ -483,7 +483,7 @@ public sealed partial class DiskReservation : IDisposable
     private static ScsiReply Send(IScsiPath path, byte[] command, byte[] parameters, Span<byte> answer)
     {
         var reply = path.Execute(command, parameters, answer);
-        for (int turn = 1; reply.Outcome == ScsiOutcome.Again && turn < MostTurns; turn++)
+        for (int turn = 1; reply.Outcome == ScsiOutcome.Again && turn < MaxAttempts; turn++)
         {
             // The first time it mostly has something to say only.
             if (turn > 1)

@@ -12,7 +12,7 @@ namespace ScoutFs.Devices.Reservations;
 /// <param name="windows">This host.</param>
 /// <param name="timeout">How long a command may take. The class driver's own timeout and retries add up to minutes.
 /// </param>
-internal sealed class WindowsScsiPath(string name, IDiskAnswers disk, IWindowsDisks windows, TimeSpan timeout)
+internal sealed class WindowsScsiPath(string name, IDiskIoctls disk, IWindowsDisks windows, TimeSpan timeout)
     : IScsiPath, IScsiPathSet
 {
     private Thread? _pending;
@@ -31,7 +31,7 @@ internal sealed class WindowsScsiPath(string name, IDiskAnswers disk, IWindowsDi
     /// </remarks>
     public PathHazard? FindHazard()
     {
-        int? number = DiskFacts.ReadNumber(disk);
+        int? number = DiskProperties.ReadNumber(disk);
         if (number is not null && _singlePath is not null && NumberAt(_singlePath) == number)
             return null;
         string[] paths = number is null ? [] : [.. windows.FindDisks().Where(path => NumberAt(path) == number)];
@@ -103,6 +103,6 @@ internal sealed class WindowsScsiPath(string name, IDiskAnswers disk, IWindowsDi
     private int? NumberAt(string path)
     {
         using var opened = windows.TryOpen(path);
-        return opened is null ? null : DiskFacts.ReadNumber(opened);
+        return opened is null ? null : DiskProperties.ReadNumber(opened);
     }
 }

@@ -22,7 +22,7 @@ public sealed class ExtentAllocator : IDisposable
     private const int ChangesPerExtent = 6;
 
     // Size class of 4096 blocks, 16 MiB of file data: what lies in smaller pieces is slower to read and write.
-    private const ulong LeastEarlyOrder = 4;
+    private const ulong MinEarlyOrder = 4;
 
     private readonly Counters _counters;
     private readonly BtreeWriter _trees;
@@ -117,14 +117,14 @@ public sealed class ExtentAllocator : IDisposable
         if (!HasRoom(root))
             return (FsError.NoSpace, root, default);
         var first = default(FreeExtent);
-        for (ulong order = ulong.MaxValue; order > LeastEarlyOrder;)
+        for (ulong order = ulong.MaxValue; order > MinEarlyOrder;)
         {
             // Extents of one size class stand in the order of the device.
             var (error, found) = await FindOfSizeAsync(root, order - 1, cancellationToken);
             if (error != FsError.None)
                 return (error, root, default);
             order = Keys.FreeOrder(found.Count);
-            if (first.Count == 0 || (order >= LeastEarlyOrder && found.Start < first.Start))
+            if (first.Count == 0 || (order >= MinEarlyOrder && found.Start < first.Start))
                 first = found;
         }
 

@@ -11,7 +11,7 @@ public sealed class FreedRegions
     private const long RegionBytes = 64 << 20;
 
     // Who looks beyond a region's ends, for whole pages of a disk, does so once for each run.
-    private const int MostOfARun = 8;
+    private const int MaxPerRun = 8;
 
     private readonly Lock _latch = new();
     private readonly ulong _totalBlocks;
@@ -87,7 +87,7 @@ public sealed class FreedRegions
             if (word < 0)
                 return false;
             int bit = BitOperations.TrailingZeroCount(_due[word]);
-            int count = Math.Min(BitOperations.TrailingZeroCount(~(_due[word] >> bit)), MostOfARun);
+            int count = Math.Min(BitOperations.TrailingZeroCount(~(_due[word] >> bit)), MaxPerRun);
             _due[word] &= ~(((1UL << count) - 1) << bit);
             ulong start = (((ulong)word * 64) + (ulong)bit) * RegionBlocks;
             region = new FreeExtent(start, Math.Min((ulong)count * RegionBlocks, _totalBlocks - start));

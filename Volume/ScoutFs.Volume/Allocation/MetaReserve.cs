@@ -10,10 +10,10 @@ namespace ScoutFs.Volume.Allocation;
 public static class MetaReserve
 {
     /// <summary>Least blocks of a volume that can be used: 1 GiB.</summary>
-    public const ulong LeastTotalBlocks = 16_384;
+    public const ulong MinTotalBlocks = 16_384;
 
     // Below this a list would not outlast the transactions that it is refilled in.
-    private const ulong LeastListBlocks = 2048;
+    private const ulong MinListBlocks = 2048;
 
     /// <summary>Blocks that changes which take space leave free.</summary>
     /// <param name="totalBlocks">Blocks of the metadata device.</param>
@@ -23,7 +23,7 @@ public static class MetaReserve
 
     /// <summary>Blocks that a list of free blocks is filled up to, for the leader itself and for mounts.</summary>
     public static int ListBlocksOf(ulong totalBlocks) =>
-        (int)Math.Clamp(totalBlocks / 16, LeastListBlocks, (ulong)FormatConstants.ListBlockEntries);
+        (int)Math.Clamp(totalBlocks / 16, MinListBlocks, (ulong)FormatConstants.ListBlockEntries);
 
     /// <summary>Free blocks that no file of a volume with one mount ever gets: the reserve, and what lies in
     /// lists.</summary>

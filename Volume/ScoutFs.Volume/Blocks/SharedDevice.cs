@@ -42,9 +42,9 @@ public sealed class SharedDevice
     public IBlockDevice Open() => new View(this, _device, new User(), pair: null);
 
     /// <summary>Opens the device for two users, of whom one flushes for both.</summary>
-    public DevicePair OpenPair()
+    public SharedFlushPair OpenPair()
     {
-        var pair = new DevicePair();
+        var pair = new SharedFlushPair();
         pair.First = new View(this, _device, pair.FirstUser, pair);
         pair.Second = new View(this, _device, new User(), pair);
         return pair;
@@ -67,7 +67,7 @@ public sealed class SharedDevice
     }
 
     // The first of a pair: the second will flush.
-    private FsError Leave(DevicePair pair)
+    private FsError Leave(SharedFlushPair pair)
     {
         lock (_latch)
         {
@@ -82,7 +82,7 @@ public sealed class SharedDevice
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<FsError> FlushAsync(
-        IBlockDevice device, User user, DevicePair? pair, CancellationToken cancellationToken)
+        IBlockDevice device, User user, SharedFlushPair? pair, CancellationToken cancellationToken)
     {
         Mark mark;
         Mark left;
@@ -156,7 +156,7 @@ public sealed class SharedDevice
     }
 
     // As it went for the second of a pair, so it went for what the first had left to it by then.
-    private static FsError SettleBoth(User user, in Mark mark, DevicePair? pair, in Mark left, FsError error)
+    private static FsError SettleBoth(User user, in Mark mark, SharedFlushPair? pair, in Mark left, FsError error)
     {
         if (left.Since is not null)
         {
@@ -212,9 +212,9 @@ public sealed class SharedDevice
         private readonly SharedDevice _shared;
         private readonly IBlockDevice _device;
         private readonly User _user;
-        private readonly DevicePair? _pair;
+        private readonly SharedFlushPair? _pair;
 
-        public View(SharedDevice shared, IBlockDevice device, User user, DevicePair? pair)
+        public View(SharedDevice shared, IBlockDevice device, User user, SharedFlushPair? pair)
         {
             _shared = shared;
             _device = device;
@@ -289,7 +289,7 @@ public sealed class SharedDevice
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-        private async ValueTask<FsError> FlushBothAsync(DevicePair pair, CancellationToken cancellationToken)
+        private async ValueTask<FsError> FlushBothAsync(SharedFlushPair pair, CancellationToken cancellationToken)
         {
             var error = await _shared.FlushAsync(_device, _user, pair, cancellationToken);
 

@@ -9,7 +9,7 @@ namespace ScoutFs.Volume.Data;
 /// <summary>Reads an inode for somebody outside who may remember its version (archive §9.16).</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="data">The mount's data side.</param>
-internal struct ClaimOperation(ulong ino, DataPort data) : IOperation
+internal struct ClaimOperation(ulong ino, FileIoContext data) : IOperation
 {
     /// <summary>None, NotFound or Corrupt.</summary>
     public FsError Error { get; private set; }

@@ -126,7 +126,7 @@ public sealed class ContentVersions
     {
         var entry = _entries.GetValueOrDefault(ino);
         claim = new VersionClaim(entry.DurableAt, entry.WriteStamp);
-        if (entry.CountOpening > 0)
+        if (entry.OpeningCount > 0)
             return false;
         Claim(ino);
         return true;
@@ -148,7 +148,7 @@ public sealed class ContentVersions
         {
             foreach (var entry in _entries.Values)
             {
-                if (entry.CountOpening > 0 && entry.Seq > _givenSeq)
+                if (entry.OpeningCount > 0 && entry.Seq > _givenSeq)
                     seq = Math.Min(seq, entry.Seq - 1);
             }
         }
@@ -164,7 +164,7 @@ public sealed class ContentVersions
         foreach (ulong ino in _entries.Keys)
         {
             if (ino >= firstIno && ino <= lastIno)
-                Known(ino) = new Entry { CountOpening = Known(ino).CountOpening };
+                Known(ino) = new Entry { OpeningCount = Known(ino).OpeningCount };
         }
     }
 
@@ -192,21 +192,21 @@ public sealed class ContentVersions
     /// <summary>Lets a write that has opened a file go before whoever would claim its version.</summary>
     public void BeginOpening(ulong ino)
     {
-        Known(ino).CountOpening++;
+        Known(ino).OpeningCount++;
         _countOpening++;
     }
 
     /// <summary>Ends <see cref="BeginOpening"/>.</summary>
     public void EndOpening(ulong ino)
     {
-        Known(ino).CountOpening--;
+        Known(ino).OpeningCount--;
         _countOpening--;
         _turn?.Complete();
         _turn = null;
     }
 
     /// <summary>The need of whoever would claim a version that a write has opened a file with.</summary>
-    public IOperationNeed Turn => _turn ??= new TurnNeed();
+    public IPrerequisite Turn => _turn ??= new TurnNeed();
 
     private bool IsGiven(ulong seq) => seq <= _givenSeq;
 
@@ -222,7 +222,7 @@ public sealed class ContentVersions
         foreach (ulong ino in _entries.Keys)
         {
             ref var entry = ref Known(ino);
-            if (!IsDurable(entry) || entry.WriteStamp > _buffers.FlushedStamp || entry.CountOpening > 0)
+            if (!IsDurable(entry) || entry.WriteStamp > _buffers.FlushedStamp || entry.OpeningCount > 0)
                 continue;
             if (!entry.IsInUse)
                 _idle.Add(ino);
@@ -249,11 +249,11 @@ public sealed class ContentVersions
         public long WriteStamp;
 
         // Writes that wait to be the first to overwrite something.
-        public int CountOpening;
+        public int OpeningCount;
         public bool IsInUse;
     }
 
-    private sealed class TurnNeed : IOperationNeed
+    private sealed class TurnNeed : IPrerequisite
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

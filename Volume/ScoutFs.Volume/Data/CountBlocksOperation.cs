@@ -36,7 +36,7 @@ public struct CountBlocksOperation(ulong ino, ulong fromBlock, ulong endBlock, b
         if (error == FsError.None && isForAllocation)
         {
             error = InodeAccess.CheckChangeable(inode.Item);
-            if (error == FsError.None && !DataPort.CheckQuota(context, inode, out error))
+            if (error == FsError.None && !FileIoContext.CheckQuota(context, inode, out error))
                 return false;
         }
 

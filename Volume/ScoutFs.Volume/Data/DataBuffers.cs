@@ -24,7 +24,7 @@ namespace ScoutFs.Volume.Data;
 /// began to write. Whoever comes later waits for the next, together with all others.</para>
 /// <para>Guarded by the mount's gate, except for what says otherwise. As a need it waits for room.</para>
 /// </remarks>
-public sealed class DataBuffers : IDataWriteback, IOperationNeed, IDisposable
+public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 {
     /// <summary>Blocks of 4 KiB in a chunk.</summary>
     public const int ChunkBlocks = FormatConstants.LargeBlockBytes / FormatConstants.SmallBlockBytes;

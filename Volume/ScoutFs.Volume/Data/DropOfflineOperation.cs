@@ -18,7 +18,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="ino">Inode number.</param>
 /// <param name="fromBlock">First block that earlier batches left.</param>
 /// <param name="data">The mount's data side.</param>
-public struct DropOfflineOperation(ulong ino, ulong fromBlock, DataPort data) : IOperation
+public struct DropOfflineOperation(ulong ino, ulong fromBlock, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
 
@@ -33,7 +33,7 @@ public struct DropOfflineOperation(ulong ino, ulong fromBlock, DataPort data) : 
 
     /// <summary>Drops all of them, batch after batch.</summary>
     public static async ValueTask<FsError> RunAsync(
-        OperationRunner runner, DataPort data, ulong ino, CancellationToken cancellationToken)
+        OperationRunner runner, FileIoContext data, ulong ino, CancellationToken cancellationToken)
     {
         for (ulong fromBlock = 0; ;)
         {
@@ -53,7 +53,7 @@ public struct DropOfflineOperation(ulong ino, ulong fromBlock, DataPort data) : 
         Error = error;
         if (error != FsError.None)
             return true;
-        ulong start = Math.Max(fromBlock, DataPort.BlocksOf(inode.Item.Size));
+        ulong start = Math.Max(fromBlock, FileIoContext.BlocksOf(inode.Item.Size));
         if (!OfflineExtents.FindFirst(context, inode, start, ulong.MaxValue, out ulong first))
             return false;
         IsDone = first == ulong.MaxValue;

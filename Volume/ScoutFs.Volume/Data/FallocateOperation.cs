@@ -24,7 +24,7 @@ public struct FallocateOperation(
     ulong fromBlock,
     bool keepsSize,
     Timespec now,
-    DataPort data) : IOperation
+    FileIoContext data) : IOperation
 {
     private const int BatchExtents = 8;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -53,7 +53,7 @@ public struct FallocateOperation(
             return true;
         if (!data.EndTruncation(context, inode))
             return false;
-        if (!data.DropOfflinePastEnd(context, inode) || !DataPort.CheckQuota(context, inode, out error))
+        if (!data.DropOfflinePastEnd(context, inode) || !FileIoContext.CheckQuota(context, inode, out error))
             return false;
         Error = error;
         if (error != FsError.None)
@@ -73,7 +73,7 @@ public struct FallocateOperation(
             return false;
         if (!FileExtents.Touch(context, inode, fromBlock, next) || !InodeAccess.Prepare(context, inode, false))
         {
-            DataPort.GiveBack(context, plan);
+            FileIoContext.GiveBack(context, plan);
             return false;
         }
 
@@ -84,7 +84,7 @@ public struct FallocateOperation(
         IsDone = next >= end;
         if (!IsDone)
             Allocated = plan.ToArray();
-        DataPort.Allocate(context, ref inode, plan);
+        FileIoContext.Allocate(context, ref inode, plan);
         if (IsDone && mayGrow)
         {
             data.ClearTail(context, inode, inode.Item.Size);
@@ -123,7 +123,7 @@ public struct FallocateOperation(
         {
             if (!FileExtents.Next(context, inode, next, out bool isFound, out var extent))
             {
-                DataPort.GiveBack(context, plan);
+                FileIoContext.GiveBack(context, plan);
                 return false;
             }
 

@@ -55,7 +55,7 @@ public sealed class FileCache : IDisposable
     /// <summary>Bytes of a piece.</summary>
     public const int PieceBytes = BlockPool.BlockBytes;
 
-    private const int CountTouches = 4096;
+    private const int TouchCount = 4096;
 
     private readonly Lock _latch = new();
     private readonly BlockPool _pool;
@@ -65,8 +65,8 @@ public sealed class FileCache : IDisposable
     private readonly LinkedList<Piece> _order = [];
 
     // Where reads of files ended, and pieces of which something was read; what collides is forgotten.
-    private readonly (ulong Ino, ulong End)[] _ends = new (ulong, ulong)[CountTouches];
-    private readonly (ulong Ino, ulong Nr)[] _touched = new (ulong, ulong)[CountTouches];
+    private readonly (ulong Ino, ulong End)[] _ends = new (ulong, ulong)[TouchCount];
+    private readonly (ulong Ino, ulong Nr)[] _touched = new (ulong, ulong)[TouchCount];
 
     /// <summary>Creates an empty cache.</summary>
     /// <param name="capacityBytes">Memory, at least 1 MiB; taken as it is used.</param>
@@ -162,8 +162,8 @@ public sealed class FileCache : IDisposable
         ulong nr = offset / PieceBytes;
         lock (_latch)
         {
-            ref var end = ref _ends[ino % CountTouches];
-            ref var touched = ref _touched[(ino + nr) % CountTouches];
+            ref var end = ref _ends[ino % TouchCount];
+            ref var touched = ref _touched[(ino + nr) % TouchCount];
             bool isWorth = offset == 0 || end == (ino, offset) || touched == (ino, nr);
             end = (ino, offset + (ulong)bytes);
             touched = (ino, nr);

@@ -14,7 +14,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="fromBlock">First block of the range.</param>
 /// <param name="endBlock">Block after the range.</param>
 /// <param name="data">The mount's data side.</param>
-public struct FreeUnwrittenOperation(ulong ino, ulong fromBlock, ulong endBlock, DataPort data) : IOperation
+public struct FreeUnwrittenOperation(ulong ino, ulong fromBlock, ulong endBlock, FileIoContext data) : IOperation
 {
     /// <summary>None; NotFound, Corrupt.</summary>
     public FsError Error { get; private set; }

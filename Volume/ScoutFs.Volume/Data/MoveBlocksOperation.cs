@@ -35,7 +35,7 @@ public readonly record struct BlockMove(
 /// <param name="doneBlocks">Blocks of the range that earlier batches went over.</param>
 /// <param name="now">Time of the call.</param>
 /// <param name="data">The mount's data side.</param>
-public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now, DataPort data) : IOperation
+public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 16;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -144,7 +144,7 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
     {
         ulong block = ulong.MaxValue;
         bool isKnown = inode.Item.OfflineBlocks == 0UL
-            || OfflineExtents.FindFirst(context, inode, 0, DataPort.BlocksOf(inode.Item.Size), out block);
+            || OfflineExtents.FindFirst(context, inode, 0, FileIoContext.BlocksOf(inode.Item.Size), out block);
         isOffline = block != ulong.MaxValue;
         return isKnown;
     }

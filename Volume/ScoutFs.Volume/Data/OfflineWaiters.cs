@@ -69,7 +69,7 @@ public sealed class OfflineWaiters
     /// <param name="block">First offline block that it needs.</param>
     /// <param name="op">What it does.</param>
     /// <param name="isAlone">While it waits, the system lets nobody else write to the file.</param>
-    public IOperationNeed Add(ulong ino, ulong block, DataWaitOp op, bool isAlone = false)
+    public IPrerequisite Add(ulong ino, ulong block, DataWaitOp op, bool isAlone = false)
     {
         var waiter = new Waiter(this, op, _time.GetUtcNow().ToUnixTimeMilliseconds());
         waiter.Place = new Place(ino, block, ++_lastId, waiter);
@@ -204,7 +204,7 @@ public sealed class OfflineWaiters
             (left.Ino, left.Block, left.Id).CompareTo((right.Ino, right.Block, right.Id));
     }
 
-    private sealed class Waiter(OfflineWaiters owner, DataWaitOp op, long sinceMs) : IOperationNeed
+    private sealed class Waiter(OfflineWaiters owner, DataWaitOp op, long sinceMs) : IPrerequisite
     {
         public readonly TaskCompletionSource<FsError> Done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

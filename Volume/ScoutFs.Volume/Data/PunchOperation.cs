@@ -21,7 +21,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="now">Time of the call.</param>
 /// <param name="data">The mount's data side.</param>
 public struct PunchOperation(
-    ulong ino, ulong offset, ulong end, ulong fromBlock, bool keepsUnwritten, Timespec now, DataPort data) : IOperation
+    ulong ino, ulong offset, ulong end, ulong fromBlock, bool keepsUnwritten, Timespec now, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -51,8 +51,8 @@ public struct PunchOperation(
             return false;
         }
 
-        ulong first = Math.Max(fromBlock, DataPort.BlocksOf(offset));
-        ulong last = end >= size ? DataPort.BlocksOf(end) : end / BlockBytes;
+        ulong first = Math.Max(fromBlock, FileIoContext.BlocksOf(offset));
+        ulong last = end >= size ? FileIoContext.BlocksOf(end) : end / BlockBytes;
         ulong stop = first;
         bool hasMore = false;
         if (first < last && !FileExtents.FindEnd(context, inode, first, BatchExtents, out stop, out hasMore))
@@ -93,7 +93,7 @@ public struct PunchOperation(
     private readonly ((ulong From, ulong End) Head, (ulong From, ulong End) Tail) Edges(ulong size)
     {
         ulong behind = Math.Min(end, size);
-        ulong headEnd = Math.Min(behind, DataPort.BlocksOf(offset) * BlockBytes);
+        ulong headEnd = Math.Min(behind, FileIoContext.BlocksOf(offset) * BlockBytes);
         var head = offset < headEnd ? (offset, headEnd) : default;
         ulong tailFrom = Math.Max(offset, end - (end % BlockBytes));
         var tail = end < size && headEnd < end && tailFrom < end ? (tailFrom, end) : default;

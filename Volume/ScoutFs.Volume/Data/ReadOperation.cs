@@ -16,7 +16,7 @@ public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, in
 
 /// <summary>Reads what is in memory of a range, and says where the rest is (engine §8.4).</summary>
 /// <remarks>
-/// When device reads are left, <see cref="DataPort.BeginRead"/> was called for the inode: the caller reads and ends it.
+/// When device reads are left, <see cref="FileIoContext.BeginRead"/> was called for the inode: the caller reads and ends it.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte.</param>
@@ -31,7 +31,7 @@ public struct ReadOperation(
     Memory<byte> target,
     List<DeviceRead> reads,
     bool waits,
-    DataPort data,
+    FileIoContext data,
     Timespec? accessed = null) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -109,7 +109,7 @@ public struct ReadOperation(
         {
             ulong blkno = extent.Blkno + ((at / BlockBytes) - extent.Start);
             int skip = (int)(at % BlockBytes);
-            ulong absent = data.Buffers.CountAbsent(blkno, DataPort.BlocksOf(to) - (at / BlockBytes));
+            ulong absent = data.Buffers.CountAbsent(blkno, FileIoContext.BlocksOf(to) - (at / BlockBytes));
             int length = (int)Math.Min(to - at, (Math.Max(absent, 1) * BlockBytes) - (ulong)skip);
             int targetOffset = (int)(at - offset);
             if (absent > 0)

@@ -31,7 +31,7 @@ public enum OfflineChange
 /// <param name="endBlock">Block behind the last.</param>
 /// <param name="data">The mount's data side.</param>
 public struct ReleaseOperation(
-    OfflineChange change, ulong ino, ulong dataVersion, ulong fromBlock, ulong endBlock, DataPort data) : IOperation
+    OfflineChange change, ulong ino, ulong dataVersion, ulong fromBlock, ulong endBlock, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
 
@@ -113,13 +113,13 @@ public struct ReleaseOperation(
 
     // Somebody may have written, or grown the file, since the caller looked.
     private readonly bool MayDrop(in InodeItem item) => item.OnlineBlocks == 0UL
-        && fromBlock >= DataPort.BlocksOf(item.Size);
+        && fromBlock >= FileIoContext.BlocksOf(item.Size);
 
     private readonly void Apply(OperationContext context, ref InodeHandle inode, ulong end)
     {
         var before = inode.Item;
         bool isChanged = false;
-        ulong pastEnd = DataPort.BlocksOf(before.Size);
+        ulong pastEnd = FileIoContext.BlocksOf(before.Size);
         for (ulong at = fromBlock; at < end;)
         {
             bool isKnown = FileExtents.Next(context, inode, at, out bool isFound, out var extent);

@@ -91,7 +91,7 @@ public readonly record struct ArchiveAttributes
 /// <param name="ino">Inode number.</param>
 /// <param name="changes">What to set.</param>
 /// <param name="data">The mount's data side.</param>
-public struct RestoreOperation(ulong ino, ArchiveAttributes changes, DataPort data) : IOperation
+public struct RestoreOperation(ulong ino, ArchiveAttributes changes, FileIoContext data) : IOperation
 {
     /// <summary>None; NotFound, Invalid, NotPermitted under retention, Unsupported, Corrupt.</summary>
     public FsError Error { get; private set; }

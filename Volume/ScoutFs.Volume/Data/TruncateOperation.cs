@@ -21,7 +21,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="data">The mount's data side.</param>
 /// <param name="changes">Times and xattrs that change in the same step, and what else must be so.</param>
 public struct TruncateOperation(
-    ulong ino, ulong size, Timespec now, DataPort data, AttributeChanges changes = default) : IOperation
+    ulong ino, ulong size, Timespec now, FileIoContext data, AttributeChanges changes = default) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
@@ -38,7 +38,7 @@ public struct TruncateOperation(
     /// <summary>Sets a size and removes what lies behind it.</summary>
     public static async ValueTask<(FsError Error, InodeItem Item)> RunAsync(
         OperationRunner runner,
-        DataPort data,
+        FileIoContext data,
         ulong ino,
         ulong size,
         Timespec now,
@@ -62,7 +62,7 @@ public struct TruncateOperation(
 
     /// <summary>Removes the blocks past the size of a file whose truncation was begun.</summary>
     public static ValueTask<FsError> FinishAsync(
-        OperationRunner runner, DataPort data, ulong ino, CancellationToken cancellationToken) =>
+        OperationRunner runner, FileIoContext data, ulong ino, CancellationToken cancellationToken) =>
         RemoveExtentsOperation.RunAsync(runner, data, ino, isDeleting: false, cancellationToken);
 
     /// <inheritdoc/>
@@ -89,7 +89,7 @@ public struct TruncateOperation(
         if (size > old && !data.DropOfflinePastEnd(context, inode))
             return false;
         ulong tail = Math.Min(size, old);
-        ulong behind = DataPort.BlocksOf(size);
+        ulong behind = FileIoContext.BlocksOf(size);
         if ((size != old && !data.TouchTail(context, inode, tail))
             || !FileExtents.Next(context, inode, behind, out bool hasMore, out _)
             || !InodeAccess.Prepare(context, inode, changesData: true))
@@ -148,7 +148,7 @@ public struct TruncateOperation(
 /// <param name="ino">Inode number.</param>
 /// <param name="isDeleting">The file has no link left and goes.</param>
 /// <param name="data">The mount's data side.</param>
-public struct RemoveExtentsOperation(ulong ino, bool isDeleting, DataPort data) : IOperation
+public struct RemoveExtentsOperation(ulong ino, bool isDeleting, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
 
@@ -161,7 +161,7 @@ public struct RemoveExtentsOperation(ulong ino, bool isDeleting, DataPort data) 
     /// <summary>Removes all of them, batch after batch.</summary>
     public static async ValueTask<FsError> RunAsync(
         OperationRunner runner,
-        DataPort data,
+        FileIoContext data,
         ulong ino,
         bool isDeleting,
         CancellationToken cancellationToken,
@@ -189,7 +189,7 @@ public struct RemoveExtentsOperation(ulong ino, bool isDeleting, DataPort data) 
             return true;
         ulong from = isDeleting
             ? 0
-            : DataPort.BlocksOf(inode.Item.Size);
+            : FileIoContext.BlocksOf(inode.Item.Size);
         if (!FileExtents.FindEnd(context, inode, from, BatchExtents, out ulong end, out bool hasMore))
             return false;
 

@@ -1,7 +1,7 @@
 namespace ScoutFs.Volume.Data;
 
 /// <summary>What has to be durable before somebody outside may learn a version that was claimed for him.</summary>
-/// <remarks>From <c>FileSystem.ClaimAsync</c>, for <c>FileSystem.SettleAsync</c>.</remarks>
+/// <remarks>From <c>FileSystem.PinVersionAsync</c>, for <c>FileSystem.WaitUntilDurableAsync</c>.</remarks>
 public readonly record struct VersionClaim
 {
     /// <summary>Claims a version.</summary>

@@ -15,7 +15,7 @@ public readonly record struct AllocationPolicy(ulong PreallocBlocks, bool IsCont
 
 /// <summary>What is special about a write.</summary>
 [Flags]
-public enum WriteTraits
+public enum WriteFlags
 {
     /// <summary>Nothing: a program's own write, which keeps others from writing to the file while it waits.</summary>
     None = 0,
@@ -55,8 +55,8 @@ public struct WriteOperation : IOperation
     private readonly bool _clearsSetId;
     private readonly ulong? _stagedVersion;
     private readonly Timespec _now;
-    private readonly DataPort _data;
-    private readonly WriteTraits _traits;
+    private readonly FileIoContext _data;
+    private readonly WriteFlags _traits;
 
     /// <summary>Describes a write.</summary>
     /// <param name="ino">Inode number.</param>
@@ -77,9 +77,9 @@ public struct WriteOperation : IOperation
         bool isAppend,
         bool clearsSetId,
         Timespec now,
-        DataPort data,
+        FileIoContext data,
         ulong? stagedVersion = null,
-        WriteTraits traits = WriteTraits.None)
+        WriteFlags traits = WriteFlags.None)
     {
         Invariant.Require(bytes.Length is > 0 and <= MaxBytes);
         _ino = ino;
@@ -128,9 +128,9 @@ public struct WriteOperation : IOperation
         // The version is of the whole file: nothing of it may be in the archive alone (engine §8.5).
         if (inode.Item.OfflineBlocks != 0UL && _stagedVersion is null)
         {
-            if (!OfflineExtents.FindFirst(context, inode, 0, DataPort.BlocksOf(inode.Item.Size), out ulong block))
+            if (!OfflineExtents.FindFirst(context, inode, 0, FileIoContext.BlocksOf(inode.Item.Size), out ulong block))
                 return false;
-            if (block != ulong.MaxValue && Has(WriteTraits.NeverWaits))
+            if (block != ulong.MaxValue && Has(WriteFlags.NeverWaits))
             {
                 Error = FsError.Offline;
                 return true;
@@ -138,21 +138,21 @@ public struct WriteOperation : IOperation
 
             if (block != ulong.MaxValue)
             {
-                bool isAlone = !Has(WriteTraits.IsWriteBack);
+                bool isAlone = !Has(WriteFlags.IsWriteBack);
                 context.Need(_data.Waiters.Add(_ino, block, DataWaitOp.Write, isAlone), releasesLocks: true);
                 return false;
             }
         }
 
-        if (Has(WriteTraits.OnlyWaits))
+        if (Has(WriteFlags.OnlyWaits))
             return true;
         if (!_data.DropOfflinePastEnd(context, inode))
             return false;
 
         // Changes through mappings are made already: quota has no say in them (archive §10.8).
-        if (_stagedVersion is null && !Has(WriteTraits.IsWriteBack))
+        if (_stagedVersion is null && !Has(WriteFlags.IsWriteBack))
         {
-            if (!DataPort.CheckQuota(context, inode, out error))
+            if (!FileIoContext.CheckQuota(context, inode, out error))
                 return false;
             Error = error;
             if (error != FsError.None)
@@ -194,7 +194,7 @@ public struct WriteOperation : IOperation
 
         if (CountChunks(context, inode, first, end, plan) > _data.Buffers.RoomChunks)
         {
-            DataPort.GiveBack(context, plan);
+            FileIoContext.GiveBack(context, plan);
             context.Need(_data.Buffers, releasesLocks: false);
             return false;
         }
@@ -204,7 +204,7 @@ public struct WriteOperation : IOperation
                 && IsWritten(context, inode, first, end));
         if (!InodeAccess.Prepare(context, inode, changesData: !keepsVersion))
         {
-            DataPort.GiveBack(context, plan);
+            FileIoContext.GiveBack(context, plan);
             return false;
         }
 
@@ -212,17 +212,17 @@ public struct WriteOperation : IOperation
         return true;
     }
 
-    private readonly bool Has(WriteTraits trait) => (_traits & trait) != 0;
+    private readonly bool Has(WriteFlags trait) => (_traits & trait) != 0;
 
     private readonly FsError Check(in InodeItem item)
     {
         if (_stagedVersion is { } version)
             return CheckStage(item, Offset, Offset + (ulong)_bytes.Length, version);
-        if (Has(WriteTraits.OnlyWaits))
+        if (Has(WriteFlags.OnlyWaits))
             return InodeAccess.CheckRegular(item);
         if (InodeAccess.CheckChangeable(item) is var error and not FsError.None)
             return error;
-        if (Has(WriteTraits.OnlyAtEnd) && Offset != item.Size)
+        if (Has(WriteFlags.OnlyAtEnd) && Offset != item.Size)
             return FsError.Stale;
         return Offset > long.MaxValue - (ulong)_bytes.Length ? FsError.FileTooLarge : FsError.None;
     }
@@ -293,7 +293,7 @@ public struct WriteOperation : IOperation
         var before = inode.Item;
         if (Offset > inode.Item.Size)
             _data.ClearTail(context, inode, inode.Item.Size);
-        DataPort.Allocate(context, ref inode, plan);
+        FileIoContext.Allocate(context, ref inode, plan);
         ulong block = first;
         int done = 0;
         while (block < end)
@@ -326,7 +326,7 @@ public struct WriteOperation : IOperation
 
         // As many as Linux counts (engine §8.5).
         item.DataVersion = item.DataVersion + (keepsVersion ? 0UL : end - first);
-        if (!Has(WriteTraits.KeepsTime))
+        if (!Has(WriteFlags.KeepsTime))
             item.Mtime = item.Ctime = _now;
         if (_clearsSetId)
             item.Mode = InodeAccess.WithoutSetId(item.Mode);

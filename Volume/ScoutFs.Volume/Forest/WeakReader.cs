@@ -23,7 +23,7 @@ public sealed class WeakReader : IDisposable
     private readonly BlockCache _cache;
     private readonly TimeProvider _time;
     private readonly BlockPool _pool = new(1);
-    private readonly Turns _turn = new();
+    private readonly AsyncMutex _turn = new();
     private ForestRoots? _roots;
     private (BlockRef Fs, BlockRef Logs) _refs;
     private long _rootsTime;
@@ -96,7 +96,7 @@ public sealed class WeakReader : IDisposable
     }
 
     /// <summary>Makes the next read start from the super block as it is then.</summary>
-    public async ValueTask<FsError> ForgetAsync(CancellationToken cancellationToken)
+    public async ValueTask<FsError> InvalidateAsync(CancellationToken cancellationToken)
     {
         if (await _turn.EnterAsync(cancellationToken) != FsError.None)
             return FsError.Cancelled;

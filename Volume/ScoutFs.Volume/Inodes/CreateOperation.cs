@@ -27,7 +27,7 @@ public readonly record struct NewXattr(byte[] Name, byte[] Value);
 /// among the xattrs.</param>
 /// <param name="Made">Gets the inode's number before anybody else can find it: under the gate, and must not wait.
 /// </param>
-public sealed record CreationTerms(
+public sealed record CreationOptions(
     IReadOnlyList<NewXattr> Xattrs, ulong Pos, bool InheritsAcl = true, Action<ulong>? Made = null);
 
 /// <summary>Creates an inode with a name, or without one (O_TMPFILE) (engine §6.4).</summary>
@@ -45,7 +45,7 @@ public struct CreateOperation : IOperation
     private readonly InodeNumbers _numbers;
     private readonly bool _isUnnamed;
     private readonly OpenInodes? _openInodes;
-    private readonly CreationTerms? _terms;
+    private readonly CreationOptions? _terms;
     private InodeItem _item;
     private byte[]? _inherited;
 
@@ -68,7 +68,7 @@ public struct CreateOperation : IOperation
         in Creator creator,
         InodeNumbers numbers,
         OpenInodes? openInodes = null,
-        CreationTerms? terms = null)
+        CreationOptions? terms = null)
     {
         _directory = directory;
         _name = name;
@@ -166,7 +166,7 @@ public struct CreateOperation : IOperation
         return target.IsEmpty || target.Contains((byte)0) ? FsError.Invalid : FsError.None;
     }
 
-    private static FsError CheckXattrs(CreationTerms terms, ulong formatVersion)
+    private static FsError CheckXattrs(CreationOptions terms, ulong formatVersion)
     {
         var error = FsError.None;
         foreach (var xattr in terms.Xattrs)

@@ -8,7 +8,7 @@ namespace ScoutFs.Volume.Inodes;
 
 /// <summary>Free inode numbers of the mount: one instance for directories, one for the rest (engine §6.2).</summary>
 /// <remarks>Guarded by the gate. As a need it asks the leader for more, once for all that wait.</remarks>
-public sealed class InodeNumbers : IOperationNeed
+public sealed class InodeNumbers : IPrerequisite
 {
     private const ulong RequestCount = 10240;
 

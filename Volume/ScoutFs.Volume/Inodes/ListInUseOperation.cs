@@ -23,13 +23,13 @@ public struct ListInUseOperation(
     ulong directory,
     ulong fromPos,
     List<EntryInUse> entries,
-    ListingRoom room,
+    ReaddirBudget room,
     OpenInodes openInodes) : IOperation
 {
     // Each may need a lock of its own, and an operation holds a few dozen at most.
     private const int MaxGroups = 16;
 
-    private ListingRoom _room = room;
+    private ReaddirBudget _room = room;
     private int _groups;
     private ulong _group;
 

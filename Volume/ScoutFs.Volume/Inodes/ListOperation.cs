@@ -21,9 +21,9 @@ public readonly record struct ListedEntry(ulong Pos, ulong Ino, DirentType Type,
 /// <param name="limit">Entries at most.</param>
 /// <param name="room">Room for them.</param>
 public struct ListOperation(
-    ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ListingRoom room) : IOperation
+    ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ReaddirBudget room) : IOperation
 {
-    private ListingRoom _room = room;
+    private ReaddirBudget _room = room;
 
     /// <summary>None, NotFound, NotDirectory or Corrupt.</summary>
     public FsError Error { get; private set; }

@@ -13,7 +13,7 @@ namespace ScoutFs.Volume.Inodes;
 /// <param name="ReplacesDirectories">A file may replace an empty directory, and a directory a file.</param>
 /// <param name="Replaced">Name in the new directory that goes instead of the new name, which must not be there; empty:
 /// the new name itself.</param>
-public readonly record struct RenameTerms(
+public readonly record struct RenamePreconditions(
     ulong Ino = 0, ulong Pos = 0, bool ReplacesDirectories = false, ReadOnlyMemory<byte> Replaced = default)
 {
     /// <summary>Name that goes, if it is there.</summary>
@@ -39,7 +39,7 @@ public struct RenameOperation(
     ReadOnlyMemory<byte> newName,
     bool isNoReplace,
     Timespec now,
-    RenameTerms terms = default) : IOperation
+    RenamePreconditions terms = default) : IOperation
 {
     /// <summary>
     /// None; NotFound, also when the old name leads to another inode; Exists, NotDirectory, IsDirectory, NotEmpty,

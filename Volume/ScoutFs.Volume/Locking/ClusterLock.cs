@@ -23,7 +23,7 @@ public sealed class ClusterLock
     internal List<LockWaiter>? Waiters;
 
     /// <summary>Waiters that were granted the lock and have not come to use it yet.</summary>
-    internal int CountPromised;
+    internal int PromisedCount;
 
     /// <summary>A request of ours is with the leader.</summary>
     internal bool IsRequested;
@@ -53,7 +53,7 @@ public sealed class ClusterLock
     internal int MovableBlocks;
 
     /// <summary>What somebody outside the engine has under it; null: nothing.</summary>
-    internal LockLoan? Loan;
+    internal PageCacheLease? Loan;
 
     /// <summary>Neighbours in the list of idle locks, least recently used first; null outside the list.</summary>
     internal LinkedListNode<ClusterLock>? IdleNode;
@@ -90,13 +90,13 @@ public sealed class ClusterLock
     internal Queue<(ulong RequestId, WireLock Message)> Invalidations => _invalidations ??= new();
 
     /// <summary>How many of them there are.</summary>
-    internal int CountInvalidations => _invalidations?.Count ?? 0;
+    internal int InvalidationCount => _invalidations?.Count ?? 0;
 
     /// <summary>Operations that use it now.</summary>
     public int CountUsers => Users[1] + Users[2] + Users[3];
 
     /// <summary>Another mount waits until it is given up.</summary>
-    public bool IsWantedElsewhere => IsInvalidating || CountInvalidations > 0;
+    public bool IsWantedElsewhere => IsInvalidating || InvalidationCount > 0;
 
     /// <summary>Whether a few blocks of a file should be moved rather than overwritten: where nodes write by turns, a
     /// commit for each turn is spared. Counts them.</summary>
@@ -112,7 +112,7 @@ public sealed class ClusterLock
 
     /// <summary>True while nobody uses it, wants it or takes it away.</summary>
     internal bool IsIdle => CountUsers == 0
-        && CountPromised == 0 && !IsRequested && !IsInvalidating && CountInvalidations == 0;
+        && PromisedCount == 0 && !IsRequested && !IsInvalidating && InvalidationCount == 0;
 }
 
 /// <summary>One user to be of a lock.</summary>

@@ -9,8 +9,8 @@ namespace ScoutFs.Volume.Locking;
 public sealed partial class LockClient
 {
     // What timers can tell apart, and what others are made to wait at the most.
-    private static readonly TimeSpan LeastKept = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan MostKept = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan MinKept = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan MaxKept = TimeSpan.FromMilliseconds(20);
 
     // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
@@ -25,8 +25,8 @@ public sealed partial class LockClient
     // At a grant. Others wait for twice as long at the most as they would without.
     private void AllowKeeping(ClusterLock clusterLock)
     {
-        var patience = clusterLock.GivingUp < MostKept ? clusterLock.GivingUp : MostKept;
-        clusterLock.KeptFor = !clusterLock.IsMissed ? TimeSpan.Zero : patience > LeastKept ? patience : LeastKept;
+        var timeout = clusterLock.GivingUp < MaxKept ? clusterLock.GivingUp : MaxKept;
+        clusterLock.KeptFor = !clusterLock.IsMissed ? TimeSpan.Zero : timeout > MinKept ? timeout : MinKept;
         clusterLock.IsMissed = false;
         clusterLock.Since = _time.GetTimestamp();
         var (key, at) = TakenAt(clusterLock.Range.Start);
@@ -44,7 +44,7 @@ public sealed partial class LockClient
         var (key, at) = TakenAt(clusterLock.Range.Start);
         if (!_transport.IsLedByLinux || key != clusterLock.Range.Start)
             return TimeSpan.Zero;
-        long ticks = Math.Clamp(clusterLock.GivingUp.Ticks, MinBackoff.Ticks, MostKept.Ticks);
+        long ticks = Math.Clamp(clusterLock.GivingUp.Ticks, MinBackoff.Ticks, MaxKept.Ticks);
         return TimeSpan.FromTicks(ticks) - _time.GetElapsedTime(at);
     }
 
@@ -53,7 +53,7 @@ public sealed partial class LockClient
     {
         while (true)
         {
-            await Task.Delay(LeastKept, _time);
+            await Task.Delay(MinKept, _time);
             lock (_gate)
             {
                 if (IsIsolated || _isShutDown)
@@ -84,7 +84,7 @@ public sealed partial class LockClient
     {
         while (true)
         {
-            await Task.Delay(LeastKept, _time);
+            await Task.Delay(MinKept, _time);
             lock (_gate)
             {
                 bool isBusy = clusterLock.IsBusy;
@@ -114,7 +114,7 @@ public sealed partial class LockClient
 
         if (mayEnter)
             Wake(clusterLock);
-        else if (clusterLock.CountInvalidations == 0 && !clusterLock.IsRequested)
+        else if (clusterLock.InvalidationCount == 0 && !clusterLock.IsRequested)
             Request(clusterLock, wanted);
     }
 }

@@ -9,7 +9,7 @@ namespace ScoutFs.Volume.Locking;
 public sealed partial class LockClient
 {
     // A program has to wake up and touch a page before it is taken away again, and one instruction may need several.
-    private static readonly TimeSpan LeastLent = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan MinLent = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Locks that others wait for until a borrower has given back.</summary>
     public int CountTakingBack { get; private set; }
@@ -21,26 +21,26 @@ public sealed partial class LockClient
     /// <param name="borrower">The same for all loans of a mount.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None with the loan, for <see cref="EndFetch"/>; Isolated or Cancelled.</returns>
-    public async ValueTask<(FsError Error, LockLoan? Loan)> LendAsync(
-        LockRange range, LockMode mode, ILockBorrower borrower, CancellationToken cancellationToken)
+    public async ValueTask<(FsError Error, PageCacheLease? Loan)> LendAsync(
+        LockRange range, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken)
     {
         while (true)
         {
             var (error, clusterLock) = await WaitAsync(range, mode, cancellationToken);
             if (clusterLock is null)
                 return (error, null);
-            LockLoan loan;
+            PageCacheLease loan;
             lock (_gate)
             {
-                loan = clusterLock.Loan ??= new LockLoan(borrower);
+                loan = clusterLock.Loan ??= new PageCacheLease(borrower);
                 bool isOpen = !loan.IsClosed;
                 if (isOpen)
                 {
                     loan.Mode = Covers(loan.Mode, mode) ? loan.Mode : mode;
-                    loan.CountFetching++;
+                    loan.FetchingCount++;
 
                     // Whoever came while the lock was about to go may use it again, and the borrower may wait for him.
-                    if (clusterLock.CountInvalidations > 0)
+                    if (clusterLock.InvalidationCount > 0)
                         Wake(clusterLock);
                 }
 
@@ -58,11 +58,11 @@ public sealed partial class LockClient
     /// <summary>The borrower has what it came for, or goes without; takes the gate itself.</summary>
     /// <remarks>Until then it must wait for nothing but operations under this lock, and those for no other mount.
     /// </remarks>
-    public void EndFetch(LockLoan loan)
+    public void EndFetch(PageCacheLease loan)
     {
         lock (_gate)
         {
-            Invariant.Require(loan.CountFetching-- > 0);
+            Invariant.Require(loan.FetchingCount-- > 0);
             loan.UsableSince ??= _time.GetTimestamp();
         }
     }
@@ -71,12 +71,12 @@ public sealed partial class LockClient
     private static bool IsLoanInTheWay(ClusterLock clusterLock) => clusterLock.Loan is { } loan
         && !Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, loan.Mode);
 
-    private async Task TakeBackAsync(ClusterLock clusterLock, LockLoan loan)
+    private async Task TakeBackAsync(ClusterLock clusterLock, PageCacheLease loan)
     {
         CountTakingBack++;
         await Task.Yield();
         while (!TryClose(loan))
-            await Task.Delay(LeastKept, _time);
+            await Task.Delay(MinKept, _time);
         await loan.Borrower.GiveBackAsync(clusterLock.Range);
         lock (_gate)
         {
@@ -88,12 +88,12 @@ public sealed partial class LockClient
     }
 
     // True: nobody fetches any more, and nobody will.
-    private bool TryClose(LockLoan loan)
+    private bool TryClose(PageCacheLease loan)
     {
         lock (_gate)
         {
-            loan.IsClosed |= loan.UsableSince is { } since && _time.GetElapsedTime(since) >= LeastLent;
-            return loan.IsClosed && loan.CountFetching == 0;
+            loan.IsClosed |= loan.UsableSince is { } since && _time.GetElapsedTime(since) >= MinLent;
+            return loan.IsClosed && loan.FetchingCount == 0;
         }
     }
 }

@@ -61,7 +61,7 @@ public sealed partial class LockClient : ILockMessages
     public int Count => _locks.Count;
 
     /// <summary>Operations that wait for a lock; any thread, for people.</summary>
-    public int CountWaiting { get; private set; }
+    public int WaitingCount { get; private set; }
 
     /// <summary>Grants so far; orders root reads against grants.</summary>
     public ulong GrantStamp { get; private set; }
@@ -127,7 +127,7 @@ public sealed partial class LockClient : ILockMessages
         _counters.AddGated(Counter.LockUnlock);
         if (mode != LockMode.Read)
             clusterLock.DirtyTransSeq = transSeq;
-        if (clusterLock.CountInvalidations > 0)
+        if (clusterLock.InvalidationCount > 0)
             StartInvalidation(clusterLock);
         Settle(clusterLock);
     }
@@ -158,7 +158,7 @@ public sealed partial class LockClient : ILockMessages
             if (waiter.IsPromised || !Covers(mode, waiter.Mode))
                 continue;
             waiter.IsPromised = true;
-            clusterLock.CountPromised++;
+            clusterLock.PromisedCount++;
         }
 
         Wake(clusterLock);
@@ -218,7 +218,7 @@ public sealed partial class LockClient : ILockMessages
         WakeAll();
         foreach (var clusterLock in _locks.Values)
         {
-            while (clusterLock.CountInvalidations > (clusterLock.IsInvalidating ? 1 : 0))
+            while (clusterLock.InvalidationCount > (clusterLock.IsInvalidating ? 1 : 0))
             {
                 var (requestId, message) = clusterLock.Invalidations.Dequeue();
                 Answer(requestId, message, LockMode.Null);
@@ -260,7 +260,7 @@ public sealed partial class LockClient : ILockMessages
     {
         if (!Covers(clusterLock.Mode, mode))
             return false;
-        if (clusterLock.CountInvalidations == 0
+        if (clusterLock.InvalidationCount == 0
             || Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, mode))
         {
             return true;
@@ -285,11 +285,11 @@ public sealed partial class LockClient : ILockMessages
             lock (_gate)
             {
                 _ = clusterLock.Waiters!.Remove(waiter);
-                CountWaiting--;
+                WaitingCount--;
                 if (clusterLock.Waiters.Count == 0)
                     clusterLock.Waiters = null;
                 if (waiter.IsPromised)
-                    clusterLock.CountPromised--;
+                    clusterLock.PromisedCount--;
                 if (isCancelled || IsIsolated || _isShutDown)
                 {
                     _counters.AddGated(Counter.LockLockError);
@@ -328,7 +328,7 @@ public sealed partial class LockClient : ILockMessages
         }
 
         Unlist(clusterLock);
-        if (clusterLock.CountInvalidations > 0)
+        if (clusterLock.InvalidationCount > 0)
             clusterLock.IsMissed = true;
         else if (!clusterLock.IsRequested && !Covers(clusterLock.Mode, mode))
             Request(clusterLock, mode);
@@ -336,14 +336,14 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.Changed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         changed = clusterLock.Changed.Task;
         (clusterLock.Waiters ??= []).Add(waiter);
-        CountWaiting++;
+        WaitingCount++;
         return clusterLock;
     }
 
     private void StartInvalidation(ClusterLock clusterLock)
     {
-        if (clusterLock.IsInvalidating || clusterLock.IsKept || clusterLock.CountInvalidations == 0
-            || clusterLock.CountPromised > 0)
+        if (clusterLock.IsInvalidating || clusterLock.IsKept || clusterLock.InvalidationCount == 0
+            || clusterLock.PromisedCount > 0)
         {
             return;
         }

@@ -37,7 +37,7 @@ public sealed partial class FileSystem
     {
         if (length == 0)
             return FsError.None;
-        var error = DataPort.BlocksOf(length) < GrantedDataBlocks
+        var error = FileIoContext.BlocksOf(length) < GrantedDataBlocks
             ? FsError.None
             : await CheckAllocationAsync(ino, offset, length, cancellationToken);
         List<DataExtent>? allocated = null;
@@ -72,7 +72,7 @@ public sealed partial class FileSystem
         ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
     {
         // A range that fits in this mount's granted blocks is allocated afterwards, as one extent.
-        var error = DataPort.BlocksOf(length) < GrantedDataBlocks / 2
+        var error = FileIoContext.BlocksOf(length) < GrantedDataBlocks / 2
             ? await CheckAllocationAsync(ino, offset, length, cancellationToken)
             : await FallocateAsync(ino, offset, length, keepsSize: true, cancellationToken);
         if (error == FsError.None)
@@ -110,7 +110,7 @@ public sealed partial class FileSystem
             return FsError.Invalid;
         if (offset + length > long.MaxValue)
             return FsError.FileTooLarge;
-        var (first, end) = (BlockOf(offset), DataPort.BlocksOf(offset + length));
+        var (first, end) = (BlockOf(offset), FileIoContext.BlocksOf(offset + length));
         var (error, mapped, _) = await CountBlocksAsync(ino, first, end, isForAllocation: true, cancellationToken);
         return error != FsError.None ? error : await CheckFreeSpaceAsync(end - first - mapped, cancellationToken);
     }
@@ -148,7 +148,7 @@ public sealed partial class FileSystem
     /// <summary>Frees a file's unwritten blocks from an offset on. Size, times and file data stay.</summary>
     /// <returns>None, NotFound, Corrupt, Io.</returns>
     public ValueTask<FsError> FreePreallocatedAsync(ulong ino, ulong offset, CancellationToken cancellationToken) =>
-        FreeUnwrittenAsync(ino, DataPort.BlocksOf(offset), EndOfBlocks, cancellationToken);
+        FreeUnwrittenAsync(ino, FileIoContext.BlocksOf(offset), EndOfBlocks, cancellationToken);
 
     /// <summary>Counts the blocks that an application has preallocated past EOF, which the inode does not
     /// count.</summary>
@@ -167,7 +167,7 @@ public sealed partial class FileSystem
     {
         if (!InodeAccess.IsRegular(item) || Volatile.Read(ref PreallocationSlot(ino)) == HashOf(ino, item))
             return true;
-        var batch = new CountBlocksOperation(ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
+        var batch = new CountBlocksOperation(ino, FileIoContext.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
         return _runner.TryRead(ref batch) && batch.NextBlock == EndOfBlocks
             && Preallocated(ino, item, batch.UnwrittenBlocks) == 0;
     }
@@ -202,14 +202,14 @@ public sealed partial class FileSystem
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
         var (error, _, unwritten) = await CountBlocksAsync(
-            ino, DataPort.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false, cancellationToken);
+            ino, FileIoContext.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false, cancellationToken);
         return error != FsError.None ? 0 : Preallocated(ino, item, unwritten);
     }
 
     // Remembers a result of 0.
     private ulong Preallocated(ulong ino, in InodeItem item, ulong unwritten)
     {
-        if (unwritten > DataPort.MaxBlocksAhead(item, _mount.Data.Policy.PreallocBlocks))
+        if (unwritten > FileIoContext.MaxBlocksAhead(item, _mount.Data.Policy.PreallocBlocks))
             return unwritten;
         Volatile.Write(ref PreallocationSlot(ino), HashOf(ino, item));
         return 0;

@@ -40,7 +40,7 @@ public sealed partial class FileSystem
         if (error != FsError.None || inode.OnlineBlocks != 0UL || size == 0)
             return error;
         (error, _) = await ChangeOfflineAsync(
-            OfflineChange.DropPastEnd, ino, DataPort.BlocksOf(size), ulong.MaxValue, dataVersion, cancellationToken);
+            OfflineChange.DropPastEnd, ino, FileIoContext.BlocksOf(size), ulong.MaxValue, dataVersion, cancellationToken);
         return error;
     }
 
@@ -116,14 +116,14 @@ public sealed partial class FileSystem
         }
 
         return await WritePiecesAsync(
-            ino, offset, bytes, false, false, dataVersion, WriteTraits.None, cancellationToken);
+            ino, offset, bytes, false, false, dataVersion, WriteFlags.None, cancellationToken);
     }
 
     /// <summary>Lets agents hear of a file once more, as if its contents had changed: they could not copy it.</summary>
     /// <returns>None, NotFound, NoSpace, Corrupt, Io.</returns>
     public async ValueTask<FsError> ShowAgainAsync(ulong ino, CancellationToken cancellationToken)
     {
-        var (error, _) = await _runner.RunAsync(new ShowAgainOperation(ino), cancellationToken);
+        var (error, _) = await _runner.RunAsync(new BumpDataSeqOperation(ino), cancellationToken);
         return error;
     }
 

@@ -10,7 +10,7 @@ namespace ScoutFs.Volume.Mounting;
 /// <content>When changes are safe, and versions of contents that others remember.</content>
 public sealed partial class FileSystem
 {
-    private static readonly TimeSpan DeletionPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan DeletionTimeout = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Makes everything that was changed before the call durable.</summary>
     public ValueTask<FsError> SyncAsync(CancellationToken cancellationToken)
@@ -30,10 +30,10 @@ public sealed partial class FileSystem
     /// are too many of them to wait for.</summary>
     public async ValueTask<FsError> SyncNamesAsync(CancellationToken cancellationToken)
     {
-        if (_mount.Deletion.CountInodes > 0)
+        if (_mount.Deletion.InodeCount > 0)
         {
             _ = await Task.WhenAny(
-                _mount.Deletion.DrainAsync().AsTask(), Task.Delay(DeletionPatience, _time, cancellationToken));
+                _mount.Deletion.DrainAsync().AsTask(), Task.Delay(DeletionTimeout, _time, cancellationToken));
         }
 
         return await SyncFileAsync(cancellationToken);
@@ -52,7 +52,7 @@ public sealed partial class FileSystem
         lock (_mount.Gate)
             isKnown = _mount.Data.Versions.TryGet(ino, out state);
         if (isKnown)
-            return await SettleAsync(state, cancellationToken);
+            return await WaitUntilDurableAsync(state, cancellationToken);
 
         // Nothing of a file that was changed in an earlier transaction is in memory alone.
         var (error, item) = await GetAttributesAsync(ino, cancellationToken);
@@ -64,12 +64,12 @@ public sealed partial class FileSystem
 
     /// <summary>Reads an inode for somebody who may remember its data_version (archive §9.16).</summary>
     /// <remarks>From now on that version means the contents that the file has now. It may be told once
-    /// <see cref="SettleAsync"/> has completed. Waits for no device, unless to read metadata; but a write that was the
+    /// <see cref="WaitUntilDurableAsync"/> has completed. Waits for no device, unless to read metadata; but a write that was the
     /// first to need a version of its own, and has it, goes first.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None, the inode and what to settle; NotFound, Corrupt, Io.</returns>
-    public async ValueTask<(FsError Error, InodeItem Item, VersionClaim Claim)> ClaimAsync(
+    public async ValueTask<(FsError Error, InodeItem Item, VersionClaim Claim)> PinVersionAsync(
         ulong ino, CancellationToken cancellationToken)
     {
         var (error, done) = await _runner.RunAsync(
@@ -80,7 +80,7 @@ public sealed partial class FileSystem
     /// <summary>Waits until a claimed version, and the contents that it had at the claim, are durable.</summary>
     /// <remarks>Completes at once where they are. May take the calling thread.</remarks>
     /// <returns>None, Isolated, Cancelled.</returns>
-    public ValueTask<FsError> SettleAsync(VersionClaim claim, CancellationToken cancellationToken)
+    public ValueTask<FsError> WaitUntilDurableAsync(VersionClaim claim, CancellationToken cancellationToken)
     {
         lock (_mount.Gate)
         {

@@ -101,7 +101,7 @@ public sealed partial class FileSystem
         CancellationToken cancellationToken)
     {
         var (error, seen) = await _runner.RunAsync(
-            new LookAtFileOperation(ino, isAccess ? Now : null), cancellationToken);
+            new RevalidateFileOperation(ino, isAccess ? Now : null), cancellationToken);
         var state = seen.State;
         if (error != FsError.None || offset >= state.Size)
             return (error, 0);

@@ -32,7 +32,7 @@ public sealed partial class FileSystem
         ReadOnlyMemory<byte> newName,
         bool isNoReplace,
         CancellationToken cancellationToken,
-        RenameTerms terms = default)
+        RenamePreconditions terms = default)
     {
         var now = Now;
         if (oldDirectory == newDirectory)

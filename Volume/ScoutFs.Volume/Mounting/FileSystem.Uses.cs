@@ -38,7 +38,7 @@ public sealed partial class FileSystem
     public IChangeNotices? Notices { get; internal init; }
 
     /// <summary>Number of cluster locks that were granted to this mount so far.</summary>
-    public ulong CountGrants
+    public ulong GrantCount
     {
         get
         {
@@ -127,7 +127,7 @@ public sealed partial class FileSystem
         ReadOnlyMemory<byte> target,
         Creator creator,
         CancellationToken cancellationToken,
-        CreationTerms? terms = null)
+        CreationOptions? terms = null)
     {
         var (error, done) = await _runner.RunAsync(
             new CreateOperation(
@@ -148,7 +148,7 @@ public sealed partial class FileSystem
         ulong directory,
         ulong fromPos,
         List<EntryInUse> entries,
-        ListingRoom room,
+        ReaddirBudget room,
         CancellationToken cancellationToken)
     {
         entries.Clear();
@@ -175,8 +175,8 @@ public sealed partial class FileSystem
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None with the loan: read without waiting for the archive, then <see cref="EndFetch"/>. Isolated or
     /// Cancelled.</returns>
-    public ValueTask<(FsError Error, LockLoan? Loan)> BorrowAsync(
-        ulong ino, LockMode mode, ILockBorrower borrower, CancellationToken cancellationToken) =>
+    public ValueTask<(FsError Error, PageCacheLease? Loan)> BorrowAsync(
+        ulong ino, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken) =>
         _mount.Locks.LendAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
 
     /// <summary>Identifies the grant of an inode's write lock; 0: this mount does not hold it.</summary>
@@ -188,7 +188,7 @@ public sealed partial class FileSystem
     }
 
     /// <summary>The borrower has read what it came for, or goes without.</summary>
-    public void EndFetch(LockLoan loan) => _mount.Locks.EndFetch(loan);
+    public void EndFetch(PageCacheLease loan) => _mount.Locks.EndFetch(loan);
 
     private InodeNumbers NumbersFor(uint mode) =>
         (mode & FileMode.TypeMask) == FileMode.Directory ? _mount.DirectoryNumbers : _mount.FileNumbers;

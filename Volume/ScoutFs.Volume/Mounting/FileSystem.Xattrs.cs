@@ -167,7 +167,7 @@ public sealed partial class FileSystem
 
     /// <summary>Makes the next listing of totals or of the index see what is committed by then.</summary>
     public ValueTask<FsError> ForgetWeakReadsAsync(CancellationToken cancellationToken) =>
-        _mount.Weak.ForgetAsync(cancellationToken);
+        _mount.Weak.InvalidateAsync(cancellationToken);
 
     // Major, minor, inode number and xattr id, 8 + 64 + 64 + 64 bits, lie across the parts of the key.
     private static IndexedXattr PlaceOf(in ItemKey key) => new(

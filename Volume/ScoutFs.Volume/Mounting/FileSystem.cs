@@ -92,11 +92,11 @@ public sealed partial class FileSystem : IDisposable
         List<ListedEntry> entries,
         int limit,
         CancellationToken cancellationToken,
-        ListingRoom? room = null)
+        ReaddirBudget? room = null)
     {
         entries.Clear();
         var (error, done) = await _runner.RunAsync(
-            new ListOperation(directory, fromPos, entries, limit, room ?? ListingRoom.Unlimited), cancellationToken);
+            new ListOperation(directory, fromPos, entries, limit, room ?? ReaddirBudget.Unlimited), cancellationToken);
         return (error, done.IsEnd);
     }
 
@@ -112,7 +112,7 @@ public sealed partial class FileSystem : IDisposable
         ulong directory,
         ulong fromPos,
         List<ListedEntry> entries,
-        ListingRoom room,
+        ReaddirBudget room,
         CancellationToken cancellationToken)
     {
         entries.Clear();
@@ -246,7 +246,7 @@ public sealed partial class FileSystem : IDisposable
         bool isAppend,
         bool clearsSetId,
         CancellationToken cancellationToken) =>
-        WriteAsync(ino, offset, bytes, isAppend, clearsSetId, WriteTraits.None, cancellationToken);
+        WriteAsync(ino, offset, bytes, isAppend, clearsSetId, WriteFlags.None, cancellationToken);
 
     /// <summary>Writes to a file as the other overload, which may wait for the archive.</summary>
     /// <param name="ino">Inode number.</param>
@@ -254,7 +254,7 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="bytes">The bytes; not used after the call.</param>
     /// <param name="isAppend">Write at the end.</param>
     /// <param name="clearsSetId">Whether set-id bits go.</param>
-    /// <param name="traits">With <see cref="WriteTraits.NeverWaits"/> it ends with Offline at once where contents of
+    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/> it ends with Offline at once where contents of
     /// the file are in the archive alone.</param>
     /// <param name="cancellationToken">Ends a wait; what was written stays.</param>
     /// <returns>Bytes written with None, perhaps less than asked for; else the error, and nothing was written.
@@ -265,7 +265,7 @@ public sealed partial class FileSystem : IDisposable
         ReadOnlyMemory<byte> bytes,
         bool isAppend,
         bool clearsSetId,
-        WriteTraits traits,
+        WriteFlags traits,
         CancellationToken cancellationToken) =>
         WritePiecesAsync(ino, offset, bytes, isAppend, clearsSetId, null, traits, cancellationToken);
 
@@ -287,7 +287,7 @@ public sealed partial class FileSystem : IDisposable
         ReadOnlyMemory<byte> bytes,
         bool isAppend,
         bool clearsSetId,
-        WriteTraits traits,
+        WriteFlags traits,
         CancellationToken cancellationToken)
     {
         int length = Math.Min(bytes.Length, MaxPieceBytes);
@@ -302,17 +302,17 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The bytes; not used after the call.</param>
-    /// <param name="traits">With <see cref="WriteTraits.NeverWaits"/> it ends with Offline at once where contents of
+    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/> it ends with Offline at once where contents of
     /// the file are in the archive alone.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None; NotFound, NotPermitted under retention, Offline, NoSpace, QuotaExceeded, Corrupt, Io.</returns>
     public async ValueTask<FsError> WriteBackAsync(
-        ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteTraits traits, CancellationToken cancellationToken)
+        ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits, CancellationToken cancellationToken)
     {
         while (true)
         {
             var (error, written) = await WritePiecesAsync(
-                ino, offset, bytes, false, false, null, traits | WriteTraits.IsWriteBack, cancellationToken);
+                ino, offset, bytes, false, false, null, traits | WriteFlags.IsWriteBack, cancellationToken);
             if (error != FsError.None || written == bytes.Length)
                 return error;
             offset += (ulong)written;
@@ -322,7 +322,7 @@ public sealed partial class FileSystem : IDisposable
 
     /// <summary>A program has read a directory or a symlink: moves its time of access where that is due.</summary>
     public async ValueTask NoteAccessAsync(ulong ino, CancellationToken cancellationToken) =>
-        _ = await _runner.RunAsync(new NoteAccessOperation(ino, Now), cancellationToken);
+        _ = await _runner.RunAsync(new UpdateAtimeOperation(ino, Now), cancellationToken);
 
     /// <summary>Whether a read now would move a regular file's time of access by the rule of a day and a
     /// change.</summary>
@@ -396,7 +396,7 @@ public sealed partial class FileSystem : IDisposable
         bool isAppend,
         bool clearsSetId,
         ulong? stagedVersion,
-        WriteTraits traits,
+        WriteFlags traits,
         CancellationToken cancellationToken)
     {
         int most = MaxPieceBytes;

@@ -16,7 +16,7 @@ public interface IInodeCaches
     /// waits until it has gone. So this must not wait for any request of the system, or only for a bounded time. It
     /// throws nothing.</remarks>
     /// <param name="inos">Those in use, and the root where the lock covers it; ascending.</param>
-    Task ForgetAsync(ulong[] inos);
+    Task InvalidateAsync(ulong[] inos);
 
     /// <summary>Ends the uses of unlinked inodes that are only cached, so that they can be deleted.</summary>
     /// <remarks>Called without the gate and without cluster locks, one call at a time; it may wait for requests.

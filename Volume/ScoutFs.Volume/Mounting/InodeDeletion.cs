@@ -37,7 +37,7 @@ public sealed class InodeDeletion
     // So long a worker lets numbers gather, unless somebody waits for it.
     private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(50);
 
-    private static readonly TimeSpan CirclePatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DeadlockTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Mount _mount;
     private readonly ILeader _leader;
@@ -93,7 +93,7 @@ public sealed class InodeDeletion
     }
 
     /// <summary>Inodes that are to be deleted, for messages.</summary>
-    public int CountInodes
+    public int InodeCount
     {
         get
         {
@@ -103,7 +103,7 @@ public sealed class InodeDeletion
     }
 
     /// <summary>Batches that have ended so far.</summary>
-    internal long CountBatches => Interlocked.Read(ref _countBatches);
+    internal long BatchCount => Interlocked.Read(ref _countBatches);
 
     /// <summary>Waits for what was started.</summary>
     /// <returns>None or Isolated.</returns>
@@ -137,7 +137,7 @@ public sealed class InodeDeletion
         }
     }
 
-    /// <summary>Waits until <see cref="CountBatches"/> differs from a count.</summary>
+    /// <summary>Waits until <see cref="BatchCount"/> differs from a count.</summary>
     /// <returns>False if nothing is being deleted, or if the wait was cancelled.</returns>
     internal async ValueTask<bool> WaitForBatchAsync(long count, CancellationToken cancellationToken)
     {
@@ -155,7 +155,7 @@ public sealed class InodeDeletion
         // Pages that are being given back may want the space, and the deletion a lock of the node that waits for them.
         var outcome = ended.OrCancelledAsync(cancellationToken).AsTask();
         while (_mount.InodeCaches is not null
-            && await Task.WhenAny(outcome, Task.Delay(CirclePatience, _mount.Time, CancellationToken.None)) != outcome)
+            && await Task.WhenAny(outcome, Task.Delay(DeadlockTimeout, _mount.Time, CancellationToken.None)) != outcome)
         {
             lock (_mount.Gate)
             {

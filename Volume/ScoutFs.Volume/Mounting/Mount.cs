@@ -25,7 +25,7 @@ namespace ScoutFs.Volume.Mounting;
 /// <param name="Time">Clock.</param>
 /// <param name="Prng">Randomness of the mount.</param>
 /// <param name="Counters">Counters of the node.</param>
-public sealed record MountParts(
+public sealed record MountDependencies(
     SharedDevice MetaDevice,
     IBlockDevice DataDevice,
     ILeader Leader,
@@ -41,7 +41,7 @@ public sealed record MountParts(
     public IChangeNotices? Notices { get; init; }
 
     /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
-    public DevicePair? WithLeader { get; init; }
+    public SharedFlushPair? WithLeader { get; init; }
 
     /// <summary>Returns whether a kernel-module node may have written to the volume while this mount runs.</summary>
     public Func<CancellationToken, ValueTask<bool>> CheckForLinux { get; init; } = static _ => new(false);
@@ -56,7 +56,7 @@ public sealed record MountParts(
 /// </remarks>
 public sealed class Mount : ILockInvalidation, IAsyncDisposable
 {
-    private readonly MountParts _parts;
+    private readonly MountDependencies _parts;
     private readonly Lock _gate = new();
     private readonly BlockCache _cache;
     private readonly ItemCache _items;
@@ -71,11 +71,11 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <param name="parts">What it stands on.</param>
     /// <param name="super">A verified super block of the volume.</param>
     /// <param name="options">Valid options.</param>
-    public Mount(MountParts parts, in SuperBlock super, MountOptions options)
+    public Mount(MountDependencies parts, in SuperBlock super, MountOptions options)
     {
         _parts = parts;
         _options = options;
-        var facts = new VolumeFacts(super.Header.Fsid, super.FormatVersion);
+        var facts = new VolumeConstants(super.Header.Fsid, super.FormatVersion);
         int blocks = (int)(options.BlockCacheBytes / FormatConstants.LargeBlockBytes);
         var meta = parts.WithLeader?.First ?? parts.MetaDevice.Open();
 
@@ -95,7 +95,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Runner.Transaction = Transaction;
         Transaction.OnIsolated = OnIsolated;
         _buffers.OnLost = Transaction.Isolate;
-        Data = new DataPort(Runner, _buffers, options.Policy, parts.Time);
+        Data = new FileIoContext(Runner, _buffers, options.Policy, parts.Time);
         if (options.FileCacheBytes > 0)
             Files = new FileCache(options.FileCacheBytes);
         Weak = new WeakReader(meta, _cache, parts.Time);
@@ -110,7 +110,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Deletion = new InodeDeletion(this, parts.Leader);
         Deferred = new DeferredDeletions(this);
         Orphans = new OrphanScanner(this);
-        Runner.Returns = new SpaceReturns(this);
+        Runner.Returns = new PendingFrees(this);
         FileSystem = new FileSystem(this, parts.DataDevice, parts.Time)
         {
             Shares = parts.Shares,
@@ -168,7 +168,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         UnmountStepKind.None => "",
         UnmountStepKind.Loops when !Transaction.IsCommitting => "Background work has to end.",
         UnmountStepKind.Deletions => string.Create(
-            CultureInfo.InvariantCulture, $"{Deletion.CountInodes} removed files are being deleted."),
+            CultureInfo.InvariantCulture, $"{Deletion.InodeCount} removed files are being deleted."),
         _ when Transaction.RetryError is var error and not FsError.None =>
             $"Changes cannot be committed ({FsErrorTable.TextOf(error)}), and it is tried again.",
         _ => "Changes are being committed.",
@@ -197,12 +197,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     internal OrphanScanner Orphans { get; }
 
     /// <summary>The data side.</summary>
-    internal DataPort Data { get; }
+    internal FileIoContext Data { get; }
 
     /// <summary>Contents of files that were read; null: none are kept.</summary>
     internal FileCache? Files { get; }
 
-    /// <summary>Calls <see cref="MountParts.CheckForLinux"/>; without the gate.</summary>
+    /// <summary>Calls <see cref="MountDependencies.CheckForLinux"/>; without the gate.</summary>
     internal ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken) =>
         _parts.CheckForLinux(cancellationToken);
 
@@ -241,7 +241,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         AddLoop(_ => OrphanLoopAsync());
         AddLoop(Orphans.WatchAsync);
         AddLoop(Deferred.RunAsync);
-        var work = new LeaderWork(
+        var work = new CompactionWorker(
             _parts.MetaDevice, _cache, _parts.Leader, _parts.Time, _parts.Prng.Fork("work"),
             () => Transaction.IsMetaLow, () => _options.SrchCompactDelay);
         Transaction.OnLogFinalized = work.OnLogFinalized;
@@ -384,7 +384,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     }
 
     private Task ForgetInodesAsync(LockRange range) => InodeCaches is { } caches && range.Start.Zone == KeyZone.Fs
-        ? caches.ForgetAsync(OpenInodes.List(range.Start.First, range.End.First, FormatConstants.RootIno))
+        ? caches.InvalidateAsync(OpenInodes.List(range.Start.First, range.End.First, FormatConstants.RootIno))
         : Task.CompletedTask;
 
     /// <inheritdoc/>
@@ -444,7 +444,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
 
         // Others may change everything from now on.
-        _ = InodeCaches?.ForgetAsync(OpenInodes.List());
+        _ = InodeCaches?.InvalidateAsync(OpenInodes.List());
         Isolated?.Invoke(Transaction.IsolationReason);
     }
 

@@ -8,7 +8,7 @@ namespace ScoutFs.Volume.Mounting;
 public sealed partial record MountOptions
 {
     /// <summary>Blocks of 4 KiB allocated ahead of a file at most, 1..2^52-1.</summary>
-    public ulong DataPreallocBlocks { get; init; } = DataPort.DefaultPreallocBlocks;
+    public ulong DataPreallocBlocks { get; init; } = FileIoContext.DefaultPreallocBlocks;
 
     /// <summary>Only streams get blocks ahead.</summary>
     public bool DataPreallocContigOnly { get; init; } = true;

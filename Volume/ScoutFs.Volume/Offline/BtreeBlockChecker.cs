@@ -40,11 +40,11 @@ internal sealed class BtreeBlockChecker
         string Structure, int Level, ItemKey Start, ItemKey End, bool IsRightSpine, bool IsRoot);
 
     /// <summary>What a block is good for.</summary>
-    /// <param name="CountItems">Usable items.</param>
+    /// <param name="ItemCount">Usable items.</param>
     /// <param name="IsComplete">No item of the block had to be left out.</param>
     /// <param name="HasGoodOrder">Keys ascend: in a parent they tell the children's ranges.</param>
     /// <param name="HasGoodRange">Keys lie inside the range that the place gives.</param>
-    public readonly record struct Verdict(int CountItems, bool IsComplete, bool HasGoodOrder, bool HasGoodRange);
+    public readonly record struct Verdict(int ItemCount, bool IsComplete, bool HasGoodOrder, bool HasGoodRange);
 
     /// <summary>Checks a block with a good header.</summary>
     /// <param name="block">65536 bytes.</param>

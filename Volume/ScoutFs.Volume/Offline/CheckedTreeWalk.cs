@@ -222,7 +222,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         level.Index = -1;
         level.ReadAheadTo = 0;
         var verdict = _checker.Check(lease.Bytes, level.Place, level.Order);
-        level.Count = verdict.CountItems;
+        level.Count = verdict.ItemCount;
         level.HasGoodOrder = verdict.HasGoodOrder;
 
         // What is outside of its range was reported where it was found first: not again below.

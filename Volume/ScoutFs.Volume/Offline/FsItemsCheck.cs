@@ -20,7 +20,7 @@ namespace ScoutFs.Volume.Offline;
 /// takes in about 12,000 objects of each family, at most <see cref="MaxRounds"/> passes are made, and 4096 objects of
 /// each family are reported; if that was not all, a finding says so.</para>
 /// <para>Causes. One fault shows in many places: an inode that is gone is also missed by its index items, its entries
-/// and the inode count. Findings that another one explains are left out: they wait as <see cref="Suspicion"/> until
+/// and the inode count. Findings that another one explains are left out: they wait as <see cref="DeferredFinding"/> until
 /// all is known. Nothing is concluded from the absence of items if some could not be read.</para>
 /// <para>Not checked: that every directory can be reached from the root. Directories that contain each other have
 /// everything an invariant asks for.</para>
@@ -95,7 +95,7 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
     {
         foreach (var suspicion in _findings.Suspicions)
         {
-            if (suspicion.Kind == SuspicionKind.Links)
+            if (suspicion.Kind == DeferredFindingKind.Links)
                 JudgeLinks(suspicion, differences);
             else if (Holds(suspicion, differences.Entries))
                 Report(suspicion, suspicion.What!, suspicion.Severity);
@@ -111,15 +111,15 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
         }
     }
 
-    private bool Holds(Suspicion suspicion, ItemsEntryDifferences entries)
+    private bool Holds(DeferredFinding suspicion, ItemsEntryDifferences entries)
     {
         switch (suspicion.Kind)
         {
-            case SuspicionKind.EntryType:
+            case DeferredFindingKind.EntryType:
                 return suspicion.Count > 1 || !entries.IsBackrefWrong(suspicion.Dir, suspicion.Pos);
-            case SuspicionKind.NotDirectory:
+            case DeferredFindingKind.NotDirectory:
                 return entries.StraysOf(suspicion.Ino) < suspicion.Count;
-            case SuspicionKind.MissingInode:
+            case DeferredFindingKind.MissingInode:
                 if (entries.StraysOf(suspicion.Ino) >= suspicion.Count)
                     return false;
                 _findings.MissingInodes++;
@@ -129,19 +129,19 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
         }
     }
 
-    private void JudgeLinks(Suspicion suspicion, ItemsCrossDifferences differences)
+    private void JudgeLinks(DeferredFinding suspicion, ItemsCrossDifferences differences)
     {
         long missing = differences.Entries.MissingBackrefsOf(suspicion.Ino);
         var verdict = suspicion.Links.Judge(missing, differences.Inodes.HasStrayOrphan(suspicion.Ino));
         if (verdict == LinksVerdict.Right)
             return;
         bool isLeak = verdict == LinksVerdict.NeverLinked;
-        _findings.Blame(suspicion.Ino, isLeak ? InodeBlame.Links | InodeBlame.NeverLinked : InodeBlame.Links);
+        _findings.Blame(suspicion.Ino, isLeak ? KnownInodeDefects.Links | KnownInodeDefects.NeverLinked : KnownInodeDefects.Links);
         var severity = isLeak ? FindingSeverity.Warning : FindingSeverity.Error;
         Report(suspicion, suspicion.Links.Describe(verdict, missing), severity);
     }
 
-    private void Report(Suspicion suspicion, string what, FindingSeverity severity) =>
+    private void Report(DeferredFinding suspicion, string what, FindingSeverity severity) =>
         _findings.Report(suspicion.Invariant, suspicion.Structure, suspicion.Where, what, severity);
 
     private void JudgeInodeCount(ulong expected)

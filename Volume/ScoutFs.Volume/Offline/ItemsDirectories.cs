@@ -144,7 +144,7 @@ internal sealed class ItemsDirectories
             return;
         if (_group.HasKnownType && _otherTypeBackrefs > 0)
             SuspectType();
-        bool isUnclear = _findings.HasFault(_group.Ino, InodeBlame.TypeUnclear);
+        bool isUnclear = _findings.HasFault(_group.Ino, KnownInodeDefects.TypeUnclear);
         bool isDirectory = _group.TypeBits == FileMode.Directory;
         bool isEmpty = _byName.Items + _byPos.Items == 0;
         var links = new ItemsLinks(
@@ -243,11 +243,11 @@ internal sealed class ItemsDirectories
     {
         ulong ino = _group.Ino;
         if (_otherTypeBackrefs == _typedBackrefs)
-            _findings.Blame(ino, InodeBlame.TypeUnclear);
+            _findings.Blame(ino, KnownInodeDefects.TypeUnclear);
         string byMode = ItemsGroup.NameOfType(ItemsGroup.TypeOf(_group.TypeBits));
         string others = _otherTypeBackrefs == 1 ? string.Empty : $" So do {_otherTypeBackrefs - 1} more entries.";
-        _findings.Suspect(new Suspicion(
-            SuspicionKind.EntryType,
+        _findings.Suspect(new DeferredFinding(
+            DeferredFindingKind.EntryType,
             "I93",
             _group.Structure,
             Keys.LinkBackref(ino, _otherTypeDir, _otherTypePos).ToString(),
@@ -260,8 +260,8 @@ internal sealed class ItemsDirectories
             _otherTypeBackrefs));
     }
 
-    private void SuspectLinks(in ItemsLinks links) => _findings.Suspect(new Suspicion(
-        SuspicionKind.Links,
+    private void SuspectLinks(in ItemsLinks links) => _findings.Suspect(new DeferredFinding(
+        DeferredFindingKind.Links,
         "I94",
         _group.Structure,
         "nlink",
@@ -274,8 +274,8 @@ internal sealed class ItemsDirectories
     {
         ulong items = _byName.Items + _byPos.Items;
         string type = ItemsGroup.NameOfType(ItemsGroup.TypeOf(_group.TypeBits));
-        _findings.Suspect(new Suspicion(
-            SuspicionKind.NotDirectory,
+        _findings.Suspect(new DeferredFinding(
+            DeferredFindingKind.NotDirectory,
             "I94",
             _group.Structure,
             "directory entries",

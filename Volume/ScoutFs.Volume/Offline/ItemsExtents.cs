@@ -100,7 +100,7 @@ internal sealed class ItemsExtents
     /// <summary>All items of the inode have passed by.</summary>
     public void End()
     {
-        if (!_group.IsReadable || _findings.HasFault(_group.Ino, InodeBlame.TypeUnclear))
+        if (!_group.IsReadable || _findings.HasFault(_group.Ino, KnownInodeDefects.TypeUnclear))
             return;
         if (_extents > 0 && _group.TypeBits != FileMode.Regular)
         {

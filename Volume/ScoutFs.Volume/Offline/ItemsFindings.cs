@@ -5,7 +5,7 @@ namespace ScoutFs.Volume.Offline;
 
 /// <summary>What is known to be wrong with an inode, so that what follows from it is not reported once more.</summary>
 [Flags]
-internal enum InodeBlame : byte
+internal enum KnownInodeDefects : byte
 {
     /// <summary>Nothing.</summary>
     None = 0,
@@ -36,7 +36,7 @@ internal enum InodeBlame : byte
 }
 
 /// <summary>A finding that depends on what is found later.</summary>
-internal enum SuspicionKind : byte
+internal enum DeferredFindingKind : byte
 {
     /// <summary>Holds unless items were lost: something is not there.</summary>
     Plain,
@@ -66,8 +66,8 @@ internal enum SuspicionKind : byte
 /// <param name="Pos">EntryType: the position in it.</param>
 /// <param name="Count">EntryType, MissingInode, NotDirectory: how many items say so.</param>
 /// <param name="Links">Links: what was counted.</param>
-internal sealed record Suspicion(
-    SuspicionKind Kind,
+internal sealed record DeferredFinding(
+    DeferredFindingKind Kind,
     string Invariant,
     string Structure,
     string Where,
@@ -96,15 +96,15 @@ internal sealed class ItemsFindings
     public const int MaxBlamed = 32768;
 
     private readonly IFindingSink? _sink;
-    private readonly List<Suspicion> _suspicions = [];
-    private readonly Dictionary<ulong, InodeBlame> _blame = [];
+    private readonly List<DeferredFinding> _suspicions = [];
+    private readonly Dictionary<ulong, KnownInodeDefects> _blame = [];
 
     /// <summary>Creates it.</summary>
     /// <param name="sink">Where findings go, or null to hear nothing: a second pass finds the same again.</param>
     public ItemsFindings(IFindingSink? sink) => _sink = sink;
 
     /// <summary>Suspicions so far, in the order they came.</summary>
-    public IReadOnlyList<Suspicion> Suspicions => _suspicions;
+    public IReadOnlyList<DeferredFinding> Suspicions => _suspicions;
 
     /// <summary>Suspicions that were only counted.</summary>
     public ulong SuspicionsNotKept { get; private set; }
@@ -128,7 +128,7 @@ internal sealed class ItemsFindings
         _sink?.Report(invariant, structure, where, what, severity);
 
     /// <summary>Keeps what may turn out to follow from something else.</summary>
-    public void Suspect(Suspicion suspicion)
+    public void Suspect(DeferredFinding suspicion)
     {
         if (_sink is null)
             return;
@@ -145,10 +145,10 @@ internal sealed class ItemsFindings
         string where,
         string what,
         FindingSeverity severity = FindingSeverity.Error) =>
-        Suspect(new Suspicion(SuspicionKind.Plain, invariant, structure, where, what, severity));
+        Suspect(new DeferredFinding(DeferredFindingKind.Plain, invariant, structure, where, what, severity));
 
     /// <summary>Remembers a fault of an inode.</summary>
-    public void Blame(ulong ino, InodeBlame fault)
+    public void Blame(ulong ino, KnownInodeDefects fault)
     {
         if (_blame.TryGetValue(ino, out var faults) || _blame.Count < MaxBlamed)
             _blame[ino] = faults | fault;
@@ -158,9 +158,9 @@ internal sealed class ItemsFindings
     public void BlameXattr(ulong ino)
     {
         UnknownXattrs++;
-        Blame(ino, InodeBlame.XattrUnknown);
+        Blame(ino, KnownInodeDefects.XattrUnknown);
     }
 
     /// <summary>True when an inode has one of the faults.</summary>
-    public bool HasFault(ulong ino, InodeBlame faults) => (_blame.GetValueOrDefault(ino) & faults) != 0;
+    public bool HasFault(ulong ino, KnownInodeDefects faults) => (_blame.GetValueOrDefault(ino) & faults) != 0;
 }

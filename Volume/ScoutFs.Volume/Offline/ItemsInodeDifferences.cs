@@ -92,7 +92,7 @@ internal sealed class ItemsInodeDifferences
             // Every inode that can be read needs to be in the index.
             if (state.Meta.IsNeeded)
                 JudgeInode(findings, id.Ino, state);
-            else if (!findings.HasFault(id.Ino, InodeBlame.Missing | InodeBlame.Unreadable))
+            else if (!findings.HasFault(id.Ino, KnownInodeDefects.Missing | KnownInodeDefects.Unreadable))
                 JudgeNoInode(findings, id.Ino, state);
         }
 
@@ -113,21 +113,21 @@ internal sealed class ItemsInodeDifferences
     private static void JudgeInode(ItemsFindings findings, ulong ino, in InodeState state)
     {
         // Linux indexes and counts a new inode only after it has added the directory entry.
-        if (findings.HasFault(ino, InodeBlame.NeverLinked) && state.Meta.Items + state.Data.Items == 0)
+        if (findings.HasFault(ino, KnownInodeDefects.NeverLinked) && state.Meta.Items + state.Data.Items == 0)
         {
             findings.UncountedInodes++;
             return;
         }
 
-        if (!findings.HasFault(ino, InodeBlame.MetaSeq))
+        if (!findings.HasFault(ino, KnownInodeDefects.MetaSeq))
             JudgeIndex(findings, ino, KeyType.MetaSeq, state.Meta);
-        if (!findings.HasFault(ino, InodeBlame.DataSeq | InodeBlame.TypeUnclear))
+        if (!findings.HasFault(ino, KnownInodeDefects.DataSeq | KnownInodeDefects.TypeUnclear))
             JudgeIndex(findings, ino, KeyType.DataSeq, state.Data);
 
         // A link count that is wrong anyway says nothing about the orphan item: with the right count there would be
         // nothing to report. So nlink changed to or from 0 is a wrong link count (I94), and I98 is left for an orphan
         // item that is missing, or is there, while entries and link count agree.
-        if (state.HasOrphan == state.NeedsOrphan || findings.HasFault(ino, InodeBlame.Links))
+        if (state.HasOrphan == state.NeedsOrphan || findings.HasFault(ino, KnownInodeDefects.Links))
             return;
         string where = Keys.Orphan(ino).ToString();
         if (state.NeedsOrphan)

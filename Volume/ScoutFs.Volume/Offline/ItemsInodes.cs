@@ -58,7 +58,7 @@ internal sealed class ItemsInodes
             CountUnissued(key.First);
         if (value.Length < InodeItem.Version1Bytes)
         {
-            _findings.Blame(key.First, InodeBlame.Unreadable);
+            _findings.Blame(key.First, KnownInodeDefects.Unreadable);
             return;
         }
 
@@ -121,10 +121,10 @@ internal sealed class ItemsInodes
                 $"The next inode number to hand out is {_nextIno}, but numbers from there on are in use: {inodes}.");
         }
 
-        if (!_hasRoot && !_findings.HasFault(FormatConstants.RootIno, InodeBlame.Missing))
+        if (!_hasRoot && !_findings.HasFault(FormatConstants.RootIno, KnownInodeDefects.Missing))
         {
-            _findings.Suspect(new Suspicion(
-                SuspicionKind.MissingInode,
+            _findings.Suspect(new DeferredFinding(
+                DeferredFindingKind.MissingInode,
                 "I94",
                 "inode 1",
                 Keys.Inode(FormatConstants.RootIno).ToString(),
@@ -138,11 +138,11 @@ internal sealed class ItemsInodes
     private void SuspectMissing()
     {
         ulong ino = _group.Ino;
-        _findings.Blame(ino, InodeBlame.Missing);
+        _findings.Blame(ino, KnownInodeDefects.Missing);
         string items = _group.AttachedItems == 1 ? "1 item belongs" : $"{_group.AttachedItems} items belong";
         string root = ino == FormatConstants.RootIno ? "The root directory" : "The inode";
-        _findings.Suspect(new Suspicion(
-            SuspicionKind.MissingInode,
+        _findings.Suspect(new DeferredFinding(
+            DeferredFindingKind.MissingInode,
             "I94",
             _group.Structure,
             Keys.Inode(ino).ToString(),
@@ -174,7 +174,7 @@ internal sealed class ItemsInodes
 
     private void ReportMode(in ItemKey key)
     {
-        _findings.Blame(_group.Ino, InodeBlame.TypeUnclear);
+        _findings.Blame(_group.Ino, KnownInodeDefects.TypeUnclear);
         string octal = Convert.ToString(_group.Inode.Mode.Value, 8);
         _findings.Report(
             "I91",
@@ -185,7 +185,7 @@ internal sealed class ItemsInodes
 
     private void ReportRootType()
     {
-        _findings.Blame(_group.Ino, InodeBlame.TypeUnclear);
+        _findings.Blame(_group.Ino, KnownInodeDefects.TypeUnclear);
         string type = ItemsGroup.NameOfType(ItemsGroup.TypeOf(_group.TypeBits));
         _findings.Report(
             "I94",
@@ -199,9 +199,9 @@ internal sealed class ItemsInodes
         ulong ino = _group.Ino;
         bool isMeta = _group.Inode.MetaSeq > _superSeq;
         if (isMeta)
-            _findings.Blame(ino, InodeBlame.MetaSeq);
+            _findings.Blame(ino, KnownInodeDefects.MetaSeq);
         if (_group.Inode.DataSeq > _superSeq)
-            _findings.Blame(ino, InodeBlame.DataSeq);
+            _findings.Blame(ino, KnownInodeDefects.DataSeq);
         if (_futureSeqs++ == 0)
         {
             _futureSeqExample = isMeta

@@ -59,7 +59,7 @@ internal sealed class ItemsSymlinks
     /// <summary>All items of the inode have passed by.</summary>
     public void End()
     {
-        if (!_group.IsReadable || _findings.HasFault(_group.Ino, InodeBlame.TypeUnclear))
+        if (!_group.IsReadable || _findings.HasFault(_group.Ino, KnownInodeDefects.TypeUnclear))
             return;
         if (_group.TypeBits != FileMode.Symlink)
         {

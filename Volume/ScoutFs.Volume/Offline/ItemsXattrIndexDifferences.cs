@@ -52,7 +52,7 @@ internal sealed class ItemsXattrIndexDifferences
         _table.Finish();
         foreach (var (id, state) in _table.Kept)
         {
-            if (!findings.HasFault(id.Ino, InodeBlame.XattrUnknown))
+            if (!findings.HasFault(id.Ino, KnownInodeDefects.XattrUnknown))
                 Report(findings, id, state.HasItem);
         }
 

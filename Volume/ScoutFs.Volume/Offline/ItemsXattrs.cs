@@ -42,7 +42,7 @@ internal sealed class ItemsXattrs
         _group = group;
     }
 
-    private int CountParts => (_totalBytes + PartBytes - 1) / PartBytes;
+    private int PartCount => (_totalBytes + PartBytes - 1) / PartBytes;
 
     /// <summary>Starts with another inode.</summary>
     public void Begin()
@@ -74,7 +74,7 @@ internal sealed class ItemsXattrs
         int expected = Math.Min(PartBytes, _totalBytes - (part * PartBytes));
         if (expected <= 0)
         {
-            ReportPart(key, $"Part {part} is too many: {_totalBytes} bytes need {CountParts} parts.");
+            ReportPart(key, $"Part {part} is too many: {_totalBytes} bytes need {PartCount} parts.");
             return;
         }
 
@@ -121,7 +121,7 @@ internal sealed class ItemsXattrs
 
     private void Close()
     {
-        if (_isOpen && !_isFaulty && _nextPart < CountParts)
+        if (_isOpen && !_isFaulty && _nextPart < PartCount)
             SuspectEarlyEnd();
         _isOpen = false;
     }
@@ -227,7 +227,7 @@ internal sealed class ItemsXattrs
         "I101",
         _group.Structure,
         Keys.Xattr(_group.Ino, (uint)_nameHash, _id, (byte)_nextPart).ToString(),
-        $"Part {_nextPart} of the xattr is missing: its {_totalBytes} bytes need {CountParts} parts.");
+        $"Part {_nextPart} of the xattr is missing: its {_totalBytes} bytes need {PartCount} parts.");
 
     private void ReportUnreadable(in ItemKey key, string what)
     {

@@ -17,7 +17,7 @@ public readonly record struct WalkProgress(long Paths, long Bytes);
 
 /// <summary>Describes a subtree, one JSON line a path, sorted bytewise by path.</summary>
 /// <remarks>
-/// <para>The fields and their spelling are those of the manifests that are taken from mounted volumes (TESTING.md), so
+/// <para>The fields and their spelling are those of the manifests that are taken from mounted volumes (docs/internals/testing.md), so
 /// that both can be compared as text: attributes, times in nanoseconds, xattrs, and hashes of contents.</para>
 /// <para>Memory does not grow with the volume. Not thread safe; rules of the <see cref="VolumeReader"/>.</para>
 /// </remarks>

@@ -29,7 +29,7 @@ public sealed class MultisetFingerprint
     public bool IsZero => !_sums.AsSpan().ContainsAnyExcept(0UL);
 
     /// <summary>Buckets in which the multisets differ.</summary>
-    public int CountMismatches => Buckets - _sums.AsSpan().Count(0UL);
+    public int MismatchCount => Buckets - _sums.AsSpan().Count(0UL);
 
     /// <summary>The bucket for an object, chosen by its digest.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -213,8 +213,8 @@ public sealed class OfflineVolume : IDisposable
             blocks.Add(Disk.Ref<QuorumBlock>(buffer.Span));
         }
 
-        ulong fenced = QuorumTraces.FencedTerm(blocks);
-        return blocks.Exists(block => QuorumTraces.MayLive(block, fenced));
+        ulong fenced = QuorumLiveness.FencedTerm(blocks);
+        return blocks.Exists(block => QuorumLiveness.MayLive(block, fenced));
     }
 
     /// <summary>The uuid of a super block as tools print it.</summary>

@@ -127,8 +127,8 @@ public sealed class VolumeFinder
     private async ValueTask<bool> IsPreallocatedAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken)
     {
         const int pageExtents = 256;
-        ulong most = DataPort.MaxBlocksAhead(inode, DataPort.DefaultPreallocBlocks);
-        ulong from = DataPort.BlocksOf(inode.Size);
+        ulong most = FileIoContext.MaxBlocksAhead(inode, FileIoContext.DefaultPreallocBlocks);
+        ulong from = FileIoContext.BlocksOf(inode.Size);
         ulong blocks = 0;
         var page = new List<FileExtent>();
         for (bool hasMore = InodeAccess.IsRegular(inode); hasMore && blocks <= most;)

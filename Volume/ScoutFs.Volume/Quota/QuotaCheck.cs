@@ -110,7 +110,7 @@ public sealed class QuotaCheck : IQuotaCheck
         return FsError.None;
     }
 
-    private sealed class VerdictNeed(QuotaCheck check, QuotaLimit limit) : IOperationNeed
+    private sealed class VerdictNeed(QuotaCheck check, QuotaLimit limit) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
             check.DecideAsync(limit, cancellationToken);

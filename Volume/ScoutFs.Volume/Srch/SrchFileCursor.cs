@@ -58,7 +58,7 @@ public sealed class SrchFileCursor : IDisposable
     public FsError Error { get; private set; }
 
     /// <summary>Blocks of entries gone through since the file was chosen.</summary>
-    public int CountLeaves { get; private set; }
+    public int LeafCount { get; private set; }
 
     /// <summary>Chooses a file and where in it to start.</summary>
     /// <param name="file">The file.</param>
@@ -68,7 +68,7 @@ public sealed class SrchFileCursor : IDisposable
     {
         Release();
         _file = file;
-        CountLeaves = 0;
+        LeafCount = 0;
         _block = block;
         _resumeAt = offset;
         _isSorted = false;
@@ -269,7 +269,7 @@ public sealed class SrchFileCursor : IDisposable
     // Entries are relative to the one before, so the way to an offset is decoded.
     private BtreeStatus SkipTo(in SrchLeafHeader leaf, ulong offset)
     {
-        CountLeaves++;
+        LeafCount++;
         _at = 0;
         _taken = 0;
         _entry = default;

@@ -194,7 +194,7 @@ public sealed class SrchQuery
         entries.Release();
         _cache.Counters.Add(isSorted ? Counter.SrchSearchSorted : Counter.SrchSearchLog);
         _cache.Counters.Add(
-            isSorted ? Counter.SrchSearchSortedBlock : Counter.SrchSearchLogBlock, entries.CountLeaves);
+            isSorted ? Counter.SrchSearchSortedBlock : Counter.SrchSearchLogBlock, entries.LeafCount);
         if (status != BtreeStatus.Corrupt)
             return FsError.None;
         Fault = entries.Fault;

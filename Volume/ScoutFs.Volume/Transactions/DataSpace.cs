@@ -12,7 +12,7 @@ namespace ScoutFs.Volume.Transactions;
 /// Extents are taken from the mount's data_avail tree in pieces; what is left of them goes back before each commit.
 /// Guarded by the gate. As a need it refills itself.
 /// </remarks>
-public sealed class DataSpace : IOperationNeed
+public sealed class DataSpace : IPrerequisite
 {
     /// <summary>Blocks of 4 KiB taken from the tree at a time: 128 MiB.</summary>
     public const ulong PieceBlocks = 32768;

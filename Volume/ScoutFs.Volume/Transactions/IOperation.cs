@@ -22,7 +22,7 @@ public interface IOperation
 }
 
 /// <summary>Something an attempt may need that takes waiting: inode numbers, free data blocks, staged data.</summary>
-public interface IOperationNeed
+public interface IPrerequisite
 {
     /// <summary>Waits until another attempt is worth it; called without the gate.</summary>
     /// <returns>None; else the operation ends with that error.</returns>
@@ -32,7 +32,7 @@ public interface IOperationNeed
 /// <summary>A need that keeps something for the operation once it is met, until the operation has ended.</summary>
 /// <remarks>An operation that gives its locks back to wait for others gives this back, too, so that nobody waits in a
 /// circle. Waiting for the mount's own devices, for a commit or for room does not end it.</remarks>
-public interface IKeptNeed : IOperationNeed
+public interface IHeldPrerequisite : IPrerequisite
 {
     /// <summary>A lock that is kept for writing; null: none.</summary>
     ClusterLock? Lock { get; }

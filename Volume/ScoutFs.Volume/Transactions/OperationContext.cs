@@ -26,8 +26,8 @@ public sealed class OperationContext
     private ClusterLock? _borrowed;
     private ClusterLock? _fillLock;
     private ItemKey _fillKey;
-    private IOperationNeed? _need;
-    private IKeptNeed? _kept;
+    private IPrerequisite? _need;
+    private IHeldPrerequisite? _kept;
 
     /// <summary>Creates a context for reuse by one operation after another.</summary>
     internal OperationContext(OperationRunner runner) => _runner = runner;
@@ -39,7 +39,7 @@ public sealed class OperationContext
     public Transaction Transaction => _runner.Transaction;
 
     /// <summary>The mounted volume.</summary>
-    public VolumeFacts Volume => _runner.Volume;
+    public VolumeConstants Volume => _runner.Volume;
 
     /// <summary>Blocks of 4 KiB that the data device has.</summary>
     public ulong DataBlocks => _runner.DataBlocks;
@@ -171,7 +171,7 @@ public sealed class OperationContext
     /// <summary>Notes a need of another kind; the attempt then returns false.</summary>
     /// <param name="need">What to wait for.</param>
     /// <param name="releasesLocks">Whether the locks are given back meanwhile.</param>
-    public void Need(IOperationNeed need, bool releasesLocks)
+    public void Need(IPrerequisite need, bool releasesLocks)
     {
         _need = need;
         _releasesLocks = releasesLocks;
@@ -209,7 +209,7 @@ public sealed class OperationContext
         if (_lacksLock || (_need is not null && _releasesLocks))
         {
             ReleaseAll();
-            _kept = _need as IKeptNeed;
+            _kept = _need as IHeldPrerequisite;
             return;
         }
 

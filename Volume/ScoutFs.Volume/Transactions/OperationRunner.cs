@@ -45,7 +45,7 @@ public sealed class OperationRunner
     /// <param name="leader">The leader.</param>
     /// <param name="itemBytes">Memory for clean items, in bytes.</param>
     public OperationRunner(
-        VolumeFacts volume, Lock gate, ItemCache items, BlockCache cache, ILeader leader, long itemBytes)
+        VolumeConstants volume, Lock gate, ItemCache items, BlockCache cache, ILeader leader, long itemBytes)
     {
         Volume = volume;
         Gate = gate;
@@ -56,7 +56,7 @@ public sealed class OperationRunner
     }
 
     /// <summary>The mounted volume.</summary>
-    public VolumeFacts Volume { get; }
+    public VolumeConstants Volume { get; }
 
     /// <summary>The mount's gate: guards all state of the engine; never held across a wait.</summary>
     public Lock Gate { get; }
@@ -80,7 +80,7 @@ public sealed class OperationRunner
     public ulong DataBlocks { get; set; } = ulong.MaxValue;
 
     /// <summary>What operations wait for when there is no space; null: nothing.</summary>
-    public ISpaceReturns? Returns { get; set; }
+    public IPendingFrees? Returns { get; set; }
 
     /// <summary>Quota rules of the volume; null where none are enforced.</summary>
     public IQuotaCheck? Quota { get; set; }
@@ -172,7 +172,7 @@ public sealed class OperationRunner
         }
         catch (Exception exception)
         {
-            return Condemn(exception);
+            return Poison(exception);
         }
     }
 
@@ -206,15 +206,15 @@ public sealed class OperationRunner
         }
         catch (Exception exception)
         {
-            error = Condemn(exception);
+            error = Poison(exception);
         }
 
         return true;
     }
 
-    private FsError Condemn(Exception exception)
+    private FsError Poison(Exception exception)
     {
-        Transaction.Condemn("An operation met a broken invariant: " + exception);
+        Transaction.Poison("An operation met a broken invariant: " + exception);
         return FsError.Isolated;
     }
 

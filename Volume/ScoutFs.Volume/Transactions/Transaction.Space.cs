@@ -82,7 +82,7 @@ public sealed partial class Transaction
         return counts;
     }
 
-    // An exhausted allocator without the low flag is how every mount asks for blocks (PROTOCOL.md, "Free space").
+    // An exhausted allocator without the low flag is how every mount asks for blocks (docs/internals/protocol.md, "Free space").
     private void OnSendingCommit()
     {
         lock (_gate)

@@ -103,7 +103,7 @@ public sealed partial class Transaction : IDisposable
     }
 
     /// <summary>What the mount shares with a leader in its process; else null.</summary>
-    public DevicePair? WithLeader { get; init; }
+    public SharedFlushPair? WithLeader { get; init; }
 
     /// <summary>Seq of the open transaction; 0 before the first.</summary>
     public ulong TransSeq { get; private set; }
@@ -234,13 +234,13 @@ public sealed partial class Transaction : IDisposable
     /// <summary>Cuts the mount off: every operation and commit ends with Isolated. With or without the gate.</summary>
     public void Isolate(string reason)
     {
-        Condemn(reason);
+        Poison(reason);
         TellIsolated();
     }
 
     /// <summary>Lets nothing be changed or committed from now on; with the gate held, so that no commit can find what
     /// was left half done. <see cref="TellIsolated"/> follows, without the gate.</summary>
-    internal void Condemn(string reason)
+    internal void Poison(string reason)
     {
         lock (_gate)
         {
@@ -252,7 +252,7 @@ public sealed partial class Transaction : IDisposable
         }
     }
 
-    /// <summary>Ends whatever waits, after <see cref="Condemn"/>.</summary>
+    /// <summary>Ends whatever waits, after <see cref="Poison"/>.</summary>
     internal void TellIsolated()
     {
         lock (_gate)

@@ -104,11 +104,11 @@ internal static class ExportCommand
             }
             catch (Exception exception) when (exception is OperationCanceledException or ExportException)
             {
-                if (copier.Summary.CountPaths > 0)
+                if (copier.Summary.PathCount > 0)
                 {
                     console.Note(string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{target.Destination} is incomplete: {copier.Summary.CountPaths} paths were copied."));
+                        $"{target.Destination} is incomplete: {copier.Summary.PathCount} paths were copied."));
                 }
 
                 throw;

@@ -93,7 +93,7 @@ internal sealed class ExportCopier
                 if (_ahead.Count == 0)
                     return;
                 await TakeAsync(_ahead.Dequeue(), cancellationToken);
-                _progress.Report("Copying", Summary.CountBytes, _totalBytes);
+                _progress.Report("Copying", Summary.ByteCount, _totalBytes);
             }
         }
         finally
@@ -148,7 +148,7 @@ internal sealed class ExportCopier
             if (step.Depth > _skippedDepth || (step.Depth == _skippedDepth && step.Visit == WalkVisit.Leave))
             {
                 if (step.Visit != WalkVisit.Leave)
-                    Summary.CountSkipped++;
+                    Summary.SkippedCount++;
                 return;
             }
 
@@ -179,7 +179,7 @@ internal sealed class ExportCopier
     private void LeaveOut(Step step, VolumeException failure)
     {
         _target.AbandonNode();
-        Summary.CountSkipped++;
+        Summary.SkippedCount++;
         string path = NameText.Printable(step.Path);
         _session.ReportProblem(new VolumeException(
             failure.Error, $"{path} is left out or incomplete: {failure.Message}", failure.Fault));
@@ -232,7 +232,7 @@ internal sealed class ExportCopier
 
         await DescribeAsync(step, cancellationToken);
         _target.CloseNode();
-        Summary.CountPaths++;
+        Summary.PathCount++;
         RememberName(step);
     }
 
@@ -242,7 +242,7 @@ internal sealed class ExportCopier
         {
             _target.EnterDirectory(step.Name, step.Depth == 0);
             _target.CloseNode();
-            Summary.CountPaths++;
+            Summary.PathCount++;
         }
         catch (ExportException)
         {
@@ -274,7 +274,7 @@ internal sealed class ExportCopier
                     WriteRuns(_pieces.Piece, _pieces.Bytes.Span);
                 else if (!_offlineAsHoles)
                     throw OfflineFailure();
-                _progress.Report("Copying", Summary.CountBytes, _totalBytes);
+                _progress.Report("Copying", Summary.ByteCount, _totalBytes);
             }
         }
         finally
@@ -296,7 +296,7 @@ internal sealed class ExportCopier
             int length = (int)Math.Min((ulong)run.LengthBytes, piece.LengthBytes - (ulong)run.BufferOffsetBytes);
             _target.Write(
                 bytes.Slice(run.BufferOffsetBytes, length), piece.OffsetBytes + (ulong)run.BufferOffsetBytes);
-            Summary.CountBytes += length;
+            Summary.ByteCount += length;
         }
     }
 
@@ -333,7 +333,7 @@ internal sealed class ExportCopier
             return false;
         }
 
-        Summary.CountPaths++;
+        Summary.PathCount++;
         if (first.CountMissing == 1)
             _ = _firstNames.Remove(step.Ino);
         else

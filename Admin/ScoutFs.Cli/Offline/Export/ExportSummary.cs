@@ -13,13 +13,13 @@ internal sealed class ExportSummary
     private readonly SortedDictionary<string, long> _losses = new(System.StringComparer.Ordinal);
 
     /// <summary>Paths that were made.</summary>
-    public long CountPaths { get; set; }
+    public long PathCount { get; set; }
 
     /// <summary>Bytes of contents that were written.</summary>
-    public long CountBytes { get; set; }
+    public long ByteCount { get; set; }
 
     /// <summary>Paths that were left out.</summary>
-    public long CountSkipped { get; set; }
+    public long SkippedCount { get; set; }
 
     /// <summary>Counts something that this system or user cannot copy.</summary>
     public void AddLoss(string kind) => _losses[kind] = _losses.GetValueOrDefault(kind) + 1;
@@ -34,9 +34,9 @@ internal sealed class ExportSummary
             var line = new JsonLine();
             line.BeginObject();
             line.Member("destination", destination);
-            line.Member("paths", CountPaths);
-            line.Member("bytes", CountBytes);
-            line.Member("skipped", CountSkipped);
+            line.Member("paths", PathCount);
+            line.Member("bytes", ByteCount);
+            line.Member("skipped", SkippedCount);
             line.Name("not_copied");
             line.BeginObject();
             foreach (var (kind, count) in _losses)
@@ -47,11 +47,11 @@ internal sealed class ExportSummary
             return;
         }
 
-        string skipped = CountSkipped == 0
+        string skipped = SkippedCount == 0
             ? string.Empty
-            : string.Create(CultureInfo.InvariantCulture, $", {CountSkipped} left out");
+            : string.Create(CultureInfo.InvariantCulture, $", {SkippedCount} left out");
         console.Print(string.Create(
             CultureInfo.InvariantCulture,
-            $"Copied {CountPaths} paths with {CountBytes} bytes to {destination}{skipped}."));
+            $"Copied {PathCount} paths with {ByteCount} bytes to {destination}{skipped}."));
     }
 }

@@ -20,10 +20,10 @@ namespace ScoutFs.Cli.Offline.Files;
 /// </remarks>
 internal sealed class VolumeMount : IPathNodes
 {
-    private readonly LocalNode _node;
+    private readonly StandaloneNode _node;
     private readonly string _metaPath;
 
-    private VolumeMount(LocalNode node, string metaPath)
+    private VolumeMount(StandaloneNode node, string metaPath)
     {
         _node = node;
         _metaPath = metaPath;
@@ -51,8 +51,8 @@ internal sealed class VolumeMount : IPathNodes
         await using var data = await CliDevices.OpenForWritingAsync(operands.Data, cancellationToken);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         using var record = new VolumeMountRecord(console, operands, meta);
-        var options = new LocalNodeOptions { Rid = record.Rid, Fencing = record.IsDeadAsync };
-        var (error, node, message) = await LocalNode.StartAsync(
+        var options = new StandaloneNodeOptions { Rid = record.Rid, Fencing = record.IsDeadAsync };
+        var (error, node, message) = await StandaloneNode.StartAsync(
             meta, data, options, console.Time, prng, cancellationToken);
         if (node is null)
         {
@@ -169,7 +169,7 @@ internal sealed class VolumeMount : IPathNodes
     };
 
     // Commits are tried again for ever; whoever waits must know for what.
-    private static void TellRetries(CliConsole console, LocalNode node, IBlockDevice meta, IBlockDevice data)
+    private static void TellRetries(CliConsole console, StandaloneNode node, IBlockDevice meta, IBlockDevice data)
     {
         string told = "";
         node.Mount.Transaction.OnRetry = error =>

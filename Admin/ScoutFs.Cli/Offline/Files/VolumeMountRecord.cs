@@ -15,7 +15,7 @@ namespace ScoutFs.Cli.Offline.Files;
 internal sealed class VolumeMountRecord : IDisposable
 {
     private readonly CliConsole _console;
-    private readonly MountRecords _records = MountRecords.OfMachine();
+    private readonly LocalMountRegistry _records = LocalMountRegistry.OfMachine();
     private readonly List<ulong> _recovered = [];
     private readonly IDisposable? _record;
     private readonly bool _areLocalImages;
@@ -27,7 +27,7 @@ internal sealed class VolumeMountRecord : IDisposable
     {
         _console = console;
         _isTakeOver = operands.IsTakeOver;
-        _areLocalImages = MountRecords.IsLocalImage(operands.Meta) && MountRecords.IsLocalImage(operands.Data);
+        _areLocalImages = LocalMountRegistry.IsLocalImage(operands.Meta) && LocalMountRegistry.IsLocalImage(operands.Data);
         _proof = new DeadMountProof(_records, meta, _areLocalImages, console.Time, console.Note);
 
         // Neither zero nor all ones, which mean something else.

@@ -38,10 +38,10 @@ internal sealed class VolumeSession : IAsyncDisposable
     public PathResolver Resolver { get; }
 
     /// <summary>Paths that were left out because they are damaged or unreadable.</summary>
-    public long CountProblems { get; private set; }
+    public long ProblemCount { get; private set; }
 
     /// <summary>Exit code of a command that has done what it could.</summary>
-    public int ExitCode => CountProblems == 0 ? 0 : 1;
+    public int ExitCode => ProblemCount == 0 ? 0 : 1;
 
     /// <summary>Opens both devices and the volume on them, and warns when it looks in use.</summary>
     public static async Task<VolumeSession> OpenAsync(
@@ -79,7 +79,7 @@ internal sealed class VolumeSession : IAsyncDisposable
     /// <summary>Tells about a path that is left out; the command goes on and fails at its end.</summary>
     public void ReportProblem(VolumeException failure)
     {
-        CountProblems++;
+        ProblemCount++;
         _console.Note(failure.Message);
     }
 

@@ -132,11 +132,11 @@ internal static class ImportCommand
             }
             catch (Exception exception) when (exception is OperationCanceledException or VolumeException)
             {
-                if (!target.IsDryRun && _summary.CountPaths > 0)
+                if (!target.IsDryRun && _summary.PathCount > 0)
                 {
                     console.Note(string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{place.ShownPath} is incomplete: {_summary.CountPaths} paths were dealt with. The same "
+                        $"{place.ShownPath} is incomplete: {_summary.PathCount} paths were dealt with. The same "
                         + $"command goes on from there."));
                 }
 
@@ -149,7 +149,7 @@ internal static class ImportCommand
         private int Conclude(string destination, bool isDryRun)
         {
             _summary.Print(destination, console.Time.GetElapsedTime(_start), isDryRun, isJson);
-            return _summary.CountFailed == 0 ? 0 : 1;
+            return _summary.FailedCount == 0 ? 0 : 1;
         }
 
         private async Task<VolumePlace> FindPlaceAsync(

@@ -243,7 +243,7 @@ internal sealed class ImportCopier
         if (links is not null)
         {
             links.Ino = job.Ino.Task;
-            if (++links.CountNames == node.Nlink)
+            if (++links.NameCount == node.Nlink)
                 _ = _links.Remove(node.Id);
         }
 
@@ -332,7 +332,7 @@ internal sealed class ImportCopier
             job.Ino.SetResult(ino != 0 ? ino : await job.Earlier);
             await EndAsync(job.Frame, stop.Token);
             job.Folder.Release();
-            _progress.Report(Phase, _summary.CountPaths, 0);
+            _progress.Report(Phase, _summary.PathCount, 0);
         }
     }
 

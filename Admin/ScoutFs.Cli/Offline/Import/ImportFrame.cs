@@ -66,7 +66,7 @@ internal sealed class ImportLinks
     public Task<ulong> Ino { get; set; } = Task.FromResult(0UL);
 
     /// <summary>Names found so far.</summary>
-    public uint CountNames { get; set; }
+    public uint NameCount { get; set; }
 }
 
 /// <summary>A name that is no directory.</summary>

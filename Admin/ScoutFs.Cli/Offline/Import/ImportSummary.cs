@@ -28,17 +28,17 @@ internal sealed class ImportSummary(CliConsole console)
     private long _bytes;
 
     /// <summary>Paths that were dealt with.</summary>
-    public long CountPaths
+    public long PathCount
     {
         get
         {
             lock (_latch)
-                return CountMade + _present + _failed;
+                return MadeCount + _present + _failed;
         }
     }
 
     /// <summary>Paths that failed.</summary>
-    public long CountFailed
+    public long FailedCount
     {
         get
         {
@@ -47,7 +47,7 @@ internal sealed class ImportSummary(CliConsole console)
         }
     }
 
-    private long CountMade => _files + _directories + _symlinks + _specials + _links;
+    private long MadeCount => _files + _directories + _symlinks + _specials + _links;
 
     /// <summary>Counts contents.</summary>
     public void AddBytes(long bytes)
@@ -143,7 +143,7 @@ internal sealed class ImportSummary(CliConsole console)
         string verb = isDryRun ? "Would import" : "Imported";
         console.Print(string.Create(
             CultureInfo.InvariantCulture,
-            $"{verb} {CountMade} paths with {_bytes} bytes to {destination}: {_files} files, {_directories} "
+            $"{verb} {MadeCount} paths with {_bytes} bytes to {destination}: {_files} files, {_directories} "
             + $"directories, {_symlinks} symbolic links, {_links} further hard links, {_specials} others."));
         if (_present > 0 || _replaced > 0)
         {
@@ -164,7 +164,7 @@ internal sealed class ImportSummary(CliConsole console)
             double seconds = elapsed.TotalSeconds;
             console.Print(string.Create(
                 CultureInfo.InvariantCulture,
-                $"It took {seconds:F1} s: {CountMade / seconds:F0} paths/s, {_bytes / seconds / 1e6:F0} MB/s."));
+                $"It took {seconds:F1} s: {MadeCount / seconds:F0} paths/s, {_bytes / seconds / 1e6:F0} MB/s."));
         }
     }
 

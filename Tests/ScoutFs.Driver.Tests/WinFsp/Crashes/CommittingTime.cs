@@ -14,7 +14,7 @@ internal sealed class CommittingTime(SimTime time, Prng random) : TimeProvider
     private const int CommitPerMille = 250;
 
     /// <summary>Node that commits; null: none.</summary>
-    public LocalNode? Node { get; set; }
+    public StandaloneNode? Node { get; set; }
 
     /// <inheritdoc/>
     public override long TimestampFrequency => time.TimestampFrequency;

@@ -119,7 +119,7 @@ internal sealed class RandomPrograms(
         byte[] bytes = new byte[random.NextInt32(MaxBytes)];
         random.Fill(bytes);
         ulong offset = (ulong)random.NextInt32(MaxOffset);
-        var forms = random.NextInt32(4) == 0 ? WriteForms.Appends : WriteForms.None;
+        var forms = random.NextInt32(4) == 0 ? WriteMode.Appends : WriteMode.None;
         var status = await ChangeAsync(
             $"write {bytes.Length} bytes at {offset} of {file.Path}, {forms}",
             async () => (await windows.WriteAsync(file, offset, bytes, forms, None)).Status);
@@ -161,7 +161,7 @@ internal sealed class RandomPrograms(
         random.Fill(bytes);
         var status = await ChangeAsync(
             $"write {path}",
-            async () => (await windows.WriteAsync(stream, 0, bytes, WriteForms.None, None)).Status);
+            async () => (await windows.WriteAsync(stream, 0, bytes, WriteMode.None, None)).Status);
         if (status == NtStatus.Success && stream.IsWriteThrough)
             history.Flush();
         windows.Close(stream);

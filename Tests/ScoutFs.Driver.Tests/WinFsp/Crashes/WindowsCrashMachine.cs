@@ -116,12 +116,12 @@ internal sealed class WindowsCrashMachine
         });
     }
 
-    private static WinFspOperations Open(LocalNode node, TimeProvider time) =>
+    private static WinFspOperations Open(StandaloneNode node, TimeProvider time) =>
         new(node.Fs, new WinFspOptions { MountPoint = "X:" }, time);
 
-    private async Task<LocalNode> StartAsync(CrashWorld world, TimeProvider time)
+    private async Task<StandaloneNode> StartAsync(CrashWorld world, TimeProvider time)
     {
-        var (error, node, message) = await LocalNode.StartAsync(
+        var (error, node, message) = await StandaloneNode.StartAsync(
             world.Meta.Open("node"),
             world.DataDisk.Open("node"),
             _subject.Node,
@@ -131,7 +131,7 @@ internal sealed class WindowsCrashMachine
         return node ?? throw new VolumeException(error, message);
     }
 
-    private static async Task StopAsync(LocalNode node)
+    private static async Task StopAsync(StandaloneNode node)
     {
         var error = await node.UnmountAsync();
         await node.DisposeAsync();

@@ -8,7 +8,7 @@ namespace ScoutFs.Driver.Tests.WinFsp.Model;
 /// <summary>Random calls have the answers that they have on Windows.</summary>
 internal sealed class NtfsModelTests : DriveFixture
 {
-    private const int CountCalls = 1500;
+    private const int CallCount = 1500;
 
     [Test]
     public void Drive_RandomCalls_IsAsTheModel([Range(1, 8)] int number)
@@ -16,6 +16,6 @@ internal sealed class NtfsModelTests : DriveFixture
         // SCOUTFS_SEED runs one seed again.
         string? seed = Environment.GetEnvironmentVariable("SCOUTFS_SEED");
         new NtfsMachine(
-            Kernel, seed is null ? (ulong)number : ulong.Parse(seed, CultureInfo.InvariantCulture)).Run(CountCalls);
+            Kernel, seed is null ? (ulong)number : ulong.Parse(seed, CultureInfo.InvariantCulture)).Run(CallCount);
     }
 }

@@ -19,7 +19,7 @@ namespace ScoutFs.Driver.Tests.WinFsp.Programs;
 internal sealed class ArchiveCallTests : DriveFixture
 {
     private const uint FileIsOffline = 4350;
-    private const int CountBytes = 8;
+    private const int ByteCount = 8;
 
     // Fields of the structure for archive attributes: mask, flags, and then by bits of the mask.
     private const int AttributeFields = 13;
@@ -56,7 +56,7 @@ internal sealed class ArchiveCallTests : DriveFixture
         call[5] = unchecked((ulong)-5L);
         Assert.That(
             Call(administrators, ControlFunction.FailWaiting, call, out byte[] answer), Is.EqualTo(NtStatus.Success));
-        Assert.That(NumberAt(answer, -CountBytes), Is.EqualTo(1));
+        Assert.That(NumberAt(answer, -ByteCount), Is.EqualTo(1));
         await reading;
         Assert.That(error, Is.EqualTo(FileIsOffline));
         Expect(new[] { file, other, administrators }.Select(Calls.CloseHandle));
@@ -207,5 +207,5 @@ internal sealed class ArchiveCallTests : DriveFixture
 
     // At an offset of the buffer; the count lies before it.
     private static ulong NumberAt(byte[] answer, int offset) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(CountBytes + offset));
+        BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount + offset));
 }

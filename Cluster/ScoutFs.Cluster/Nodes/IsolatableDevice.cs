@@ -1,0 +1,92 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Nodes;
+
+/// <summary>A device that its node can be cut off from in an instant, whoever still uses it (cluster §1.3). Once the
+/// device itself refuses the node, nothing more is tried on any.</summary>
+/// <remarks>What was handed to the device before may still reach it. Any thread.</remarks>
+internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
+{
+    private readonly IBlockDevice _device;
+    private readonly IsolationSwitch _cut;
+
+    /// <summary>Guards a device, which stays the caller's.</summary>
+    /// <param name="device">The device.</param>
+    /// <param name="cut">Shared by all devices of the node.</param>
+    public IsolatableDevice(IBlockDevice device, IsolationSwitch cut)
+    {
+        _device = device;
+        _cut = cut;
+        Blocking = ReferenceEquals(device.Blocking, device) ? this : new IsolatableDevice(device.Blocking, cut);
+    }
+
+    /// <inheritdoc/>
+    public string Name => _device.Name;
+
+    /// <inheritdoc/>
+    public long SizeBytes => _device.SizeBytes;
+
+    /// <inheritdoc/>
+    public bool IsWritable => _device.IsWritable;
+
+    /// <inheritdoc/>
+    public bool IsDiscarding => _device.IsDiscarding;
+
+    /// <inheritdoc/>
+    public bool KnowsHoles => IAllocatedRanges.Knows(_device);
+
+    /// <inheritdoc/>
+    public IBlockDevice Blocking { get; }
+
+    private static ValueTask<FsError> Refused => new(FsError.Isolated);
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> ReadAsync(long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> ReadAsync(
+        long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> WriteAsync(
+        long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> WriteAsync(
+        long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
+        _cut.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken)) : Refused;
+
+    /// <inheritdoc/>
+    public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
+        IAllocatedRanges.TryFind(_device, fromBytes, out startBytes, out endBytes);
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<FsError> WatchAsync(ValueTask<FsError> transfer)
+    {
+        var error = await transfer;
+        _cut.Leave();
+        if (error == FsError.Isolated)
+            _cut.OnRefusal(_device.Name);
+        return error;
+    }
+}

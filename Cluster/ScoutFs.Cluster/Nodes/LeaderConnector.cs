@@ -1,0 +1,182 @@
+using System;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Cluster.Quorum;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Nodes;
+
+/// <summary>Keeps a mount connected with whoever leads (cluster §2.6, §3.5).</summary>
+internal sealed class LeaderConnector : IDisposable
+{
+    // Shorter than a leader keeps the session of a mount that was wrong about it.
+    private static readonly TimeSpan LostSessionPause = TimeSpan.FromSeconds(15);
+
+    private static readonly TimeSpan SuccessorPollInterval = TimeSpan.FromSeconds(1);
+
+    // A leader that hands over has a successor within moments.
+    private static readonly TimeSpan EagerPause = TimeSpan.FromMilliseconds(20);
+    private const int EagerPolls = 15;
+
+    private readonly NodeContext _parts;
+    private readonly QuorumRecords _records;
+    private readonly LeaderChannel _channel;
+    private readonly IBlockDevice _meta;
+    private volatile TaskCompletionSource? _connected;
+    private long? _lostAt;
+    private volatile int _leaderNr = -1;
+
+    /// <summary>Creates it for a mount's end of its session.</summary>
+    public LeaderConnector(NodeContext parts, LeaderChannel channel)
+    {
+        _parts = parts;
+        _channel = channel;
+        _meta = parts.Meta.Open();
+        _records = parts.OpenRecords();
+        channel.Disconnected = () => _connected?.TrySetResult();
+        channel.IsCommitted = (log, token) => RecordedLogTrees.IsCommittedAsync(_meta, log, token);
+    }
+
+    /// <summary>Told when a device or the leader refuses the node: it was fenced, and nobody else may ever tell it.
+    /// </summary>
+    public Action<string> Fenced { get; init; } = static _ => { };
+
+    /// <summary>Called when a leader has accepted the connection.</summary>
+    public Action<QuorumLeader> Connected { get; init; } = static _ => { };
+
+    /// <summary>The leader that was called last runs the Linux module.</summary>
+    public bool IsLinux => _channel.IsLedByLinux;
+
+    /// <summary>Slot of the leader that the mount is connected with; null: with none. Any thread.</summary>
+    public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
+
+    /// <summary>Connects again and again, until it is cancelled or the mount is cut off.</summary>
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        int eager = 0;
+        while (!cancellationToken.IsCancellationRequested && !_channel.IsIsolated)
+        {
+            if (await TryConnectAsync(cancellationToken) is { } end)
+            {
+                long start = _parts.Time.GetTimestamp();
+                await StayAsync(end, cancellationToken);
+                _leaderNr = -1;
+                bool wasShort = _parts.Time.GetElapsedTime(start) < SuccessorPollInterval;
+                _lostAt = IsLinux && _channel.HasLostSession && wasShort ? _parts.Time.GetTimestamp() : null;
+                eager = IsLinux || wasShort ? 0 : EagerPolls;
+            }
+
+            if ((_channel.IsLeaving || _lostAt is not null) && await IsRecordedAsync(cancellationToken) == false)
+            {
+                if (_channel.IsLeaving)
+                    _channel.EndFarewell();
+                else
+                    Fenced("The volume does not know this mount any more: it was fenced.");
+            }
+
+            _ = await _parts.Time.DelayAsync(eager > 0 ? EagerPause : _parts.Timing.Connect, cancellationToken);
+            eager = Math.Max(0, eager - 1);
+        }
+
+        if (_channel.IsIsolated)
+            Fenced("The leader does not know this mount any more: it was fenced.");
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _records.Dispose();
+
+    // Completes when the connection has ended; null: there is none.
+    private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)
+    {
+        var (error, snapshot, _) = await _parts.Heard.ReadAsync(_records, cancellationToken);
+        if (error == FsError.Isolated)
+            Fenced("The metadata device refuses this node: it was fenced.");
+        string obstacle = error != FsError.None
+            ? $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}."
+            : await FindObstacleAsync(snapshot, cancellationToken);
+        if (obstacle.Length > 0 || !snapshot.TryFindLeader(out var leader))
+        {
+            _parts.Waiting(obstacle);
+            return null;
+        }
+
+        var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _connected = connected;
+        _channel.IsLedByLinux = !leader.IsInCluster;
+        error = await ConnectAsync(leader.Slot, leader.Term, cancellationToken);
+        _parts.Waiting(error == FsError.None ? "" : $"The leader, in slot {leader.Slot}, does not answer.");
+        _leaderNr = error == FsError.None ? leader.Slot.Nr : -1;
+        if (error != FsError.None)
+            return null;
+        Connected(leader);
+        return connected.Task;
+    }
+
+    // A slow handshake gets the whole timeout, unless another leader is elected during it.
+    private async ValueTask<FsError> ConnectAsync(QuorumSlot slot, ulong term, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(_parts.Timing.ConnectAttempt, _parts.Time);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        var connecting = IsLinux
+            ? _parts.Network.ConnectToLinuxAsync(_channel, slot, abort.Token).AsTask()
+            : _parts.Network.ConnectAsync(_channel, slot, abort.Token).AsTask();
+        while (!await EndsSoonAsync(connecting, abort.Token) && !abort.IsCancellationRequested)
+        {
+            var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            if (error != FsError.None || !snapshot.TryFindLeader(out var leader) || leader.Term != term)
+                timeout.CancelAfter(TimeSpan.Zero);
+        }
+
+        return await connecting;
+    }
+
+    // False: it is time to check whether the leader has a successor.
+    private async ValueTask<bool> EndsSoonAsync(Task task, CancellationToken cancellationToken)
+    {
+        using var interval = new CancellationTokenSource(SuccessorPollInterval, _parts.Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(interval.Token, cancellationToken);
+        _ = await task.OrCancelledAsync(either.Token);
+        return task.IsCompleted;
+    }
+
+    private async ValueTask<string> FindObstacleAsync(QuorumSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        if (!snapshot.TryFindLeader(out var leader))
+            return "No node leads the volume: that takes nodes on more than half of its quorum slots.";
+        if (leader.IsInCluster)
+            return "";
+        if (await IncompatibleLeader.MayLiveAsync(leader, _parts, cancellationToken))
+            return await IncompatibleLeader.DescribeAsync(leader, _parts, cancellationToken);
+        if (leader.IsAlone || _parts.Fencing.IsDead(leader.Rid))
+            return "No node leads the volume: the one that did is dead, and another one is about to be elected.";
+
+        // Each greeting of a session that it has given up makes such a leader start anew (DEV-28).
+        return leader.Term == _channel.Term && _lostAt is { } lost
+            && _parts.Time.GetElapsedTime(lost) < LostSessionPause
+            ? "The leader has given this mount's session up. It is being cut off, or will be let in again soon."
+            : "";
+    }
+
+    // A leader that runs the Linux module tells nobody that it has a successor, and its machine may be off (DEV-26).
+    private async ValueTask StayAsync(Task end, CancellationToken cancellationToken)
+    {
+        while (IsLinux && !end.IsCompleted && !cancellationToken.IsCancellationRequested)
+        {
+            if (await EndsSoonAsync(end, cancellationToken))
+                return;
+            var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
+            bool hasLeader = snapshot.TryFindLeader(out var leader) && error == FsError.None;
+            if (hasLeader && _channel.Term != 0 && leader.Term > _channel.Term)
+                _channel.Disconnect();
+        }
+
+        _ = await end.OrCancelledAsync(cancellationToken);
+    }
+
+    private ValueTask<bool?> IsRecordedAsync(CancellationToken cancellationToken) =>
+        RecordedClients.HasAsync(_meta, _parts.Rid, cancellationToken);
+}

@@ -1,0 +1,42 @@
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Nodes;
+
+/// <summary>What each node looks at before it takes part in anything.</summary>
+internal static class MountPreflight
+{
+    /// <summary>Checks the options, and reads what the devices say they are.</summary>
+    /// <returns>None and the super block; else the error and a sentence that says what is in the way.</returns>
+    public static async ValueTask<(FsError Error, SuperBlock Super, string Message)> ReadAsync(
+        IBlockDevice meta, IBlockDevice data, MountOptions options, CancellationToken cancellationToken)
+    {
+        if (options.Validate() is { } fault)
+            return (FsError.Invalid, default, fault);
+        try
+        {
+            var super = await OfflineVolume.ReadSupersAsync(
+                meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
+            return (FsError.None, super, "");
+        }
+        catch (VolumeException exception)
+        {
+            return (exception.Error, default, exception.Message);
+        }
+    }
+
+    /// <summary>The error and the message for a mount that failed to start.</summary>
+    /// <param name="name">Name of the metadata device.</param>
+    /// <param name="error">The failure as the mount saw it.</param>
+    /// <param name="damage">Corruption that the node's leader found, which takes precedence; may be empty.</param>
+    /// <param name="detail">Further sentences; may be empty.</param>
+    public static (FsError Error, string Message) DescribeFailure(
+        string name, FsError error, string damage, string detail) => damage.Length > 0
+        ? (FsError.Corrupt, $"The volume on {name} cannot be mounted. {damage}")
+        : (error, $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}. {detail}".TrimEnd());
+}

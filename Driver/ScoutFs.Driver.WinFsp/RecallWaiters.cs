@@ -1,0 +1,226 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.WinFsp;
+
+/// <summary>Requests that wait for the archive.</summary>
+/// <remarks>
+/// <para>While one waits, the system keeps whoever opens the file waiting, too, and with a rename anywhere everybody
+/// who opens anything. So the wait is short; the archive is asked on, and a second try succeeds. After a moment the
+/// file cannot be opened until the request has ended (<see cref="IsBlocked"/>).</para>
+/// <para>Any thread.</para>
+/// </remarks>
+internal sealed class RecallWaiters : IDisposable
+{
+    private const int MaxRequests = 10_000;
+    private const int MaxOfAProcess = 256;
+    private const int ExtentsAtATime = 64;
+
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ProcessCheckPeriod = TimeSpan.FromSeconds(5);
+
+    private readonly FileSystem _fs;
+    private readonly TimeProvider _time;
+    private readonly PendingRequests _waiting;
+    private readonly CancellationTokenSource _ended = new();
+    private readonly CancellationToken _end;
+    private readonly ITimer _processCheck;
+
+    // Guarded by the latch.
+    private readonly Lock _latch = new();
+    private readonly HashSet<Request> _requests = [];
+    private readonly Dictionary<int, int> _countByProcess = [];
+    private readonly HashSet<ulong> _asked = [];
+
+    /// <summary>Creates the set, empty.</summary>
+    public RecallWaiters(FileSystem fs, TimeProvider time)
+    {
+        _fs = fs;
+        _time = time;
+        _waiting = new PendingRequests(time);
+        _end = _ended.Token;
+        _processCheck = time.CreateTimer(_ => EndThoseOfDeadProcesses(), null, ProcessCheckPeriod, ProcessCheckPeriod);
+    }
+
+    /// <summary>Whether a process still runs. Nothing else says that nobody wants an answer any more: the system waits
+    /// for it before it tells of a closed file.</summary>
+    public Func<int, bool> IsRunning { get; set; } = static _ => true;
+
+    /// <summary>Whether the system would keep an open of the file waiting.</summary>
+    public bool IsBlocked(ulong ino) => _waiting.HasWaited(ino, WaitTimeout);
+
+    /// <summary>Whether any request waits for contents of the file.</summary>
+    public bool IsWaiting(ulong ino) => _waiting.HasWaited(ino, TimeSpan.MinValue);
+
+    /// <summary>Runs a step that may wait for the archive.</summary>
+    /// <param name="file">File whose contents it needs.</param>
+    /// <param name="limit">How long it may take.</param>
+    /// <param name="offset">First byte that it needs.</param>
+    /// <param name="needsAll">It needs everything behind that, too.</param>
+    /// <param name="step">The step; it ends with Cancelled when it takes longer.</param>
+    /// <param name="cancellationToken">Ends the wait before its time.</param>
+    /// <returns>What the step gives; Offline when it took too long, or too many wait; Cancelled when nobody wants the
+    /// answer any more; Isolated at the end of the mount.</returns>
+    public async ValueTask<(FsError Error, T Value)> RunAsync<T>(
+        OpenFile file,
+        TimeSpan limit,
+        ulong offset,
+        bool needsAll,
+        Func<CancellationToken, ValueTask<(FsError Error, T Value)>> step,
+        CancellationToken cancellationToken = default)
+    {
+        ulong ino = file.Ino;
+        using var source = new CancellationTokenSource(limit, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(source.Token, _end, cancellationToken);
+        var request = new Request(file, offset, needsAll, source);
+        if (!TryAdd(request))
+            return (FsError.Offline, default!);
+        _ = _waiting.TryBegin(ino);
+        try
+        {
+            var (error, value) = await step(either.Token);
+            if (error != FsError.Cancelled || request.IsOfNobody)
+                return (error, value);
+            if (_end.IsCancellationRequested)
+                return (FsError.Isolated, value);
+            Ask(ino, offset, needsAll);
+            return (FsError.Offline, value);
+        }
+        finally
+        {
+            _waiting.End(ino);
+            Remove(request);
+        }
+    }
+
+    /// <summary>Lists the requests, without the names of their programs.</summary>
+    public List<ProgramRequest> List()
+    {
+        lock (_latch)
+            return [.. _requests.Select(static request => request.Description)];
+    }
+
+    /// <summary>Has the archive bring contents for which nobody waits now: whoever needed them comes again.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="needsAll">Everything behind that, too.</param>
+    public void Ask(ulong ino, ulong offset, bool needsAll)
+    {
+        lock (_latch)
+        {
+            if (_end.IsCancellationRequested || _asked.Count == MaxRequests || !_asked.Add(ino))
+                return;
+        }
+
+        _ = BringAsync(ino, offset, needsAll);
+    }
+
+    /// <summary>Ends all of them, and those that come.</summary>
+    public void End()
+    {
+        if (!_end.IsCancellationRequested)
+            _ended.Cancel();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        End();
+        _processCheck.Dispose();
+        _ended.Dispose();
+    }
+
+    // A read of one byte waits for its block as any other, and agents see it.
+    private async Task BringAsync(ulong ino, ulong offset, bool needsAll)
+    {
+        var extents = new List<DataExtent>();
+        byte[] unused = new byte[1];
+        while (true)
+        {
+            ulong length = needsAll ? ulong.MaxValue - offset : 1;
+            var (error, isLast) = await _fs.ListExtentsAsync(ino, offset, length, extents, ExtentsAtATime, _end);
+            if (error != FsError.None || extents.Count == 0)
+                break;
+            int offline = extents.FindIndex(static extent => extent.IsOffline);
+            if (offline >= 0)
+            {
+                offset = Math.Max(offset, extents[offline].Start * FormatConstants.SmallBlockBytes);
+                (error, _) = await _fs.ReadAsync(ino, offset, unused, _end);
+            }
+
+            if (error != FsError.None || !needsAll || (offline < 0 && isLast))
+                break;
+            if (offline < 0)
+                offset = extents[^1].End * FormatConstants.SmallBlockBytes;
+        }
+
+        lock (_latch)
+            _ = _asked.Remove(ino);
+    }
+
+    private bool TryAdd(Request request)
+    {
+        lock (_latch)
+        {
+            int ofProcess = _countByProcess.GetValueOrDefault(request.ProcessId);
+            if (_requests.Count == MaxRequests || (request.ProcessId != 0 && ofProcess == MaxOfAProcess))
+                return false;
+            _countByProcess[request.ProcessId] = ofProcess + 1;
+            return _requests.Add(request);
+        }
+    }
+
+    private void Remove(Request request)
+    {
+        lock (_latch)
+        {
+            _ = _requests.Remove(request);
+            if (--_countByProcess[request.ProcessId] is var left && left == 0)
+                _ = _countByProcess.Remove(request.ProcessId);
+        }
+    }
+
+    private void EndThoseOfDeadProcesses()
+    {
+        int[] processes;
+        lock (_latch)
+            processes = [.. _countByProcess.Keys];
+        foreach (int process in processes)
+        {
+            if (process == 0 || IsRunning(process))
+                continue;
+            lock (_latch)
+            {
+                foreach (var request in _requests)
+                {
+                    if (request.ProcessId != process)
+                        continue;
+
+                    // Its continuation comes later: it must not change the set here.
+                    request.IsOfNobody = true;
+                    _ = request.Source.CancelAsync();
+                }
+            }
+        }
+    }
+
+    private sealed class Request(OpenFile file, ulong offset, bool isChange, CancellationTokenSource source)
+    {
+        public int ProcessId => file.ProcessId;
+
+        // Of reads only the first byte is known here.
+        public ProgramRequest Description => new(
+            file.Ino, offset, 1, isChange ? DataWaitOp.Write : DataWaitOp.Read, file.ProcessId, "");
+
+        public CancellationTokenSource Source => source;
+
+        public bool IsOfNobody { get; set; }
+    }
+}

@@ -1,0 +1,111 @@
+using System;
+using System.ComponentModel;
+using System.Diagnostics;
+using System.IO;
+using System.Text;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Supervision;
+
+/// <summary>Runs <c>scoutfs-archiver</c> while a volume is mounted, restarts it when it exits, and logs its output.
+/// </summary>
+/// <remarks>The node runs it, so the Windows service and the systemd unit behave alike. The archiver exits when its
+/// standard input closes, and so never outlives a killed node.</remarks>
+/// <param name="program">Path of the archiver.</param>
+/// <param name="configuration">The archiver's configuration file.</param>
+/// <param name="time">Clock.</param>
+/// <param name="log">The node's log.</param>
+internal sealed class ArchiverSupervisor(string program, string configuration, TimeProvider time, ILogger log)
+{
+    // The archiver survives a kill at any point, and a shutdown must not wait for it.
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>The archiver beside this program. PATH is not searched, because the node is privileged.</summary>
+    public static string InstalledProgram => Path.Combine(
+        AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver");
+
+    /// <summary>Keeps the archiver running; it has exited or been killed when this completes.</summary>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        var backoff = new RestartBackoff(time);
+        while (true)
+        {
+            string reason = await RunOnceAsync(stop);
+            if (stop.IsCancellationRequested)
+                return;
+            var delay = backoff.Next();
+            log.ArchiverFailed(delay, reason);
+            if (!await time.DelayAsync(delay, stop))
+                return;
+        }
+    }
+
+    private async Task<string> RunOnceAsync(CancellationToken stop)
+    {
+        using var process = new Process();
+        process.StartInfo = new ProcessStartInfo(program, ["run", "--config", configuration, "--until-eof"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
+            CreateNoWindow = true,
+
+            // Its lines then begin with a syslog priority in place of time and level.
+            Environment = { ["SCOUTFS_LOG_PRIORITIES"] = "1" },
+        };
+        string lastLine = "";
+        process.OutputDataReceived += LogLine;
+        process.ErrorDataReceived += LogLine;
+        try
+        {
+            _ = process.Start();
+        }
+        catch (Win32Exception exception)
+        {
+            return $"{program} cannot be started: {exception.Message}";
+        }
+
+        process.BeginOutputReadLine();
+        process.BeginErrorReadLine();
+        try
+        {
+            await process.WaitForExitAsync(stop);
+            return $"It exited with status {process.ExitCode}. {lastLine}";
+        }
+        catch (OperationCanceledException)
+        {
+            await StopAsync(process);
+            return "";
+        }
+
+        void LogLine(object sender, DataReceivedEventArgs line)
+        {
+            if (line.Data is not { Length: > 0 } text)
+                return;
+            string plain = lastLine = text is ['<', _, '>', .. var message] ? message : text;
+            if (text is ['<', <= '4', '>', ..])
+                log.ArchiverWarning(plain);
+            else
+                log.ArchiverOutput(plain);
+        }
+    }
+
+    private async Task StopAsync(Process process)
+    {
+        process.StandardInput.Close();
+        using var timeout = new CancellationTokenSource(ExitTimeout, time);
+        try
+        {
+            await process.WaitForExitAsync(timeout.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill();
+        }
+    }
+}

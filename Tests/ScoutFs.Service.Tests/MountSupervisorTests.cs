@@ -1,0 +1,116 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging.Abstractions;
+using NUnit.Framework;
+using ScoutFs.Service.Supervision;
+
+namespace ScoutFs.Service.Tests;
+
+[CancelAfter(30_000)]
+public sealed class MountSupervisorTests
+{
+    private readonly Queue<TestChild> _children = new();
+    private CancellationTokenSource _stop = new();
+    private int _countStarts;
+
+    [SetUp]
+    public void Begin()
+    {
+        _stop = new CancellationTokenSource();
+        _children.Clear();
+        _countStarts = 0;
+    }
+
+    [TearDown]
+    public void Dispose() => _stop.Dispose();
+
+    [Test]
+    public async Task Volume_ThatFailsOrDies_IsMountedAgain()
+    {
+        var dying = TestChild.Mounted();
+        var last = TestChild.Mounted();
+        Prepare(TestChild.Failed("There is no disk yet.", ExitCodes.Failed), dying, last);
+        dying.End(134);
+        var running = RunAsync();
+        await WaitForStartsAsync(3);
+        Assert.That(running.IsCompleted, Is.False);
+        await _stop.CancelAsync();
+        await running;
+        Assert.That(last.WasKilled, Is.False);
+    }
+
+    [Test]
+    public async Task Volume_ThatSomebodyUnmounted_StaysSo()
+    {
+        var child = TestChild.Mounted();
+        Prepare(child);
+        child.End(ExitCodes.Success);
+        await RunAsync();
+        Assert.That(_countStarts, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Volume_ThatIsConfiguredWrongly_IsNotTriedAgain()
+    {
+        Prepare(TestChild.Failed("There is no mount option \"x\".", ExitCodes.Usage));
+        await RunAsync();
+        Assert.That(_countStarts, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Stop_NodeThatDoesNotEnd_IsKilledInTheEnd()
+    {
+        var child = TestChild.Mounted(isObedient: false);
+        Prepare(child);
+        var running = RunAsync();
+        await WaitForStartsAsync(1);
+        await _stop.CancelAsync();
+        await running;
+        Assert.That(child.WasKilled, Is.True);
+    }
+
+    [Test]
+    public async Task Stop_NodeThatHangsBeforeItsReport_IsKilledInTheEnd(CancellationToken cancellationToken)
+    {
+        var child = new TestChild { IsObedient = false };
+        Prepare(child);
+        var running = RunAsync(CancellationToken.None);
+        await _stop.CancelAsync();
+        await running.WaitAsync(cancellationToken);
+        Assert.That(child.WasKilled, Is.True);
+    }
+
+    [Test]
+    public async Task Stop_AtShutdown_ForcesTheUnmount()
+    {
+        var child = TestChild.Mounted(isObedient: false);
+        Prepare(child);
+        var running = RunAsync(force: new CancellationToken(canceled: true));
+        await _stop.CancelAsync();
+        await running;
+        Assert.That((child.WasForced, child.WasKilled), Is.EqualTo((true, false)));
+    }
+
+    private void Prepare(params TestChild[] children)
+    {
+        foreach (var child in children)
+            _children.Enqueue(child);
+    }
+
+    private Task RunAsync(CancellationToken force = default) => new MountSupervisor(
+        "test", Start, TimeSpan.FromSeconds(1), new HastyTime(), NullLogger.Instance).RunAsync(_stop.Token, force);
+
+    private TestChild Start()
+    {
+        _ = Interlocked.Increment(ref _countStarts);
+        return _children.Dequeue();
+    }
+
+    private async Task WaitForStartsAsync(int count)
+    {
+        while (Volatile.Read(ref _countStarts) < count)
+            await Task.Delay(5);
+    }
+}

@@ -1,0 +1,178 @@
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Text;
+
+namespace ScoutFs.Devices;
+
+/// <summary>What a disk of Windows says of itself.</summary>
+/// <remarks>Wine, and drivers of image files, answer few of the questions or none: what is not known is null.</remarks>
+internal sealed record DiskProperties
+{
+    public const uint GetNumber = 0x2d1080; // IOCTL_STORAGE_GET_DEVICE_NUMBER
+    public const uint QueryProperty = 0x2d1400; // IOCTL_STORAGE_QUERY_PROPERTY
+    public const uint GetAttributes = 0x700f0; // IOCTL_DISK_GET_DISK_ATTRIBUTES
+    public const uint GetGeometry = 0x700a0; // IOCTL_DISK_GET_DRIVE_GEOMETRY_EX
+    public const uint GetLayout = 0x70050; // IOCTL_DISK_GET_DRIVE_LAYOUT_EX
+
+    /// <summary>StorageDeviceProperty: names and serial number.</summary>
+    public const byte Description = 0;
+
+    /// <summary>StorageDeviceIdProperty: page 83.</summary>
+    public const byte IdPage = 2;
+
+    // More than the partitions of any disk take.
+    private const int AnswerBytes = 64 << 10;
+
+    /// <summary>N of <c>\\.\PhysicalDriveN</c>. Null: no disk, but a volume or a file, or nobody knows.</summary>
+    public int? Number { get; init; }
+
+    /// <summary>Its unique ids, the best first. Empty: it has none.</summary>
+    public IReadOnlyList<string> Ids { get; init; } = [];
+
+    /// <summary>Manufacturer and product, or nothing.</summary>
+    public string Model { get; init; } = "";
+
+    /// <summary>Its size, or null.</summary>
+    public long? SizeBytes { get; init; }
+
+    /// <summary>Size of its logical sectors, or null.</summary>
+    public int? SectorBytes { get; init; }
+
+    /// <summary>Windows leaves it alone.</summary>
+    public bool? IsOffline { get; init; }
+
+    /// <summary>Windows lets nobody write to it.</summary>
+    public bool? IsReadOnly { get; init; }
+
+    /// <summary>How many partitions it has.</summary>
+    public int? PartitionCount { get; init; }
+
+    /// <summary>The error number of Windows where it failed to find out whether the disk is offline or has partitions,
+    /// although it can tell; else 0.</summary>
+    public int Failure { get; init; }
+
+    /// <summary>Asks who a disk is: number, ids, model. Windows knows that without asking the disk itself, which may
+    /// hang.</summary>
+    public static DiskProperties ReadIdentity(IDiskIoctls disk)
+    {
+        byte[] room = new byte[AnswerBytes];
+        int? number = NumberOf(Ask(disk, GetNumber, [], room, out _));
+        if (number is null)
+            return new DiskProperties();
+        var description = Ask(disk, QueryProperty, PropertyQuery(Description), room, out _);
+        string model = $"{TextAt(description, 12)} {TextAt(description, 16)}".Trim();
+        string? serial = DiskId.OfSerial(TextAt(description, 24));
+        var ids = DiskId.OfPage(Ask(disk, QueryProperty, PropertyQuery(IdPage), room, out _));
+        return new DiskProperties { Number = number, Ids = ids.Count > 0 || serial is null ? ids : [serial], Model = model };
+    }
+
+    /// <summary>Asks a disk everything.</summary>
+    public static DiskProperties Read(IDiskIoctls disk)
+    {
+        var facts = ReadIdentity(disk);
+        if (facts.Number is null)
+            return facts;
+        byte[] room = new byte[AnswerBytes];
+
+        // DISK_GEOMETRY_EX: bytes of a sector at 20, of the disk at 24.
+        var geometry = Ask(disk, GetGeometry, [], room, out _);
+        if (geometry.Length >= 32)
+        {
+            facts = facts with
+            {
+                SectorBytes = BinaryPrimitives.ReadInt32LittleEndian(geometry[20..]),
+                SizeBytes = BinaryPrimitives.ReadInt64LittleEndian(geometry[24..]),
+            };
+        }
+
+        // GET_DISK_ATTRIBUTES: attributes at 8, bit 0 offline, bit 1 read-only.
+        var attributes = Ask(disk, GetAttributes, [], room, out int attributesFailure);
+        if (attributes.Length >= 16)
+            facts = facts with { IsOffline = (attributes[8] & 1) != 0, IsReadOnly = (attributes[8] & 2) != 0 };
+        int? partitions = CountPartitions(Ask(disk, GetLayout, [], room, out int layoutFailure));
+        return facts with
+        {
+            PartitionCount = partitions,
+            Failure = attributesFailure != 0 ? attributesFailure : layoutFailure,
+        };
+    }
+
+    /// <summary>Reads only <see cref="Number"/>.</summary>
+    public static int? ReadNumber(IDiskIoctls disk) => NumberOf(Ask(disk, GetNumber, [], new byte[12], out _));
+
+    /// <summary>Reads only <see cref="IsOffline"/>.</summary>
+    public static bool? ReadIsOffline(IDiskIoctls disk) =>
+        Ask(disk, GetAttributes, [], new byte[16], out _) is { Length: 16 } attributes
+            ? (attributes[8] & 1) != 0
+            : null;
+
+    /// <summary>True for the Win32 errors with which a driver rejects a request that it does not know.</summary>
+    public static bool IsUnsupported(int error)
+    {
+        const int InvalidFunction = 1;
+        const int NotSupported = 50;
+        const int InvalidParameter = 87;
+        return error is InvalidFunction or NotSupported or InvalidParameter;
+    }
+
+    /// <summary>STORAGE_PROPERTY_QUERY: the property, standard query, one more byte, padding.</summary>
+    public static byte[] PropertyQuery(byte property) => [property, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+
+    private static ReadOnlySpan<byte> Ask(
+        IDiskIoctls disk, uint code, ReadOnlySpan<byte> question, byte[] room, out int failure)
+    {
+        failure = disk.Ask(code, question, room, out int answerBytes);
+        if (failure == 0)
+            return room.AsSpan(0, answerBytes);
+        if (IsUnsupported(failure))
+            failure = 0;
+        return [];
+    }
+
+    /// <summary>STORAGE_DEVICE_NUMBER: type, number, partition. A whole disk has partition 0, or -1 where it cannot be
+    /// divided.</summary>
+    private static int? NumberOf(ReadOnlySpan<byte> answer)
+    {
+        const int DiskType = 7;
+        return answer.Length >= 12 && BinaryPrimitives.ReadInt32LittleEndian(answer) == DiskType
+            && BinaryPrimitives.ReadInt32LittleEndian(answer[8..]) is 0 or -1
+            ? BinaryPrimitives.ReadInt32LittleEndian(answer[4..])
+            : null;
+    }
+
+    /// <summary>A text of STORAGE_DEVICE_DESCRIPTOR, by the field that says where it is.</summary>
+    private static string TextAt(ReadOnlySpan<byte> description, int field)
+    {
+        if (description.Length < field + 4)
+            return "";
+        uint at = BinaryPrimitives.ReadUInt32LittleEndian(description[field..]);
+        if (at == 0 || at >= description.Length)
+            return "";
+        var text = description[(int)at..];
+        int end = text.IndexOf((byte)0);
+        return Encoding.Latin1.GetString(end < 0 ? text : text[..end]).Trim();
+    }
+
+    /// <summary>DRIVE_LAYOUT_INFORMATION_EX: kind of table, count, entries of 144 bytes from 48 on.</summary>
+    private static int? CountPartitions(ReadOnlySpan<byte> layout)
+    {
+        const int Mbr = 0;
+        const int Gpt = 1;
+        const int EntriesAt = 48;
+        const int EntryBytes = 144;
+        const int MbrTypeAt = 32;
+        if (layout.Length < 8)
+            return null;
+        int kind = BinaryPrimitives.ReadInt32LittleEndian(layout);
+        int count = BinaryPrimitives.ReadInt32LittleEndian(layout[4..]);
+        if (kind != Mbr)
+            return kind == Gpt ? count : 0;
+
+        // An MBR always has four entries or more; those without a type are free.
+        int used = 0;
+        for (int at = EntriesAt; at + EntryBytes <= layout.Length && count > 0; at += EntryBytes, count--)
+            used += layout[at + MbrTypeAt] != 0 ? 1 : 0;
+        return used;
+    }
+}

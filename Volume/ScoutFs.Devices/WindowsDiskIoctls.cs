@@ -1,0 +1,18 @@
+using System;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
+
+namespace ScoutFs.Devices;
+
+/// <summary>Asks through an open handle, which is closed with this.</summary>
+[SupportedOSPlatform("windows")]
+internal sealed class WindowsDiskIoctls(SafeFileHandle handle) : IDiskIoctls
+{
+    /// <inheritdoc/>
+    public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes) =>
+        WindowsNative.TryControl(handle, code, question, answer, out answerBytes) ? 0 : Marshal.GetLastPInvokeError();
+
+    /// <inheritdoc/>
+    public void Dispose() => handle.Dispose();
+}

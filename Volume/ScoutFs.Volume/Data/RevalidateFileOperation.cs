@@ -1,0 +1,35 @@
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
+using ScoutFs.Volume.Primitives;
+using ScoutFs.Volume.Transactions;
+
+namespace ScoutFs.Volume.Data;
+
+/// <summary>Learns the present state of a file that is to be read.</summary>
+/// <param name="ino">Inode number.</param>
+/// <param name="accessed">Time of the read where it counts as one; null: it does not.</param>
+public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperation
+{
+    /// <summary>None; NotFound, IsDirectory, Invalid, Corrupt.</summary>
+    public FsError Error { get; private set; }
+
+    /// <summary>The state.</summary>
+    public ContentState State { get; private set; }
+
+    /// <summary>Whether some of it is in the archive alone.</summary>
+    public bool IsOffline { get; private set; }
+
+    /// <inheritdoc/>
+    public bool Attempt(OperationContext context)
+    {
+        if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
+            return false;
+        Error = error != FsError.None ? error : InodeAccess.CheckRegular(inode.Item);
+        State = ContentState.Of(ino, inode.Item, inode.Lock.RefreshGeneration);
+        IsOffline = inode.Item.OfflineBlocks != 0UL;
+        if (Error == FsError.None && accessed is { } now)
+            context.AccessTimes.Note(ino, inode.Item, now);
+        return true;
+    }
+}
