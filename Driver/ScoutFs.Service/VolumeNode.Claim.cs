@@ -18,7 +18,7 @@ namespace ScoutFs.Service;
 // Claims the volume, standalone or in a cluster, and recovers it from holders that are proven dead.
 internal sealed partial class VolumeNode
 {
-    private static ulong DrawRid()
+    private static ulong GenerateRid()
     {
         ulong rid;
         do
@@ -27,11 +27,12 @@ internal sealed partial class VolumeNode
         return rid;
     }
 
-    private async Task TakeAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    private async Task ClaimAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
-        _rid = DrawRid();
+        _rid = GenerateRid();
         _record = _records.Record(_rid);
-        bool areLocalImages = LocalMountRegistry.IsLocalImage(_plan.Meta) && LocalMountRegistry.IsLocalImage(_plan.Data);
+        bool areLocalImages =
+            LocalMountRegistry.IsLocalImage(_plan.Meta) && LocalMountRegistry.IsLocalImage(_plan.Data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var proof = new DeadMountProof(_records, meta, areLocalImages, _time, OnRebootCheck);
         FsError error;
@@ -59,7 +60,8 @@ internal sealed partial class VolumeNode
                 IsSlotHere = slot => addresses.Contains(slot.AddressText),
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
-            (error, node, message) = await StandaloneNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
+            (error, node, message) =
+                await StandaloneNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
         }
 
         if (node is null)
@@ -69,7 +71,7 @@ internal sealed partial class VolumeNode
             _record?.Dispose();
             _record = null;
 
-            // Other failures may leave traces that cannot be taken back, which is as good as a crash.
+            // Other failures may leave state on disk, like a crash, so their record must remain.
             if (error is FsError.VolumeInUse or FsError.Invalid)
                 _records.Forget(_rid);
             if (error == FsError.Cancelled)
@@ -79,8 +81,8 @@ internal sealed partial class VolumeNode
             string join = _options.IsCluster ? "" : " To join a running cluster, mount with -o cluster.";
             bool offersTakeOver = message.EndsWith("take it over.", StringComparison.Ordinal);
             throw new NodeException(
-                offersTakeOver ? message + " (--take-over; a holder that lives would destroy the volume "
-                    + "together with this node.)" + join + proof.Refusal
+                offersTakeOver ? message + " (Use --take-over. Taking over from a running holder corrupts the "
+                    + "volume.)" + join + proof.Refusal
                     : message + RawBlockDevice.ReasonOf(meta, data));
         }
 

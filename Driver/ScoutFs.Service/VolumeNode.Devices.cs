@@ -41,9 +41,10 @@ internal sealed partial class VolumeNode
             }
             else if (losses.Length > 0)
             {
-                // Writing on would hide the loss: zeros would stand for what was there.
-                Mount?.Isolate($"{losses[0].Message} Unmount, give it its size again, restore what was lost from a "
-                    + "copy if there is one, and run \"scoutfs check\".");
+                // Further writes would extend the device again and hide the loss: the missing blocks would read as
+                // zeros.
+                Mount?.Isolate($"{losses[0].Message} Unmount, restore its original size, restore the lost data from a "
+                    + "backup if you have one, and run \"scoutfs check\".");
             }
 
             string[] warnings =
@@ -69,12 +70,12 @@ internal sealed partial class VolumeNode
         _forceLeaving.Cancel();
     }
 
-    private async Task TakeUnlessRemovedAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    private async Task ClaimUnlessRemovedAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _forceLeaving.Token);
         try
         {
-            await TakeAsync(meta, data, either.Token);
+            await ClaimAsync(meta, data, either.Token);
         }
         catch (OperationCanceledException) when (_removal is { } removal && !cancellationToken.IsCancellationRequested)
         {

@@ -22,34 +22,34 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
 
-/// <summary>One mount of one volume, from taking the volume to leaving it.</summary>
+/// <summary>Runs one mount of one volume, from claiming the volume to unmounting it.</summary>
 /// <remarks>
-/// <para>Order: <see cref="StartAsync"/>, then <see cref="ServeAsync"/>, which ends when the volume was left. Whoever
-/// takes the mount point away (this program, umount, the administration) does only that; <see cref="ServeAsync"/> sees
-/// it and leaves the volume, so that there is one way out.</para>
-/// <para>Everything else may be called from any thread at any time.</para>
+/// <para>Call <see cref="StartAsync"/>, then <see cref="ServeAsync"/>, which returns once the volume is unmounted. An
+/// unmount (by the daemon, umount(8) or the admin API) only detaches the mount point. <see cref="ServeAsync"/> detects
+/// that and releases the volume, so there is a single shutdown path.</para>
+/// <para>All other members are thread-safe.</para>
 /// </remarks>
 internal sealed partial class VolumeNode : IAsyncDisposable
 {
     private const ulong MetaBlockBytes = FormatConstants.LargeBlockBytes;
     private const ulong DataBlockBytes = FormatConstants.SmallBlockBytes;
 
-    // A status is asked for often, and answered also when the leader does not answer.
+    // Status is polled often and must return even when the leader is unresponsive.
     private static readonly TimeSpan SpaceTimeout = TimeSpan.FromSeconds(2);
 
-    // Between two attempts to unmount what is in use.
-    private static readonly TimeSpan UnmountPause = TimeSpan.FromSeconds(1);
+    // Retry interval for unmounting a busy mount.
+    private static readonly TimeSpan UnmountRetryInterval = TimeSpan.FromSeconds(1);
 
-    // Of the pauses in which it is looked whether the volume was left: one log line for so many.
-    private const int LoggedTurns = 10;
+    // While an unmount is in progress, log one line per this many polls.
+    private const int PollsPerLogLine = 10;
 
-    // Told to leave by force, the node still commits what there is if it can be done in this time.
+    // A forced unmount still commits pending changes if that finishes within this time.
     private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
 
-    // Whatever still runs in a node that was cut off ends at once, unless a device or a fault of ours keeps it.
+    // Operations on an isolated mount fail immediately, unless a hung device or a bug blocks them.
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
 
-    // A front end closes at once, unless the system does not let it.
+    // A front end closes immediately unless the OS blocks it.
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly MountConfiguration _plan;
@@ -62,7 +62,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
     private readonly Lock _lock = new();
     private NodeState _state = NodeState.Starting;
-    private string _message = "Taking the volume.";
+    private string _message = "Mounting the volume.";
     private NodeOptions _options;
     private Space _space = new();
     private readonly List<ulong> _recovered = [];
@@ -77,11 +77,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
 
-    /// <summary>A node that has done nothing yet.</summary>
-    /// <param name="plan">What to mount, and where.</param>
-    /// <param name="records">Which mounts are dead.</param>
+    /// <summary>Creates a node that has not started.</summary>
+    /// <param name="plan">The devices, mount point and options.</param>
+    /// <param name="records">Registry that shows which mounts of this host are dead.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="log">Log.</param>
+    /// <param name="log">Logger.</param>
     public VolumeNode(MountConfiguration plan, LocalMountRegistry records, TimeProvider time, ILogger log)
     {
         _plan = plan;
@@ -95,7 +95,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         WaitReasons = new WaitReasons(time);
     }
 
-    /// <summary>Version of the program.</summary>
+    /// <summary>Version of the daemon.</summary>
     public static string Version { get; } =
         typeof(VolumeNode).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
         ?? "unknown";
@@ -103,77 +103,76 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     /// <summary>The mounted engine; null until it is mounted.</summary>
     public Mount? Mount => Volatile.Read(ref _node)?.Mount;
 
-    /// <summary>The volume and how programs see it; null when it is not mounted.</summary>
+    /// <summary>The filesystem and its front end; null when not mounted.</summary>
     public (FileSystem Fs, IFrontEnd FrontEnd)? Mounted =>
         Volatile.Read(ref _frontEnd) is { } frontEnd ? (_node!.Fs, frontEnd) : null;
 
-    /// <summary>Calls that use what is mounted.</summary>
+    /// <summary>In-flight admin calls that use the mount.</summary>
     public InFlightAdminCalls Calls { get; } = new();
 
-    /// <summary>Contents that the archive was asked for ahead of programs.</summary>
+    /// <summary>Recalls requested in advance, before any application reads the files.</summary>
     public RequestedRecalls Recalls { get; }
 
-    /// <summary>Why recalls take long, as archive agents have said.</summary>
+    /// <summary>Reasons for slow recalls, as reported by archive agents.</summary>
     public WaitReasons WaitReasons { get; }
 
-    /// <summary>Where it is mounted.</summary>
+    /// <summary>The mount point.</summary>
     public string MountPoint => _plan.MountPoint;
 
-    /// <summary>Volume and mount, as in paths and log lines of the reference (engine §13.1):
-    /// "f.FFFFFF.r.RRRRRR".</summary>
+    /// <summary>Volume and mount ID as in the paths and log lines of Linux scoutfs: "f.FFFFFF.r.RRRRRR".</summary>
     public string Id { get; private set; } = "";
 
-    /// <summary>Something in the node does not end: only the end of the process ends it.</summary>
+    /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
     public bool IsStuck { get; private set; }
 
-    /// <summary>Completes when the volume was left, or could not be mounted: with a sentence if not cleanly.</summary>
+    /// <summary>Completes after the unmount or a failed mount, with an error message or an empty string.</summary>
     public Task<string> Ended => _ended.Task;
 
-    /// <summary>What it does, and what there is to say about it.</summary>
+    /// <summary>The current state and its status message.</summary>
     public (NodeState State, string Message) Condition
     {
         get
         {
             lock (_lock)
             {
-                // Everything else that is wrong then comes from that.
-                var gone = _fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
-                if (gone is null || _state == NodeState.Isolated)
+                // A pending fence is the root cause of any other problem, so report it first.
+                var pending = _fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
+                if (pending is null || _state == NodeState.Isolated)
                     return (_state, _message);
-                return (_state, $"Mount {gone.Request.Rid:x16} at {gone.Address} is gone, and must be cut off before "
-                    + "others get what it had. \"scoutfs status\" says what to do.");
+                return (_state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be "
+                    + "fenced before its locks are released. Run \"scoutfs status\" for next steps.");
             }
         }
     }
 
-    /// <summary>What the front end has done.</summary>
+    /// <summary>Request and byte counters of the front end.</summary>
     public FrontEndCounts Counts => Volatile.Read(ref _frontEnd)?.ReadCounts() ?? default;
 
-    /// <summary>Memory that the program may take.</summary>
+    /// <summary>Memory limit of the daemon.</summary>
     public long MemoryLimitBytes => (long)_plan.Options.MemoryMib << 20;
 
     /// <summary>Commits since the mount.</summary>
     public ulong CountCommits => (ulong)(Mount?.Transaction.CommitCount ?? 0);
 
-    /// <summary>Cuts off mounts of other nodes; null: the node has the volume alone, or has not begun.</summary>
+    /// <summary>Fences other nodes' mounts; null in standalone mode or before the start.</summary>
     public FenceCoordinator? Fences => _fences;
 
-    /// <summary>The node's part in its cluster, from memory; null: it has the volume alone.</summary>
+    /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
     public ClusterStatus? ClusterStatus => _fences is { } fences
         ? ClusterStatusText.Of(
             Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint, Volatile.Read(ref _clusterNode))
         : null;
 
-    /// <summary>Operations that wait for archived contents.</summary>
+    /// <summary>Number of operations that are blocked on offline data.</summary>
     public int WaitingCount => Mount?.FileSystem.ListWaiting(0, 0, int.MaxValue).Count ?? 0;
 
-    /// <summary>Takes the volume and mounts it.</summary>
-    /// <param name="meta">Metadata device; stays the caller's, until this is disposed.</param>
-    /// <param name="data">Data device, likewise.</param>
-    /// <param name="mount">Puts the file system on the mount point.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="NodeException">It is not mounted; nothing is left behind.</exception>
-    /// <exception cref="OperationCanceledException">Likewise.</exception>
+    /// <summary>Claims the volume and mounts it.</summary>
+    /// <param name="meta">Metadata device. The caller owns it and keeps it open until this node is disposed.</param>
+    /// <param name="data">Data device, with the same ownership.</param>
+    /// <param name="mount">Attaches the filesystem to the mount point.</param>
+    /// <param name="cancellationToken">Cancels the mount.</param>
+    /// <exception cref="NodeException">The mount failed and was rolled back.</exception>
+    /// <exception cref="OperationCanceledException">The mount was canceled and rolled back.</exception>
     public async Task StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
@@ -184,7 +183,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         WatchDevices([meta, data]);
         try
         {
-            await TakeUnlessRemovedAsync(meta, data, cancellationToken);
+            await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
             var node = _node!;
             IFrontEnd frontEnd;
             try
@@ -212,8 +211,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (space.TotalMetaBytes is > 0 and < MetaReserve.MinTotalBlocks * MetaBlockBytes)
             {
                 _log.TooSmall(_plan.Meta);
-                SetMessage($"{_plan.Meta} is too small: hardly anything can be created in this volume. Make a new one "
-                    + $"with {SizeText.Of(MetaReserve.MinTotalBlocks * MetaBlockBytes)} of metadata or more.");
+                SetMessage($"{_plan.Meta} is too small: almost no files can be created on this volume. Create a new "
+                    + $"one with at least {SizeText.Of(MetaReserve.MinTotalBlocks * MetaBlockBytes)} of metadata.");
             }
         }
         catch (Exception exception)
@@ -223,9 +222,9 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Serves until nobody uses the mount any more, then leaves the volume.</summary>
-    /// <param name="stop">The program is to end: unmounts; whoever uses the mount has some time to end.</param>
-    /// <param name="force">It is to end without regard to users.</param>
+    /// <summary>Serves requests until the mount is detached and unused, then releases the volume.</summary>
+    /// <param name="stop">Requests an unmount; processes that use the mount get a grace period.</param>
+    /// <param name="force">Requests a forced unmount, even if the mount is busy.</param>
     /// <returns>The exit code.</returns>
     public async Task<int> ServeAsync(CancellationToken stop, CancellationToken force)
     {
@@ -236,10 +235,10 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         {
             if (_removal is null)
                 _log.ToldToEnd(_plan.MountPoint);
-            await TakeOffAsync(frontEnd, leaveNow.Token);
+            await DetachAsync(frontEnd, leaveNow.Token);
         }
 
-        SetState(NodeState.Stopping, "Committing and leaving the volume.");
+        SetState(NodeState.Stopping, "Committing and unmounting.");
         _log.Leaving(_plan.MountPoint);
         bool hasNoCalls = await HasEndedAsync(Calls.CloseAsync(), CloseTimeout, CancellationToken.None);
         bool isClosed = await CloseAsync(frontEnd) && hasNoCalls;
@@ -253,11 +252,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         return failure.Length == 0 ? ExitCodes.Success : ExitCodes.NotClean;
     }
 
-    /// <summary>Takes the volume off its mount point and waits until it was left.</summary>
-    /// <param name="isForced">Also while it is used.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>Empty, or why it was not left cleanly.</returns>
-    /// <exception cref="NodeException">It is in use, or not mounted yet.</exception>
+    /// <summary>Detaches the mount point and waits until the volume is released.</summary>
+    /// <param name="isForced">Unmount even if the mount is busy.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>An empty string, or the reason why the unmount was not clean.</returns>
+    /// <exception cref="NodeException">The mount is busy, or the volume is not mounted yet.</exception>
     public async Task<string> UnmountAsync(bool isForced, CancellationToken cancellationToken)
     {
         var frontEnd = Volatile.Read(ref _frontEnd)
@@ -267,7 +266,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (isForced)
                 _log.Forcing(_plan.MountPoint);
 
-            // The system calls back into the file system before it lets go.
+            // The OS calls back into the filesystem before the unmount returns.
             await Task.Run(() => frontEnd.Unmount(isForced), cancellationToken);
             if (!isForced)
                 await WaitForRemainingUsersAsync(frontEnd, cancellationToken);
@@ -281,7 +280,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     }
 
     /// <summary>Changes a mount option while mounted.</summary>
-    /// <exception cref="NodeException">It cannot be that, or cannot change.</exception>
+    /// <exception cref="NodeException">The value is invalid, or the option cannot change while mounted.</exception>
     public void SetOption(string name, string value)
     {
         lock (_lock)
@@ -299,27 +298,27 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         _log.OptionChanged(name, value);
     }
 
-    /// <summary>An administrator says that a mount of another node can never write again.</summary>
-    /// <exception cref="NodeException">That cannot be.</exception>
+    /// <summary>Records an administrator's confirmation that another node's mount is fenced.</summary>
+    /// <exception cref="NodeException">The confirmation is rejected.</exception>
     public async Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken)
     {
         if (_fences is null)
         {
             throw new NodeException(
-                $"{_plan.MountPoint} is mounted without -o cluster, so that no other node can have the volume.");
+                $"{_plan.MountPoint} is mounted without -o cluster, so there are no other nodes to fence.");
         }
 
         if (rid == _rid)
-            throw new NodeException($"Mount {rid:x16} is the one at {_plan.MountPoint} itself, and lives.");
+            throw new NodeException($"Mount {rid:x16} is the one at {_plan.MountPoint} itself and is still running.");
 
-        // A wrong number must not cost a node that lives its protection, now or later.
+        // A mistyped rid must not mark a running node as fenced, now or later.
         var node = Volatile.Read(ref _clusterNode)
             ?? throw new NodeException($"{_plan.MountPoint} has not joined its cluster yet; try again in a moment.");
         await ClusterView.ConfirmAsync(node, _fences, _exchange!, rid, cancellationToken);
     }
 
-    /// <summary>All mounts of the volume.</summary>
-    /// <exception cref="NodeException">They cannot be told now.</exception>
+    /// <summary>Lists all mounts of the volume.</summary>
+    /// <exception cref="NodeException">The list is currently unavailable.</exception>
     public async Task<SessionsReply> ListSessionsAsync(CancellationToken cancellationToken) =>
         Volatile.Read(ref _node) switch
         {
@@ -334,16 +333,16 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             },
         };
 
-    /// <summary>Has another node lead.</summary>
-    /// <param name="slot">Its quorum slot; null: any other.</param>
-    /// <param name="cancellationToken">Stops waiting.</param>
-    /// <exception cref="NodeException">That is not possible, or nobody leads yet.</exception>
+    /// <summary>Transfers leadership to another node.</summary>
+    /// <param name="slot">Quorum slot of the new leader; null for any other member.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="NodeException">The transfer is not possible, or there is no leader yet.</exception>
     public async Task<LeaderReply> MoveLeaderAsync(int? slot, CancellationToken cancellationToken)
     {
         if (Volatile.Read(ref _node) is not ClusterNode node)
         {
             throw new NodeException(
-                $"{_plan.MountPoint} is not mounted with -o cluster, so that no other node could lead.");
+                $"{_plan.MountPoint} is not mounted with -o cluster, so leadership cannot be transferred.");
         }
 
         var reply = await ClusterView.MoveLeaderAsync(node, slot, cancellationToken);
@@ -351,7 +350,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         return reply;
     }
 
-    /// <summary>The node as it is now.</summary>
+    /// <summary>Returns the current status of the node.</summary>
     public async Task<NodeStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
         var counts = Counts;
@@ -392,7 +391,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         return status;
     }
 
-    /// <summary>Space of the volume; the last that was known when the leader does not answer.</summary>
+    /// <summary>Returns space usage, or the last known values if the leader does not respond.</summary>
     public async Task<Space> GetSpaceAsync(CancellationToken cancellationToken)
     {
         if (Mount is { } mount && Condition.State == NodeState.Mounted)
@@ -416,7 +415,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         return Volatile.Read(ref _space);
     }
 
-    /// <summary>Ends whatever still runs; a volume that was not left is cut off.</summary>
+    /// <summary>Stops all remaining work and isolates the mount if it was not unmounted.</summary>
     public async ValueTask DisposeAsync()
     {
         _deviceTimer?.Dispose();
@@ -428,7 +427,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
             if (IsStuck)
             {
-                // What a device that hangs was given may still be written: the mount is dead only with its process.
+                // Writes queued on a hung device may still complete, so the mount counts as live until the process
+                // exits.
                 _ = GCHandle.Alloc(_record);
                 _record = null;
             }
@@ -458,7 +458,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             string reason = FsErrorTable.TextOf(error);
             string trouble = RawBlockDevice.TroubleOf(_devices);
             _log.CommitFailed(trouble.Length > 0 ? $"{reason}.{trouble}" : reason);
-            SetMessage($"Changes cannot be committed ({reason}); trying again every few seconds.{trouble}");
+            SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{trouble}");
         };
         node.Mount.Isolated += OnIsolated;
         if (node.IsolationReason is { Length: > 0 } already)
@@ -469,7 +469,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         lock (_lock)
         {
-            // While stopping the answer to the unmount says it.
+            // During shutdown the result of the unmount reports the isolation.
             if (_state != NodeState.Mounted)
                 return;
             _state = NodeState.Isolated;
@@ -479,8 +479,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         _log.Isolated(reason);
     }
 
-    // It stays visible while it is waited for its users: what was taken out of the tree could not be forced any more.
-    private async Task TakeOffAsync(IFrontEnd frontEnd, CancellationToken force)
+    // Keeps the mount attached while it is busy: a lazily detached mount could no longer be unmounted by force.
+    private async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force)
     {
         long start = _time.GetTimestamp();
         string busy = "";
@@ -502,23 +502,23 @@ internal sealed partial class VolumeNode : IAsyncDisposable
                 {
                     busy = refused.Message;
                     _log.WaitingForUsers(busy, _plan.UnmountTimeout);
-                    SetMessage($"Told to end, and waiting for the last user. {busy}");
+                    SetMessage($"Shutdown requested; waiting until the mount is no longer in use. {busy}");
                 }
 
-                // Closing the front end, which comes next, ends it for good.
+                // The next step, closing the front end, terminates the mount regardless.
                 if (isForced)
                     return;
             }
 
-            _ = await HasEndedAsync(frontEnd.Completion, UnmountPause, force);
+            _ = await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, force);
         }
     }
 
-    // Who has it in a tree of mounts of its own can go on to use it, so the volume is not left before that ends.
+    // Processes in other mount namespaces can still use the mount, so the volume is not released until they stop.
     private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, CancellationToken cancellationToken)
     {
         string last = "";
-        while (!await HasEndedAsync(frontEnd.Completion, UnmountPause, cancellationToken))
+        while (!await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, cancellationToken))
         {
             cancellationToken.ThrowIfCancellationRequested();
             string reason = await Task.Run(frontEnd.ExplainRemaining, cancellationToken);
@@ -526,7 +526,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
                 continue;
             last = reason;
             _log.StillUsed(_plan.MountPoint, reason);
-            SetMessage($"{reason} A forced unmount ends it at once.");
+            SetMessage($"{reason} A forced unmount disconnects it immediately.");
         }
     }
 
@@ -561,14 +561,14 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // It has ended all the same.
+            // A faulted task has also completed.
             _log.FrontEndFailed(exception);
         }
 
         return true;
     }
 
-    // False: its users still have it, until this process ends.
+    // Returns false if applications can still reach the front end until this process exits.
     private async Task<bool> CloseAsync(IFrontEnd frontEnd)
     {
         try
@@ -578,30 +578,30 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         }
         catch (Exception exception)
         {
-            // The volume must be left whatever the front end does.
+            // The volume must be released even if the front end fails.
             _log.FrontEndFailed(exception);
             return false;
         }
     }
 
-    // Empty, or why the volume still counts as in use. Told by force it ends within seconds, whatever happens inside.
+    // Returns an empty string, or why the volume is still marked in use. Once forced, it always returns within seconds.
     private async Task<string> LeaveVolumeAsync(IMountedNode node, bool isClosed, CancellationToken force)
     {
         var leaving = Task.Run(() => LeaveAsync(node, isClosed), CancellationToken.None);
-        for (int turn = 1; !await HasEndedAsync(leaving, UnmountPause, force); turn++)
+        for (int poll = 1; !await HasEndedAsync(leaving, UnmountRetryInterval, force); poll++)
         {
             if (force.IsCancellationRequested)
                 break;
             string step = node.UnmountStep;
-            SetMessage($"Committing and leaving the volume. {step} A forced unmount does not wait for that.");
-            if (turn % LoggedTurns == 0)
+            SetMessage($"Committing and unmounting. {step} A forced unmount does not wait for this step.");
+            if (poll % PollsPerLogLine == 0)
                 _log.StillLeaving(step);
         }
 
-        if (!leaving.IsCompleted && !await HasHurriedAsync(node, leaving))
+        if (!leaving.IsCompleted && !await TryExpediteAsync(node, leaving))
         {
             IsStuck = true;
-            return NotCleanly($"It was told to end by force, and something in it does not end. {node.UnmountStep}");
+            return NotCleanly($"A task did not stop after the forced unmount. {node.UnmountStep}");
         }
 
         var error = await leaving;
@@ -618,8 +618,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         return NotCleanly(node.IsolationReason.Length > 0 ? node.IsolationReason : FsErrorTable.TextOf(error));
     }
 
-    private string NotCleanly(string reason) => $"The volume on {_plan.Meta} was not left cleanly: {reason} What was "
-        + "committed last is safe; the next mount recovers it.";
+    private string NotCleanly(string reason) => $"The volume on {_plan.Meta} was not unmounted cleanly: {reason} The "
+        + "last commit is intact; the next mount recovers the volume.";
 
     private static async Task<FsError> LeaveAsync(IMountedNode node, bool isClosed)
     {
@@ -628,27 +628,28 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (isClosed)
                 return await node.UnmountAsync();
 
-            // Somebody could still write after the volume was given back. So it is not: what there is gets committed,
-            // and the next mount recovers the volume.
+            // An application could still write after the volume is released, so keep the claim: commit pending changes
+            // and let the next mount recover the volume.
             _ = await node.Fs.SyncAsync(CancellationToken.None);
-            node.Mount.Isolate("Files were still open when the program had to end.");
+            node.Mount.Isolate("Files were still open when the daemon had to exit.");
         }
         catch (Exception exception)
         {
-            node.Mount.Isolate("Leaving the volume met a broken invariant: " + exception);
+            node.Mount.Isolate("Internal error during unmount: " + exception);
         }
 
         return FsError.Isolated;
     }
 
-    // What is being deleted can wait for the next mount, what was written should not. False: it does not end.
-    private async Task<bool> HasHurriedAsync(IMountedNode node, Task leaving)
+    // Abandons pending deletions, which the next mount resumes, so that written data commits in time. Returns false if
+    // the unmount still hangs.
+    private async Task<bool> TryExpediteAsync(IMountedNode node, Task leaving)
     {
         _ = Task.Run(node.Mount.Deletion.Abandon);
         if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
             return true;
         string step = node.UnmountStep;
-        _ = Task.Run(() => node.Mount.Isolate("It was told to end by force and could not do so in time. " + step));
+        _ = Task.Run(() => node.Mount.Isolate("The forced unmount timed out. " + step));
         return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None);
     }
 
