@@ -67,16 +67,22 @@ internal sealed class NodeLogTests
 
     private string[] Old(string name) => Directory.GetFiles(Path.Combine(_directory, "old", name));
 
-    // About so many files more than the current one.
+    // NLog checks the file size once per batch, and a delayed writer thread takes several MiB as one batch. Closing
+    // the log after each MiB ends the batch, so the log rolls at least `files` times on any schedule.
     private string Fill(string name, int files)
     {
-        var settings = new LogSettings(LogLevel.Information, _directory, 1, 3);
-        using var log = new NodeLog(name, settings, hasConsole: false);
-        var logger = log.Provider.CreateLogger("test");
         string line = new('x', 1 << 10);
-        for (int i = 0; i < files << 10; i++)
+        for (int i = 0; i < files; i++)
+            _ = Append(name, Enumerable.Repeat(line, 1 << 10));
+        return Append(name, [$"the last of {name}"]);
+    }
+
+    private string Append(string name, IEnumerable<string> lines)
+    {
+        using var log = new NodeLog(name, new LogSettings(LogLevel.Information, _directory, 1, 3), hasConsole: false);
+        var logger = log.Provider.CreateLogger("test");
+        foreach (string line in lines)
             Write(logger, line);
-        Write(logger, $"the last of {name}");
         return log.FilePath;
     }
 
