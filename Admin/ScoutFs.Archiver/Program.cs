@@ -9,8 +9,8 @@ using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver;
 

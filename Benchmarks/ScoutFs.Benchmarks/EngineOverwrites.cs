@@ -8,7 +8,6 @@ using System.Threading.Tasks;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using static ScoutFs.Benchmarks.Figures;
 

@@ -8,7 +8,7 @@ using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Archive;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cluster.Grpc;
 

@@ -2,7 +2,7 @@ using System;
 using System.Globalization;
 using System.IO;
 using System.Threading;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;

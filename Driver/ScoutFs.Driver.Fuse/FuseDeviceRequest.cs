@@ -1,6 +1,6 @@
 using System;
 using System.Runtime.InteropServices;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse;
 

@@ -6,7 +6,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 

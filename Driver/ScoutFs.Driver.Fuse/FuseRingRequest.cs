@@ -1,7 +1,7 @@
 using System;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse;
 

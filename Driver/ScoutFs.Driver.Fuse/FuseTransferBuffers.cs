@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Threading;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse;
 

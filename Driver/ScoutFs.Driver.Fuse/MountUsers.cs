@@ -2,7 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Driver.Fuse;
 

@@ -3,7 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.IO;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 

@@ -4,7 +4,7 @@ using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Service.Clusters;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service;
 

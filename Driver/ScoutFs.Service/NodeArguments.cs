@@ -5,7 +5,7 @@ using System.IO;
 using System.Linq;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Service;
 

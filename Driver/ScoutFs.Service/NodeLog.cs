@@ -9,8 +9,8 @@ using NLog.Targets;
 using NLog.Targets.Wrappers;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Windows;
-using ScoutFs.Volume.Offline;
 using ILogger = Microsoft.Extensions.Logging.ILogger;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 

@@ -4,9 +4,10 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.IO;
 using System.Linq;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Windows;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Service;

@@ -11,11 +11,11 @@ using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Hosts;
 using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Service;
 

@@ -10,7 +10,6 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;

@@ -11,13 +11,13 @@ using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service.Archive;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;

@@ -9,7 +9,6 @@ using ScoutFs.Devices;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;

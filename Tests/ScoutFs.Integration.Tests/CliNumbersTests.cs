@@ -1,6 +1,6 @@
 using NUnit.Framework;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Integration.Tests;
 

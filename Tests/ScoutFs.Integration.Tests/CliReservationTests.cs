@@ -9,7 +9,7 @@ using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices.Reservations;
 using ScoutFs.Service.Tests.Fencing;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;
 

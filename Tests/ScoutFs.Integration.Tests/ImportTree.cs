@@ -5,8 +5,8 @@ using System.Security.Cryptography;
 using System.Text;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Integration.Tests;
 

@@ -1,7 +1,7 @@
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Integration.Tests;
 

@@ -2,7 +2,7 @@ using System.IO;
 using System.Runtime.Versioning;
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;
 

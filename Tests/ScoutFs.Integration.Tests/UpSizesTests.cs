@@ -1,6 +1,5 @@
 using NUnit.Framework;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;

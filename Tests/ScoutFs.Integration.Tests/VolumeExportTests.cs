@@ -13,9 +13,9 @@ using NUnit.Framework;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Integration.Tests;

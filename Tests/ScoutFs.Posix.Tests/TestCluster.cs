@@ -6,7 +6,7 @@ using System.Net.Sockets;
 using System.Threading.Tasks;
 using ScoutFs.Devices;
 using ScoutFs.Testing.Nodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Posix.Tests;

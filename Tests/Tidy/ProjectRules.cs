@@ -10,7 +10,7 @@ namespace ScoutFs.Tidy;
 public static class ProjectRules
 {
     /// <summary>The cores: no package but analyzers, which leave nothing in the product.</summary>
-    public static ImmutableArray<string> Cores { get; } = ["ScoutFs.Volume", "ScoutFs.Cluster"];
+    public static ImmutableArray<string> Cores { get; } = ["ScoutFs.Platform.Text", "ScoutFs.Volume", "ScoutFs.Cluster"];
 
     /// <summary>
     /// Product projects and what each may reference. Projects that do not exist yet stand here so that the direction
@@ -19,13 +19,15 @@ public static class ProjectRules
     public static ImmutableDictionary<string, ImmutableArray<string>> MayReference { get; } =
         new Dictionary<string, ImmutableArray<string>>
         {
-            ["ScoutFs.Volume"] = [],
-            ["ScoutFs.Devices"] = ["ScoutFs.Volume"],
+            ["ScoutFs.Platform.Text"] = [],
+            ["ScoutFs.Platform"] = [],
+            ["ScoutFs.Volume"] = ["ScoutFs.Platform.Text"],
+            ["ScoutFs.Devices"] = ["ScoutFs.Platform", "ScoutFs.Volume"],
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
             ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Volume", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
             ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
-            ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Volume", "ScoutFs.Driver"],
+            ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver"],
             ["WinFsp.Reference"] = [],
 
             // What front ends share has the structures of archive calls, which commands make as well. The front end
@@ -33,13 +35,13 @@ public static class ProjectRules
             ["ScoutFs.Cli"] =
             [
                 "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster", "ScoutFs.Cluster.Grpc", "ScoutFs.Driver",
-                "ScoutFs.Driver.WinFsp",
+                "ScoutFs.Driver.WinFsp", "ScoutFs.Platform",
             ],
             ["ScoutFs.Archiver"] = ["ScoutFs.Volume", "ScoutFs.Client"],
             ["ScoutFs.Installer"] = [],
 
             // For programs of others, on .NET 8, too: it compiles the few sources that it has in common with the rest.
-            ["ScoutFs.Client"] = [],
+            ["ScoutFs.Client"] = ["ScoutFs.Platform.Text"],
             ["BringBack"] = ["ScoutFs.Client"],
             ["CopyChanges"] = ["ScoutFs.Client"],
 
@@ -52,7 +54,7 @@ public static class ProjectRules
 
     /// <summary>Product projects that may contain unsafe code.</summary>
     public static ImmutableArray<string> MayBeUnsafe { get; } =
-        ["ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Driver.Fuse", "ScoutFs.Driver.WinFsp"];
+        ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Driver.Fuse", "ScoutFs.Driver.WinFsp"];
 
     /// <summary>Name of a project, its file name without the suffix.</summary>
     public static string NameOf(SourceFile project) => project.Name[..^".csproj".Length];

@@ -24,6 +24,7 @@ public static class TreeRules
     {
         [".ci/"] = "what runs on every change",
         [".github/workflows/"] = "the same on GitHub, and on real Windows",
+        ["Platform/"] = "operating system calls and helpers that several programs share",
         ["Volume/ScoutFs.Volume/"] = "the engine",
         ["Volume/ScoutFs.Devices/"] = "real disks",
         ["Cluster/"] = "protocols and their gRPC shell",

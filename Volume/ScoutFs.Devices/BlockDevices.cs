@@ -1,6 +1,6 @@
 using System;
 using System.IO;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;

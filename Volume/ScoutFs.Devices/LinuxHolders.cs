@@ -3,7 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using System.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 

@@ -1,7 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 

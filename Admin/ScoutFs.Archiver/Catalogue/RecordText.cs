@@ -1,5 +1,5 @@
 using System;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Catalogue;
 

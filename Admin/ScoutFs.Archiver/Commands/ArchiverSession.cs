@@ -8,7 +8,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 

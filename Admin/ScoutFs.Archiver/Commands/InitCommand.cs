@@ -10,8 +10,8 @@ using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
 using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Text;
 using ScoutFs.Service;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Archiver.Commands;
 

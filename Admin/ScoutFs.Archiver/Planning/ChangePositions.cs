@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Planning;
 

@@ -5,7 +5,7 @@ using System.Text;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 

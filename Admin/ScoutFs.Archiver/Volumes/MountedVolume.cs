@@ -12,7 +12,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Client;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 

@@ -6,7 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Driver;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive;

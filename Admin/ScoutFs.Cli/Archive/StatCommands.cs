@@ -11,7 +11,7 @@ using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 

@@ -4,7 +4,7 @@ using System.Linq;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc.Archive;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 

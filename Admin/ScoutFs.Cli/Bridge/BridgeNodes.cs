@@ -5,7 +5,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;

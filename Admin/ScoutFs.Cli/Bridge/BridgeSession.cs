@@ -12,7 +12,7 @@ using ScoutFs.Cli.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;
 

@@ -13,7 +13,6 @@ using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

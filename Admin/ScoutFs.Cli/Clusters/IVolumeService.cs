@@ -10,6 +10,6 @@ internal interface IVolumeService
     Task<string?> FindFaultAsync(CancellationToken cancellationToken);
 
     /// <summary>Has a configured volume mounted now and after each boot, without waiting for the mount.</summary>
-    /// <exception cref="Volume.Offline.VolumeException">The service manager refused.</exception>
+    /// <exception cref="Volume.Primitives.VolumeException">The service manager refused.</exception>
     Task EnableAsync(ConfiguredVolume volume, CancellationToken cancellationToken);
 }

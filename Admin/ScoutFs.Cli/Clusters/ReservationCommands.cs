@@ -3,7 +3,7 @@ using System.CommandLine;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

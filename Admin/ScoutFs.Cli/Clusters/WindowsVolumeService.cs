@@ -3,7 +3,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

@@ -1,7 +1,6 @@
 using System.IO;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

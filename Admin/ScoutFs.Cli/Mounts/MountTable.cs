@@ -7,7 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Cli.Mounts;
 

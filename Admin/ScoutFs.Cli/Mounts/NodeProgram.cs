@@ -5,7 +5,6 @@ using System.Linq;
 using System.Runtime.Versioning;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

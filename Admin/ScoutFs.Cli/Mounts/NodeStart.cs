@@ -10,7 +10,6 @@ using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using Spectre.Console;
 

@@ -9,7 +9,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using Spectre.Console;
 

@@ -6,7 +6,6 @@ using Grpc.Core;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

@@ -10,6 +10,7 @@ using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;

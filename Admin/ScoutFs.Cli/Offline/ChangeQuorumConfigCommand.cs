@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cli.Offline;

@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;

@@ -10,6 +10,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

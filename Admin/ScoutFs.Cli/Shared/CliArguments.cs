@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Shared;
 

@@ -4,7 +4,7 @@ using System.CommandLine;
 using System.IO;
 using System.Linq;
 using System.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;

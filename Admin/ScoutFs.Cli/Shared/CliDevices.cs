@@ -2,7 +2,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Devices;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;
 

@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cluster.Grpc;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Shared;
 

@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.CommandLine;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Shared;
 

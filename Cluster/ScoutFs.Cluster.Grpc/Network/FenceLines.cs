@@ -6,7 +6,7 @@ using System.Threading.Tasks;
 using Grpc.Core;
 using Grpc.Net.Client;
 using ScoutFs.Cluster.Grpc.Wire;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 

@@ -8,7 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Net.Client;
 using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 

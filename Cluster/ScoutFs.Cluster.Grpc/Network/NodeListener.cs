@@ -13,7 +13,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 

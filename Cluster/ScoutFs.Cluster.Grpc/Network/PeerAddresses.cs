@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Threading;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Network;
 

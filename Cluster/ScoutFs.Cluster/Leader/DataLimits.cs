@@ -1,7 +1,6 @@
 using System;
 using System.Numerics;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Leader;
 

@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Recovery;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;

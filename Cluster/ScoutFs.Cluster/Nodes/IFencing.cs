@@ -2,7 +2,6 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Nodes;
 

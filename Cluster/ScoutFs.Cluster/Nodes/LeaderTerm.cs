@@ -8,7 +8,6 @@ using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;

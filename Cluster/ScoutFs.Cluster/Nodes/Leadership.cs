@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;

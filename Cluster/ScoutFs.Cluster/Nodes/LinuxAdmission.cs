@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;

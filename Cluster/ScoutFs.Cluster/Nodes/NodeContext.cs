@@ -3,7 +3,6 @@ using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;

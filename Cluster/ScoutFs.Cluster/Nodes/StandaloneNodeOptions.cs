@@ -1,8 +1,8 @@
 using System;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cluster.Nodes;
 

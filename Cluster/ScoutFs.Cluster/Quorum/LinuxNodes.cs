@@ -6,7 +6,8 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 

@@ -5,9 +5,9 @@ using Google.Protobuf;
 using Grpc.Core;
 using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Driver;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;

@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Service.Clusters;
 

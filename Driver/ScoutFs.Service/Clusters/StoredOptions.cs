@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 

@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc;
 using ScoutFs.Driver;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Windows;

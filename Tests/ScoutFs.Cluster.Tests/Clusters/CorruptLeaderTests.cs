@@ -6,7 +6,6 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;

@@ -4,7 +4,6 @@ using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Quorum;

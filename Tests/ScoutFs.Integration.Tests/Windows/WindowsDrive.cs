@@ -14,6 +14,7 @@ using ScoutFs.Devices;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Integration.Tests.Devices;
 using ScoutFs.Testing.Nodes;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Offline;

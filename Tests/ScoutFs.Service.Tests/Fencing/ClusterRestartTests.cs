@@ -16,7 +16,6 @@ using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Fencing;

@@ -1,7 +1,7 @@
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Fencing;
 

@@ -14,7 +14,7 @@ using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Network;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using ScoutFs.Cluster.Grpc.Security;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -12,7 +12,6 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Locking;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 

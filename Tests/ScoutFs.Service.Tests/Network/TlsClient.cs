@@ -6,7 +6,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Threading.Tasks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -13,7 +13,7 @@ using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Permissions;
 

@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Simulation.Model;

@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Simulation.World;

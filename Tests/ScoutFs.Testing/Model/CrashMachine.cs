@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;

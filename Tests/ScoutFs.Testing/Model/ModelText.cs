@@ -1,5 +1,5 @@
 using System.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;

@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using ScoutFs.Cluster.Leader;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Testing.Nodes;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;

@@ -501,7 +501,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                     _ = await MountAsync(lost.Slot, hasRebooted ? [(lost, DeathClaimKind.Vouch)] : []);
                     return;
                 }
-                catch (Volume.Offline.VolumeException fault) when (_options.HasFaults)
+                catch (Volume.Primitives.VolumeException fault) when (_options.HasFaults)
                 {
                     // Fenced before it had mounted, or a flush failed.
                     _mountFault = fault.Message;

@@ -6,7 +6,6 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Blocks;

@@ -4,7 +4,6 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing.Simulation;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Blocks;

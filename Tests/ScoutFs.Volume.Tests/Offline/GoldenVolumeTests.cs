@@ -9,6 +9,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

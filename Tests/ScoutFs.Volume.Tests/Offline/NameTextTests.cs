@@ -1,7 +1,7 @@
 using System.Linq;
 using System.Text;
 using NUnit.Framework;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Offline;

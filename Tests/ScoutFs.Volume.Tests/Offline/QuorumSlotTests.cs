@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

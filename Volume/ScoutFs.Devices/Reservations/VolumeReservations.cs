@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices.Reservations;

@@ -1,4 +1,5 @@
 using System;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 

@@ -2,6 +2,7 @@ using System;
 using System.Buffers;
 using System.Globalization;
 using System.Text;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;

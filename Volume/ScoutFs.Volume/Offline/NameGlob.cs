@@ -1,4 +1,5 @@
 using System;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Volume.Offline;
 

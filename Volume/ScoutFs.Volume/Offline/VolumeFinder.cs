@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
 

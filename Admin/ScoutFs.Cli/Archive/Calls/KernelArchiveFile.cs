@@ -14,7 +14,8 @@ using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Driver;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive.Calls;

@@ -5,6 +5,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
+using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;

@@ -1,6 +1,6 @@
 using System;
 using System.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Offline.Export;
 

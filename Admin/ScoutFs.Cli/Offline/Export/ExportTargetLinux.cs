@@ -8,8 +8,8 @@ using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Offline.Import;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 

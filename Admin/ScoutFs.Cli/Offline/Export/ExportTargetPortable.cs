@@ -4,8 +4,8 @@ using System.IO;
 using System.Linq;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 

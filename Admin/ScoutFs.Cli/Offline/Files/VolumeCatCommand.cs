@@ -4,6 +4,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;

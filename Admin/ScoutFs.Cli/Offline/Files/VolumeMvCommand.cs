@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;

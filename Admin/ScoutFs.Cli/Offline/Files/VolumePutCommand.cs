@@ -7,8 +7,8 @@ using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 

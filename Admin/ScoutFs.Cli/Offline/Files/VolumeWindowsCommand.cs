@@ -12,7 +12,6 @@ using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;

@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 

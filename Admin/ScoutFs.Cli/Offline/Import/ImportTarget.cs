@@ -5,6 +5,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 

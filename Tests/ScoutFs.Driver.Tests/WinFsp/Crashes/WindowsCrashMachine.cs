@@ -7,7 +7,6 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Simulation;
-using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.WinFsp.Crashes;

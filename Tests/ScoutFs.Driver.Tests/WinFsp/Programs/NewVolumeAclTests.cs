@@ -2,6 +2,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Blocks;
+using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Offline;
 using ScoutFs.Volume.Primitives;

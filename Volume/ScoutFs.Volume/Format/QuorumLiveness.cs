@@ -1,9 +1,8 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.Volume.Format;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Volume.Format;
 
 /// <summary>Tells from quorum blocks which members may still live (format §5).</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Volume.Blocks;
 
 /// <summary>Makes buffers that devices can read file contents into, larger than a block of a pool.</summary>
 public static class AlignedBuffer

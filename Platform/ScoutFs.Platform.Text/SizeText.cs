@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Platform.Text;
 
 /// <summary>Sizes in messages (archive §12.1): powers of 1024, two decimals.</summary>
 public static class SizeText

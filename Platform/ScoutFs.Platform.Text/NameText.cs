@@ -3,7 +3,7 @@ using System.Buffers;
 using System.Globalization;
 using System.Text;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Platform.Text;
 
 /// <summary>Names, which are bytes of no particular encoding, as text and back.</summary>
 /// <remarks>
@@ -12,12 +12,7 @@ namespace ScoutFs.Volume.Offline;
 /// and terminals: whatever could not be shown, or could make a terminal do something, is written as <c>\xNN</c>.
 /// Contract: pure, any thread.
 /// </remarks>
-#if SCOUTFS_CLIENT
-internal
-#else
-public
-#endif
-static class NameText
+public static class NameText
 {
     private const char EscapeFirst = '\udc80';
     private const char EscapeLast = '\udcff';

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Text;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Platform.Linux;
 
 /// <summary>A line of Linux's table of mounts, /proc/self/mountinfo. Contract: pure, any thread.</summary>
 /// <param name="Device">Device number, "98:0".</param>

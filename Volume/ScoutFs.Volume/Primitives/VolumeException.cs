@@ -1,7 +1,6 @@
 using System;
-using ScoutFs.Volume.Primitives;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Volume.Primitives;
 
 /// <summary>An offline operation cannot go on. The message is a full sentence for the user.</summary>
 /// <remarks>

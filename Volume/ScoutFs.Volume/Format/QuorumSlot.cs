@@ -1,9 +1,8 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
-using ScoutFs.Volume.Format;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Volume.Format;
 
 /// <summary>One configured quorum member: its slot and where the others reach it (format §4).</summary>
 /// <param name="Nr">Slot, 0..14.</param>

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 
-namespace ScoutFs.Volume.Offline;
+namespace ScoutFs.Platform.Text;
 
 /// <summary>Finds the name that somebody means who has mistyped one.</summary>
 /// <remarks>Contract: pure, any thread.</remarks>
