@@ -7,10 +7,10 @@ using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Archiver;
 

@@ -14,6 +14,7 @@ using ScoutFs.Cli.SelfTest;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Cli;
 

@@ -1,5 +1,5 @@
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 

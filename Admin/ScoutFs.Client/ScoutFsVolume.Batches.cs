@@ -5,8 +5,8 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 

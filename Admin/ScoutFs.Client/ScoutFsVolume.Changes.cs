@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 

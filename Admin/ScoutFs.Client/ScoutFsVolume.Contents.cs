@@ -2,7 +2,7 @@ using System;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 

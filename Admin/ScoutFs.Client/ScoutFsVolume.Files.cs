@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 
@@ -109,7 +109,7 @@ public sealed partial class ScoutFsVolume
                 (long)extent.Offset, (long)extent.Length, extent.IsOffline, extent.IsUnwritten),
             cancellationToken);
 
-    private static FileState ToState(Cluster.Grpc.Archive.FileState file) => new()
+    private static FileState ToState(AdminApi.Archive.FileState file) => new()
     {
         Version = new FileVersion(file.Ino, file.DataVersion),
         Mode = file.Mode,

@@ -1,8 +1,8 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 

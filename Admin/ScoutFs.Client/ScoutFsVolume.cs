@@ -5,7 +5,7 @@ using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Client;
 

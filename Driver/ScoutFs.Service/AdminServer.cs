@@ -10,9 +10,10 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Service.Archive;
 
 namespace ScoutFs.Service;

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Driver;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Archive;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;

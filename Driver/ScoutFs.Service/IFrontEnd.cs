@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;

@@ -2,7 +2,8 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using Grpc.Core;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Volume.Format;
 

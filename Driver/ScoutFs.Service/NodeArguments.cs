@@ -3,8 +3,9 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.IO;
 using System.Linq;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 using ScoutFs.Devices;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Service;

@@ -5,7 +5,8 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service;
 

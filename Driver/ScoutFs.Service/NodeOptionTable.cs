@@ -4,6 +4,7 @@ using System.Collections.Generic;
 using System.Collections.Immutable;
 using System.IO;
 using System.Linq;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Windows;
 using ScoutFs.Volume.Format;

@@ -4,8 +4,10 @@ using System.IO;
 using System.Linq;
 using System.Net;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.AdminApi;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service;
 

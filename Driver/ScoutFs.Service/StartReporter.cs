@@ -2,7 +2,7 @@ using System;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service;
 

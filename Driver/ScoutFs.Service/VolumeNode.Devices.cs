@@ -3,6 +3,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Devices;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service;

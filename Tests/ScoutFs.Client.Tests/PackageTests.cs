@@ -43,6 +43,11 @@ internal sealed class PackageTests
         {
             Assert.That(names, Does.Contain($"lib/{framework}/ScoutFs.Client.dll"));
             Assert.That(names, Does.Contain($"lib/{framework}/ScoutFs.Client.xml"));
+
+            // Consumers compile against ref/, which hides the other assemblies in lib/.
+            Assert.That(
+                names.Where(name => name.StartsWith($"ref/{framework}/", StringComparison.Ordinal)),
+                Is.EquivalentTo([$"ref/{framework}/ScoutFs.Client.dll", $"ref/{framework}/ScoutFs.Client.xml"]));
         }
 
         Assert.That(names, Does.Contain("README.md").And.Contain("LICENSE"));

@@ -18,7 +18,7 @@ internal sealed class CliNumbersTests
     [TestCase("-9223372036854775808", 1UL << 63)]
     public void TryParse_Number_IsRead(string text, ulong expected)
     {
-        Assert.That(CliNumbers.TryParse(text, out ulong value), Is.Null);
+        Assert.That(NumberParser.TryParse(text, out ulong value), Is.Null);
         Assert.That(value, Is.EqualTo(expected));
     }
 
@@ -37,7 +37,7 @@ internal sealed class CliNumbersTests
     [TestCase("02000000000000000000000")]
     [TestCase("-9223372036854775809")]
     public void TryParse_AnythingElse_IsRefused(string text) =>
-        Assert.That(CliNumbers.TryParse(text, out _), Is.EqualTo($"invalid 64bit value: '{text}'"));
+        Assert.That(NumberParser.TryParse(text, out _), Is.EqualTo($"invalid 64bit value: '{text}'"));
 
     [TestCase("512", 512UL)]
     [TestCase("1K", 1024UL)]
@@ -48,7 +48,7 @@ internal sealed class CliNumbersTests
     [TestCase("0xe", 14UL)]
     public void TryParseSize_Size_IsRead(string text, ulong expected)
     {
-        Assert.That(CliNumbers.TryParseSize(text, out ulong value), Is.Null);
+        Assert.That(NumberParser.TryParseSize(text, out ulong value), Is.Null);
         Assert.That(value, Is.EqualTo(expected));
     }
 
@@ -58,7 +58,7 @@ internal sealed class CliNumbersTests
     [TestCase("1KM", "invalid 64bit value: '1K'")]
     [TestCase("16384P", "invalid 64bit value: '16384P'")]
     public void TryParseSize_AnythingElse_IsRefused(string text, string expected) =>
-        Assert.That(CliNumbers.TryParseSize(text, out _), Is.EqualTo(expected));
+        Assert.That(NumberParser.TryParseSize(text, out _), Is.EqualTo(expected));
 
     [TestCase(0UL, "0 (0.00 B)")]
     [TestCase(1UL, "1 (64.00 KB)")]

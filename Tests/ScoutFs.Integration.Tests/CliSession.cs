@@ -4,9 +4,9 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 
 namespace ScoutFs.Integration.Tests;
 

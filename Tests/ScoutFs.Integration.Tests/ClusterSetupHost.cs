@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Clusters;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Integration.Tests;
 

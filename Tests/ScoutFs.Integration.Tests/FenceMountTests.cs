@@ -9,8 +9,9 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Integration.Tests;
 

@@ -1,6 +1,6 @@
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc;
 
 namespace ScoutFs.Integration.Tests;
 

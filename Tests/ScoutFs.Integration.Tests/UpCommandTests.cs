@@ -5,8 +5,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc;
 
 namespace ScoutFs.Integration.Tests;
 

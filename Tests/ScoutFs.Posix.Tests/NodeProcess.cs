@@ -4,8 +4,8 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Posix.Tests.Kernel;
 using ScoutFs.Volume.Offline;
 

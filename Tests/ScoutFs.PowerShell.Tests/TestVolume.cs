@@ -1,8 +1,8 @@
 using System;
 using System.IO;
 using NUnit.Framework;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Devices;
 
 namespace ScoutFs.PowerShell.Tests;

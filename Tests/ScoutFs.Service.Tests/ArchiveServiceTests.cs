@@ -7,13 +7,13 @@ using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
-using InodeIndex = ScoutFs.Cluster.Grpc.Archive.InodeIndex;
+using InodeIndex = ScoutFs.AdminApi.Archive.InodeIndex;
 
 namespace ScoutFs.Service.Tests;
 

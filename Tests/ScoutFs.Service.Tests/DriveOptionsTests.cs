@@ -1,5 +1,6 @@
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Tests;

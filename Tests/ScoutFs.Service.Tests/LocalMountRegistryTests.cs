@@ -1,6 +1,6 @@
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Fencing;
 
 namespace ScoutFs.Service.Tests;
 

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Supervision;
 
 namespace ScoutFs.Service.Tests;

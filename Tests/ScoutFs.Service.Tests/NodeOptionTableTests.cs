@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using NUnit.Framework;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Service.Tests;

@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Service.Tests;
 

@@ -1,6 +1,7 @@
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Service.Tests;
 

@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Service.Tests;
 

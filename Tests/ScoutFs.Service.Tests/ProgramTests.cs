@@ -5,9 +5,11 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Devices;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Testing.Nodes;
 
 namespace ScoutFs.Service.Tests;

@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Tests;
 

@@ -7,7 +7,8 @@ using System.Threading.Channels;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 

@@ -1,5 +1,6 @@
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Service.Supervision;
 
 namespace ScoutFs.Service.Tests;

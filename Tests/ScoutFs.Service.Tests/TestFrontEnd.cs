@@ -4,6 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Archive;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;

@@ -3,7 +3,8 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using NUnit.Framework;
-using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Service.Tests;
 

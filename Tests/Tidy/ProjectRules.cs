@@ -21,10 +21,12 @@ public static class ProjectRules
         {
             ["ScoutFs.Platform.Text"] = [],
             ["ScoutFs.Platform"] = [],
+            ["ScoutFs.Hosting"] = ["ScoutFs.Platform.Text"],
+            ["ScoutFs.AdminApi"] = ["ScoutFs.Platform.Text", "ScoutFs.Platform"],
             ["ScoutFs.Volume"] = ["ScoutFs.Platform.Text"],
             ["ScoutFs.Devices"] = ["ScoutFs.Platform", "ScoutFs.Volume"],
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
-            ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Volume", "ScoutFs.Cluster"],
+            ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
             ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
             ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver"],
@@ -35,13 +37,14 @@ public static class ProjectRules
             ["ScoutFs.Cli"] =
             [
                 "ScoutFs.Volume", "ScoutFs.Devices", "ScoutFs.Cluster", "ScoutFs.Cluster.Grpc", "ScoutFs.Driver",
-                "ScoutFs.Driver.WinFsp", "ScoutFs.Platform",
+                "ScoutFs.Driver.WinFsp", "ScoutFs.Platform", "ScoutFs.AdminApi",
             ],
-            ["ScoutFs.Archiver"] = ["ScoutFs.Volume", "ScoutFs.Client"],
+            ["ScoutFs.Archiver"] =
+                ["ScoutFs.Platform", "ScoutFs.Hosting", "ScoutFs.Volume", "ScoutFs.Cluster", "ScoutFs.Client"],
             ["ScoutFs.Installer"] = [],
 
-            // For programs of others, on .NET 8, too: it compiles the few sources that it has in common with the rest.
-            ["ScoutFs.Client"] = ["ScoutFs.Platform.Text"],
+            // The package contains these assemblies, so they all target .NET 8.
+            ["ScoutFs.Client"] = ["ScoutFs.Platform.Text", "ScoutFs.Platform", "ScoutFs.AdminApi"],
             ["BringBack"] = ["ScoutFs.Client"],
             ["CopyChanges"] = ["ScoutFs.Client"],
 
@@ -89,6 +92,14 @@ public static class ProjectRules
                 yield return project.At(0, $"{name} must not reference {target}");
         }
     }
+
+    /// <summary>A product project compiles only files below its own folder. Shared code needs a reference.</summary>
+    public static IEnumerable<Violation> OwnSources(SourceFile project)
+        => from include in Includes(project, "Compile").Concat(Includes(project, "Protobuf"))
+           where IsProduct(project)
+           from path in include.Split(';', StringSplitOptions.TrimEntries)
+           where path.Contains("..", StringComparison.Ordinal) || path.Contains("$(", StringComparison.Ordinal)
+           select project.At(0, $"{NameOf(project)} compiles {path}; reference the project that owns the file");
 
     /// <summary>Cores have no packages but analyzers.</summary>
     public static IEnumerable<Violation> Packages(SourceFile project)

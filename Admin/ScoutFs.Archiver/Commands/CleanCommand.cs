@@ -5,8 +5,8 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
 

@@ -7,8 +7,8 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
 

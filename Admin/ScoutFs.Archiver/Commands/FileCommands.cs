@@ -7,7 +7,7 @@ using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
 

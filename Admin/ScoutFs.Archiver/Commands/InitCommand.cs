@@ -9,9 +9,9 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
 

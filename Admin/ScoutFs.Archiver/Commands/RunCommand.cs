@@ -9,7 +9,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
 

@@ -9,8 +9,8 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
 

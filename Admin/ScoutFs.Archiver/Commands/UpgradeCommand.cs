@@ -6,7 +6,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Commands;
 

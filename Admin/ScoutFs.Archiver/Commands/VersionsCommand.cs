@@ -6,8 +6,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Volumes;
+using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service;
 
 namespace ScoutFs.Archiver.Commands;
 

@@ -3,7 +3,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Copies;
 

@@ -9,7 +9,7 @@ using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Hosting;
 

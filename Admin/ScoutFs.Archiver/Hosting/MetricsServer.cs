@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ScoutFs.Archiver.Moving;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Hosting;
 

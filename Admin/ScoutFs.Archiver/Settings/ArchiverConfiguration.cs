@@ -2,9 +2,9 @@ using System;
 using System.IO;
 using System.Linq;
 using System.Net;
-using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Permissions;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -108,7 +108,7 @@ internal static class ArchiverConfiguration
                 throw reader.Refusal("archive:exclude", $"the pattern \"{pattern}\" can match no file: {fault}");
         }
 
-        if (CliNumbers.TryParseSize(reader.Text("archive:smallFileSize"), out ulong small) is not null
+        if (NumberParser.TryParseSize(reader.Text("archive:smallFileSize"), out ulong small) is not null
             || small > 4 << 20)
             throw reader.Refusal("archive:smallFileSize", "it must be a size from 0 to 4M, such as 512K");
         return new ArchiveSettings(
@@ -141,7 +141,7 @@ internal static class ArchiverConfiguration
             throw reader.Refusal("release:startPercent", $"it must not be below stopPercent, {stop}. Set that too");
         if (stop > start)
             throw reader.Refusal("release:stopPercent", $"it must not be above startPercent, {start}");
-        if (CliNumbers.TryParseSize(reader.Text("release:minSize"), out ulong minSize) is { } fault)
+        if (NumberParser.TryParseSize(reader.Text("release:minSize"), out ulong minSize) is { } fault)
             throw reader.Refusal("release:minSize", $"it must be a size as 64K or 1M ({fault})");
         return new ReleaseSettings(
             start,

@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.IO;
 using System.Linq;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Cli.Shared;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Settings;
 
@@ -52,7 +52,7 @@ internal static class StoreConfiguration
         string text = reader.Text(key, "");
         if (text.Length == 0)
             return null;
-        return CliNumbers.TryParseSize(text, out ulong size) is { } fault
+        return NumberParser.TryParseSize(text, out ulong size) is { } fault
             ? throw reader.Refusal(key, $"it must be a size as 64K or 1M ({fault})")
             : size;
     }

@@ -8,7 +8,8 @@ using System.Security.AccessControl;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Files;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 

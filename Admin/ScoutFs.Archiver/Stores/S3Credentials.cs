@@ -3,7 +3,7 @@ using System.IO;
 using System.Threading;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 

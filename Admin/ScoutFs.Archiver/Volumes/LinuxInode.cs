@@ -3,8 +3,7 @@ using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Cli.Offline.Export;
-using ScoutFs.Cli.Offline.Import;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;

@@ -3,9 +3,10 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
@@ -89,7 +90,7 @@ internal static class ArchiveCommand
     /// <exception cref="LinuxFailureException">It is none.</exception>
     public static ulong ToNumber(string text)
     {
-        if (CliNumbers.TryParseSize(text, out ulong value) is not { } fault)
+        if (NumberParser.TryParseSize(text, out ulong value) is not { } fault)
             return value;
         bool isSuffix = fault.StartsWith("unknown suffix", StringComparison.Ordinal);
         throw new LinuxFailureException(isSuffix ? CliErrno.OutOfRange : CliErrno.Invalid, fault);

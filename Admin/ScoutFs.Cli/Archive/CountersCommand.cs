@@ -6,10 +6,10 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 
 namespace ScoutFs.Cli.Archive;
 

@@ -2,10 +2,11 @@ using System;
 using System.CommandLine;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
@@ -173,7 +174,7 @@ internal static class InodeCommands
         string? fault = parts.Length is 1 or 3 ? null : parts[^1];
         for (int i = 0; i < Math.Min(parts.Length, numbers.Length) && fault is null; i++)
         {
-            if (CliNumbers.TryParse(parts[i], out numbers[i]) is not null)
+            if (NumberParser.TryParse(parts[i], out numbers[i]) is not null)
                 fault = parts[i];
         }
 

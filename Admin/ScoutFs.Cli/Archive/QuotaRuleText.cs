@@ -2,8 +2,9 @@ using System;
 using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
@@ -45,7 +46,7 @@ internal static class QuotaRuleText
         string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
         if (words.Length != Words)
             return $"a rule has {Words} words, not {words.Length}";
-        if (CliNumbers.TryParse(words[0], out ulong priority) is not null || priority > byte.MaxValue)
+        if (NumberParser.TryParse(words[0], out ulong priority) is not null || priority > byte.MaxValue)
             return $"invalid priority '{words[0]}'";
         rule.Priority = (uint)priority;
         for (int i = 0; i < Names; i++)
@@ -59,7 +60,7 @@ internal static class QuotaRuleText
         if (operation.Length != 1 || !Operations.Contains(operation, StringComparison.Ordinal))
             return $"invalid op '{operation}'";
         rule.Operation = (uint)Operations.IndexOf(operation, StringComparison.Ordinal);
-        if (CliNumbers.TryParse(words[Names + 2], out ulong limit) is not null)
+        if (NumberParser.TryParse(words[Names + 2], out ulong limit) is not null)
             return $"invalid limit '{words[Names + 2]}'";
         rule.Limit = limit;
         string flags = words[^1];
@@ -73,7 +74,7 @@ internal static class QuotaRuleText
         string[] parts = word.Split(',');
         if (parts.Length != 3)
             return $"name #{number} is not VALUE,SOURCE,SELECT: '{word}'";
-        if (CliNumbers.TryParse(parts[0], out ulong value) is not null)
+        if (NumberParser.TryParse(parts[0], out ulong value) is not null)
             return $"invalid name value '{parts[0]}' in name #{number}";
         int source = parts[1].Length == 1 ? Sources.IndexOf(parts[1], StringComparison.Ordinal) : -1;
         if (source < 0)

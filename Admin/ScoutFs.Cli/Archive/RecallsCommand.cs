@@ -6,10 +6,10 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 
@@ -133,7 +133,7 @@ internal static class RecallsCommand
         const ulong greatest = 4095;
         if (Errors.TryGetValue(error.ToUpperInvariant(), out uint number))
             return number;
-        return CliNumbers.TryParse(error, out ulong other) is null && other is > 0 and <= greatest
+        return NumberParser.TryParse(error, out ulong other) is null && other is > 0 and <= greatest
             ? (uint)other
             : throw new VolumeException(
                 FsError.Invalid,

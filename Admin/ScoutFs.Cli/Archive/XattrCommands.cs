@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Linq;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
@@ -134,7 +134,7 @@ internal static class XattrCommands
         ulong[] numbers = new ulong[3];
         bool isGood = parts.Length == numbers.Length;
         for (int i = 0; i < numbers.Length && isGood; i++)
-            isGood = CliNumbers.TryParse(parts[i], out numbers[i]) is null;
+            isGood = NumberParser.TryParse(parts[i], out numbers[i]) is null;
         if (!isGood || numbers[0] > byte.MaxValue)
         {
             throw new LinuxFailureException(

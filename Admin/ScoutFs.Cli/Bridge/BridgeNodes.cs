@@ -3,8 +3,8 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;

@@ -8,10 +8,10 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;

@@ -3,9 +3,9 @@ using System.CommandLine;
 using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

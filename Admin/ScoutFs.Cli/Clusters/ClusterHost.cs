@@ -8,11 +8,11 @@ using System.Threading.Tasks;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Setup;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Permissions;
 using ScoutFs.Cluster.Grpc.Security;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
@@ -78,7 +78,7 @@ internal static class FenceCommand
         return 0;
     }
 
-    private static int Print(CliConsole console, Cluster.Grpc.Admin.NodeStatus status)
+    private static int Print(CliConsole console, AdminApi.Admin.NodeStatus status)
     {
         if (status.Cluster is not { Fences.Count: > 0 } cluster)
         {

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Devices.Reservations;

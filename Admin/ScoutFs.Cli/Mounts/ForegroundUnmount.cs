@@ -2,8 +2,9 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Cli.Mounts;
 

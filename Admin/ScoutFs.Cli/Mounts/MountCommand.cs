@@ -2,8 +2,8 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

@@ -1,6 +1,6 @@
 using System.IO;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

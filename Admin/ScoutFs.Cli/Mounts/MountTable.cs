@@ -5,8 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cli.Offline.Export;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Cli.Mounts;

@@ -4,7 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.Versioning;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

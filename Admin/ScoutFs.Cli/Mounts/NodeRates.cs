@@ -1,5 +1,5 @@
 using System;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.Cli.Mounts;
 

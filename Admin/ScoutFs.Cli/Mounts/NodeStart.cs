@@ -6,10 +6,11 @@ using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Devices;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Volume.Primitives;
 using Spectre.Console;
 

@@ -1,8 +1,9 @@
 using System;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Cluster.Grpc.Fencing;
 
 namespace ScoutFs.Cli.Mounts;
 

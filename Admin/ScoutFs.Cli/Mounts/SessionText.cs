@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Globalization;
 using System.Text.Json;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.Cli.Mounts;
 

@@ -6,9 +6,9 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Primitives;
 using Spectre.Console;
 

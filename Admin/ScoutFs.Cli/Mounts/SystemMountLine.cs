@@ -4,7 +4,7 @@ using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Text;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Cli.Mounts;
 

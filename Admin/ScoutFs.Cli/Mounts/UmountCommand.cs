@@ -3,9 +3,10 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;

@@ -5,8 +5,8 @@ using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 

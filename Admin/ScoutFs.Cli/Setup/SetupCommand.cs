@@ -7,8 +7,9 @@ using System.Runtime.Versioning;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Permissions;
+using ScoutFs.Platform.Processes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Setup;

@@ -6,9 +6,9 @@ using System.CommandLine.Parsing;
 using System.IO;
 using System.Linq;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
 using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Import;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 

@@ -1,5 +1,6 @@
 using System.Collections.Generic;
 using System.CommandLine;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Shared;
@@ -37,11 +38,11 @@ internal static class CliQuorum
         string[] parts = text.Split(',');
         if (parts.Length != 3)
             return $"'{text}' is no quorum slot: it takes NR,ADDR,PORT, for example 0,10.0.0.1,5000";
-        if (CliNumbers.TryParse(parts[0], out ulong nr) is not null || nr > 14)
+        if (NumberParser.TryParse(parts[0], out ulong nr) is not null || nr > 14)
             return $"'{parts[0]}' is no quorum slot number: it is 0 to 14";
         if (!QuorumSlot.TryParseAddress(parts[1], out uint address))
             return $"'{parts[1]}' is no IPv4 address";
-        if (CliNumbers.TryParse(parts[2], out ulong port) is not null || port is 0 or > ushort.MaxValue)
+        if (NumberParser.TryParse(parts[2], out ulong port) is not null || port is 0 or > ushort.MaxValue)
             return $"'{parts[2]}' is no port: it is 1 to 65535";
         slot = new QuorumSlot((int)nr, address, (ushort)port);
         return null;

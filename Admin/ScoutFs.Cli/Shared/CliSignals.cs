@@ -5,7 +5,7 @@ using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
 using System.Threading;
-using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Cli.Shared;
 

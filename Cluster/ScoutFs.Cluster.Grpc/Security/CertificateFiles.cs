@@ -4,7 +4,7 @@ using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;

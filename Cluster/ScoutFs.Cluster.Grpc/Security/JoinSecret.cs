@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;

@@ -3,7 +3,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Driver;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

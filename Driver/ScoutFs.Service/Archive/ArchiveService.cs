@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
-using ScoutFs.Cluster.Grpc.Archive;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -1,8 +1,9 @@
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Clusters;

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Clusters;
 

@@ -1,8 +1,9 @@
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;

@@ -2,6 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Clusters;
 

@@ -7,10 +7,12 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service.Clusters;
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices.Reservations;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Clusters;

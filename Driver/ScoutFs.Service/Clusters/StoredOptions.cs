@@ -2,9 +2,10 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
+using ScoutFs.Hosting;
+using ScoutFs.Platform.Hosts;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;

@@ -3,9 +3,10 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Clusters;

@@ -1,6 +1,6 @@
 using System;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service.Supervision;
 

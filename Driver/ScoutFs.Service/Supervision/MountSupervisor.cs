@@ -3,7 +3,8 @@ using System.ComponentModel;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
+using ScoutFs.Hosting;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Supervision;

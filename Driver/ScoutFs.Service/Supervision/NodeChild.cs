@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -5,7 +5,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -7,7 +7,7 @@ using System.Security.Principal;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.Cluster.Grpc;
+using ScoutFs.AdminApi;
 using ScoutFs.Service.Supervision;
 
 namespace ScoutFs.Service.Windows;

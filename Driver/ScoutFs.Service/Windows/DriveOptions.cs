@@ -2,6 +2,7 @@ using System;
 using System.Collections.Immutable;
 using System.Linq;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Windows;
 

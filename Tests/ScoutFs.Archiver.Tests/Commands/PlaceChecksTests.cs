@@ -5,7 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Tests.Simulated;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Tests.Commands;
 

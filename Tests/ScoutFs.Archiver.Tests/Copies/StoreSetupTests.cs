@@ -5,7 +5,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Tests.Copies;
 

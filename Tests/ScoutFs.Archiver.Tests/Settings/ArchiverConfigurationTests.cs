@@ -5,7 +5,7 @@ using System.Text;
 using NUnit.Framework;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Tests.Settings;
 

@@ -3,7 +3,7 @@ using System.IO;
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Archiver.Settings;
-using ScoutFs.Service;
+using ScoutFs.Hosting;
 
 namespace ScoutFs.Archiver.Tests.Settings;
 

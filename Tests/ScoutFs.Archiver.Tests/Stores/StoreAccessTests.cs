@@ -6,6 +6,7 @@ using Amazon.Runtime;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Files;
 
 namespace ScoutFs.Archiver.Tests.Stores;
 

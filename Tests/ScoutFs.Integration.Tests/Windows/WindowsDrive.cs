@@ -8,7 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;
 using ScoutFs.Driver.WinFsp;

@@ -1,7 +1,7 @@
 using System;
 using System.Text;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Service.Tests.Hosts;
 

@@ -2,7 +2,7 @@ using System;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Service.Tests.Hosts;
 

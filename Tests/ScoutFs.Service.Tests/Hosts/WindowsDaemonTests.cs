@@ -1,6 +1,6 @@
 using System.ComponentModel;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Hosts;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Service.Tests.Hosts;
 

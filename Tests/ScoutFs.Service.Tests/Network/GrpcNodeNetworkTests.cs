@@ -10,7 +10,7 @@ using Google.Protobuf;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Grpc.Wire;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Cluster.Sessions;

@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.Quorum;
 using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Service.Tests.Network;

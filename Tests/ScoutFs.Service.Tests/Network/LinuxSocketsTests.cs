@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Net.Sockets;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.KernelPeers;
 
 namespace ScoutFs.Service.Tests.Network;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Network;
+using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 

@@ -2,7 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service.Tests.Permissions;
 

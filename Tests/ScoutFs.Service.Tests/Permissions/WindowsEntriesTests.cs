@@ -4,7 +4,7 @@ using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
 using NUnit.Framework;
-using ScoutFs.Cluster.Grpc.Permissions;
+using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service.Tests.Permissions;
 

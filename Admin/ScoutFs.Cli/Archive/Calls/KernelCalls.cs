@@ -1,9 +1,9 @@
 using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Driver;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 

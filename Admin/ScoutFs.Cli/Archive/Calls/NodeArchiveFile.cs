@@ -6,9 +6,9 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.AdminApi;
+using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Cluster.Grpc;
-using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 

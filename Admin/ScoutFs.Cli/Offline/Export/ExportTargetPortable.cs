@@ -4,6 +4,7 @@ using System.IO;
 using System.Linq;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;

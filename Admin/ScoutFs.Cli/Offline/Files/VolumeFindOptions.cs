@@ -3,6 +3,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
 
@@ -165,7 +166,7 @@ internal sealed class VolumeFindOptions
         string text = result.Tokens[0].Value;
         bool isMore = text.StartsWith('+');
         bool isLess = text.StartsWith('-');
-        string? fault = CliNumbers.TryParseSize(isMore || isLess ? text[1..] : text, out ulong size);
+        string? fault = NumberParser.TryParseSize(isMore || isLess ? text[1..] : text, out ulong size);
         bool isEmpty = (isMore && size == ulong.MaxValue) || (isLess && size == 0);
         if (fault is not null || isEmpty)
         {

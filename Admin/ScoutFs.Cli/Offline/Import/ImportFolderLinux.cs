@@ -3,9 +3,9 @@ using System.Collections.Generic;
 using System.Runtime.InteropServices;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using ScoutFs.Cli.Offline.Export;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
@@ -200,8 +200,8 @@ internal sealed class ImportFolderLinux : ImportFolder
         (status.OwnMajor << 20) | (status.OwnMinor & 0xfffff),
         status.Size,
         status.Blocks * 512 < status.Size,
-        status.Atime.ToTimespec(),
-        status.Mtime.ToTimespec(),
+        ToTimespec(status.Atime),
+        ToTimespec(status.Mtime),
         new ImportId(((ulong)status.FsMajor << 32) | status.FsMinor, status.Ino));
 
     private static List<ImportXattr> Xattrs(SafeFileHandle node, byte[]? linkPath, string shown)
@@ -276,4 +276,7 @@ internal sealed class ImportFolderLinux : ImportFolder
 
         public override List<ImportXattr> ReadXattrs() => Xattrs(Handle, null, FilePath);
     }
+
+    private static Timespec ToTimespec(ImportNative.Time time) =>
+        new() { Sec = time.Seconds, Nsec = time.Nanoseconds };
 }

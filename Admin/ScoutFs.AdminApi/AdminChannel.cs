@@ -1,0 +1,165 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Net.Http;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+using Grpc.Core;
+using Grpc.Core.Interceptors;
+using Grpc.Net.Client;
+
+namespace ScoutFs.AdminApi;
+
+/// <summary>The connection to one node of this machine, and how calls over it end; any thread.</summary>
+internal sealed class AdminChannel : IDisposable
+{
+    /// <summary>How long a node may take that answers from memory: one that takes longer hangs, and nobody should hang
+    /// with it.</summary>
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
+
+    // As archive.proto has them.
+    private const string ErrnoTrailer = "scoutfs-errno";
+    private const string FsidHeader = "scoutfs-fsid";
+    private const string RidHeader = "scoutfs-rid";
+
+    private readonly GrpcChannel _channel;
+
+    /// <summary>Connects with the first call.</summary>
+    /// <param name="socketPath">Socket or pipe of the node.</param>
+    /// <param name="fsid">The volume that calls are meant for; null: whatever the node has.</param>
+    /// <param name="rid">The mount that they are meant for; null: any.</param>
+    public AdminChannel(string socketPath, ulong? fsid, ulong? rid)
+    {
+        SocketPath = socketPath;
+        _channel = GrpcChannel.ForAddress("http://node", new GrpcChannelOptions
+        {
+            HttpHandler = new SocketsHttpHandler
+            {
+                UseProxy = false,
+
+                // One has a hundred calls, and those that follow a list never end.
+                EnableMultipleHttp2Connections = true,
+
+                // The default of 64 KiB grows only with the round-trip time, of which a local socket has none.
+                InitialHttp2StreamWindowSize = 1 << 20,
+                ConnectCallback = (_, cancellationToken) => ConnectAsync(socketPath, cancellationToken),
+            },
+            DisposeHttpClient = true,
+
+            // The description of a file, with all its extended attributes, is one message.
+            MaxReceiveMessageSize = 64 << 20,
+        });
+        Calls = WithHeader(WithHeader(_channel.CreateCallInvoker(), FsidHeader, fsid), RidHeader, rid);
+    }
+
+    /// <summary>Socket or pipe of the node.</summary>
+    public string SocketPath { get; }
+
+    /// <summary>Makes calls, for generated clients.</summary>
+    public CallInvoker Calls { get; }
+
+    /// <summary>Makes a call with one answer.</summary>
+    /// <param name="start">Starts it.</param>
+    /// <param name="timeout">How long it may take; null: as long as it does.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <exception cref="NodeAdminException">It failed.</exception>
+    public async Task<T> CallAsync<T>(
+        Func<CallOptions, AsyncUnaryCall<T>> start, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var options = new CallOptions(
+            deadline: timeout is { } time ? DateTime.UtcNow + time : null, cancellationToken: cancellationToken);
+        try
+        {
+            using var call = start(options);
+            return await call;
+        }
+        catch (RpcException exception)
+        {
+            throw Failure(exception, cancellationToken);
+        }
+    }
+
+    /// <summary>Makes a call with many answers.</summary>
+    /// <param name="start">Starts it.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <exception cref="NodeAdminException">It failed, maybe after some answers.</exception>
+    public async IAsyncEnumerable<T> ListAsync<T>(
+        Func<CallOptions, AsyncServerStreamingCall<T>> start,
+        [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        using var call = start(new CallOptions(cancellationToken: cancellationToken));
+        while (await MoveNextAsync(call.ResponseStream, cancellationToken))
+            yield return call.ResponseStream.Current;
+    }
+
+    /// <summary>What a failed call throws.</summary>
+    public Exception Failure(RpcException exception, CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested)
+            return new OperationCanceledException(exception.Message, exception, cancellationToken);
+        string message = exception.StatusCode switch
+        {
+            StatusCode.Unavailable when exception.Status.DebugException?.GetBaseException()
+                is UnauthorizedAccessException refusal => refusal.Message,
+            StatusCode.Unavailable => $"No node answers at {SocketPath}: it has ended, or was killed.",
+            StatusCode.DeadlineExceeded =>
+                $"The node at {SocketPath} did not answer within {WaitTimeout.TotalSeconds:0} seconds. Its log says what "
+                + "it waits for.",
+            StatusCode.Unimplemented =>
+                $"The node at {SocketPath} is older than this program and lacks a call that it needs. Unmount the "
+                + "volume and mount it with the current scoutfsd.",
+            _ => exception.Status.Detail,
+        };
+        _ = int.TryParse(
+            exception.Trailers.GetValue(ErrnoTrailer), NumberStyles.None, CultureInfo.InvariantCulture, out int errno);
+        return new NodeAdminException(exception.StatusCode, message, exception) { Errno = errno };
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _channel.Dispose();
+
+    private static CallInvoker WithHeader(CallInvoker calls, string name, ulong? number)
+    {
+        if (number?.ToString(CultureInfo.InvariantCulture) is not { } value)
+            return calls;
+        return calls.Intercept(headers =>
+        {
+            headers.Add(name, value);
+            return headers;
+        });
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
+    {
+        if (OperatingSystem.IsWindows())
+            return await NodePipes.ConnectAsync(path, WaitTimeout, cancellationToken);
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+            if (!NodeSockets.IsTrusted(socket, path))
+                throw new UnauthorizedAccessException($"{path} belongs to another user.");
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<bool> MoveNextAsync<T>(IAsyncStreamReader<T> answers, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await answers.MoveNext(cancellationToken);
+        }
+        catch (RpcException exception)
+        {
+            throw Failure(exception, cancellationToken);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using System;
+using System.Collections.Frozen;
+using System.Collections.Generic;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Grpc.Core;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.AdminApi.Archive;
+
+namespace ScoutFs.AdminApi;
+
+/// <summary>Makes calls of a node by their names, in the JSON that protobuf defines; any thread.</summary>
+/// <remarks>64 bit numbers are text there, bytes are base64. Failures are those of
+/// <see cref="NodeAdminClient"/>.</remarks>
+public sealed class JsonAdminClient
+{
+    private static readonly FrozenDictionary<string, MethodDescriptor> Methods =
+        new[] { AdminReflection.Descriptor, ArchiveReflection.Descriptor }
+        .SelectMany(file => file.Services)
+        .SelectMany(service => service.Methods)
+        .ToFrozenDictionary(method => method.Name, StringComparer.Ordinal);
+
+    private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
+
+    private readonly AdminChannel _channel;
+
+    /// <summary>Made by <see cref="NodeAdminClient"/>.</summary>
+    internal JsonAdminClient(AdminChannel channel) => _channel = channel;
+
+    /// <summary>A message as calls answer it.</summary>
+    public static string ToJson(IMessage message) => Formatter.Format(message);
+
+    /// <summary>Makes a call.</summary>
+    /// <param name="name">Its name in the contract: "GetStatus".</param>
+    /// <param name="request">The request, a JSON object.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <returns>The answer, or all answers of a stream, each a JSON object.</returns>
+    /// <exception cref="NodeAdminException">It failed, or there is no such call.</exception>
+    public async IAsyncEnumerable<string> CallAsync(
+        string name, string request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        if (!Methods.TryGetValue(name, out var method) || method.IsClientStreaming)
+            throw new NodeAdminException(StatusCode.Unimplemented, $"A node has no call {name} that takes JSON.");
+        var message = Parse(method, request);
+        var call = new Method<IMessage, IMessage>(
+            method.IsServerStreaming ? MethodType.ServerStreaming : MethodType.Unary,
+            method.Service.FullName,
+            method.Name,
+            MarshallerOf(method.InputType),
+            MarshallerOf(method.OutputType));
+        if (!method.IsServerStreaming)
+        {
+            // A new leader takes its time.
+            bool isFromMemory = method.Service.Name == nameof(NodeAdmin)
+                && method.Name != nameof(NodeAdmin.NodeAdminClient.MoveLeader);
+            yield return Formatter.Format(await _channel.CallAsync(
+                options => _channel.Calls.AsyncUnaryCall(call, null, options, message),
+                isFromMemory ? AdminChannel.WaitTimeout : null,
+                cancellationToken));
+            yield break;
+        }
+
+        var answers = _channel.ListAsync(
+            options => _channel.Calls.AsyncServerStreamingCall(call, null, options, message), cancellationToken);
+        await foreach (var answer in answers)
+            yield return Formatter.Format(answer);
+    }
+
+    private static IMessage Parse(MethodDescriptor method, string request)
+    {
+        try
+        {
+            return JsonParser.Default.Parse(request, method.InputType);
+        }
+        catch (Exception exception) when (exception is InvalidProtocolBufferException or FormatException)
+        {
+            throw new NodeAdminException(
+                StatusCode.InvalidArgument, $"That is no request of {method.Name}: {exception.Message}", exception);
+        }
+    }
+
+    private static Marshaller<IMessage> MarshallerOf(MessageDescriptor type) => Marshallers.Create(
+        message => message.ToByteArray(), bytes => type.Parser.ParseFrom(bytes));
+}

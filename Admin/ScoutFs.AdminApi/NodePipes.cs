@@ -1,0 +1,161 @@
+using System;
+using System.IO;
+using System.IO.Pipes;
+using System.Linq;
+using System.Runtime.Versioning;
+using System.Security.Principal;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Platform.Hosts;
+using ScoutFs.Platform.Permissions;
+
+namespace ScoutFs.AdminApi;
+
+/// <summary>Named pipes of the nodes on Windows: which there are, who may use them, and whom to trust.</summary>
+/// <remarks>Each node has a file with the name of its pipe, which the system removes when the node ends, however it
+/// does: one's own nodes and the machine's are found without asking pipes of others.</remarks>
+public static class NodePipes
+{
+    private const string Root = @"\\.\pipe\";
+    private const string Prefix = Root + "scoutfs-";
+
+    // Windows lets only administrators create pipes with this prefix, so no user can take a node's name first.
+    private const string ProtectedPrefix = Root + @"ProtectedPrefix\Administrators\scoutfs-";
+
+    // Every node has a file in the first folder. Those that listen under the protected prefix have one in both.
+    private const string NodesFolder = "nodes";
+    private const string ProtectedFolder = "protected-nodes";
+
+    /// <summary>Pipe of a node that this process starts.</summary>
+    public static string PathOf(string name) => PathOf(name, Environment.IsPrivilegedProcess);
+
+    /// <summary>Pipe of a node.</summary>
+    /// <param name="name">The node's name.</param>
+    /// <param name="isPrivileged">The node runs elevated or as SYSTEM.</param>
+    public static string PathOf(string name, bool isPrivileged) => (isPrivileged ? ProtectedPrefix : Prefix) + name;
+
+    /// <summary>The name without the protected prefix, which older clients connect to; null if the pipe has no such
+    /// prefix.</summary>
+    public static string? AliasOf(string path) =>
+        path.StartsWith(ProtectedPrefix, StringComparison.Ordinal) ? Prefix + path[ProtectedPrefix.Length..] : null;
+
+    /// <summary>Name of a pipe without the path that all have.</summary>
+    public static string NameOf(string path) => path.StartsWith(Root, StringComparison.OrdinalIgnoreCase)
+        ? path[Root.Length..]
+        : path[(path.LastIndexOf('\\') + 1)..];
+
+    /// <summary>Pipes of the nodes that run on this machine and that this user may ask.</summary>
+    public static string[] List() => List([StateDirectory.Path, StateDirectory.OfMachine("state")]);
+
+    /// <summary>Whether the folder of privileged nodes exists, but this process may not list it.</summary>
+    public static bool IsElevationNeeded() =>
+        !Environment.IsPrivilegedProcess && NamesIn(StateDirectory.OfMachine("state"), NodesFolder) is null;
+
+    /// <summary>Lets others find a node that listens, until the result is disposed or the process ends.</summary>
+    /// <param name="path">Its pipe.</param>
+    public static IDisposable? Publish(string path) => Publish(StateDirectory.Path, path);
+
+    /// <summary>Rights of a node's pipe: SYSTEM, Administrators, and the user of an unprivileged node.</summary>
+    [SupportedOSPlatform("windows")]
+    public static PipeSecurity Security() => PrivateAcl.Create<PipeSecurity>();
+
+    /// <summary>Connects to a node.</summary>
+    /// <exception cref="UnauthorizedAccessException">Somebody else has made the pipe: anybody can, while no node
+    /// has.</exception>
+    [SupportedOSPlatform("windows")]
+    public static async Task<Stream> ConnectAsync(string path, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var pipe = new NamedPipeClientStream(
+            ".", NameOf(path), PipeDirection.InOut, PipeOptions.Asynchronous, TokenImpersonationLevel.Identification);
+        try
+        {
+            await pipe.ConnectAsync(timeout, cancellationToken);
+            var owner = pipe.GetAccessControl().GetOwner(typeof(SecurityIdentifier));
+            if (!Trusted().Contains(owner))
+                throw new UnauthorizedAccessException($"{path} belongs to another user, {owner}.");
+            return pipe;
+        }
+        catch
+        {
+            await pipe.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>Pipes of the nodes that have published themselves in these state directories.</summary>
+    internal static string[] List(string[] states) =>
+    [
+        .. states.SelectMany(static state => (NamesIn(state, NodesFolder) ?? [])
+                .Select(name => PathOf(name, File.Exists(Path.Combine(state, ProtectedFolder, name)))))
+            .Distinct(StringComparer.OrdinalIgnoreCase)
+            .Order(StringComparer.Ordinal),
+    ];
+
+    /// <summary>Publishes a node in a state directory.</summary>
+    internal static IDisposable? Publish(string state, string path)
+    {
+        string? alias = AliasOf(path);
+
+        // One that was asked to listen elsewhere is known to who asked.
+        if (alias is null && !path.StartsWith(Prefix, StringComparison.Ordinal))
+            return null;
+        string name = (alias ?? path)[Prefix.Length..];
+        var first = alias is null ? null : CreateFile(ProtectedFolder);
+        try
+        {
+            return new Publication(first, CreateFile(NodesFolder));
+        }
+        catch
+        {
+            first?.Dispose();
+            throw;
+        }
+
+        FileStream CreateFile(string folder) => new(
+            Path.Combine(StateDirectory.Prepare(state, folder), name),
+            FileMode.Create,
+            FileAccess.ReadWrite,
+            FileShare.Read | FileShare.Delete,
+            bufferSize: 1,
+            FileOptions.DeleteOnClose);
+    }
+
+    // Owners of the pipes that this process may talk to.
+    [SupportedOSPlatform("windows")]
+    private static SecurityIdentifier[] Trusted()
+    {
+        using var user = WindowsIdentity.GetCurrent();
+        return
+        [
+            user.User!,
+            new SecurityIdentifier(WellKnownSidType.LocalSystemSid, null),
+            new SecurityIdentifier(WellKnownSidType.BuiltinAdministratorsSid, null),
+        ];
+    }
+
+    // Null if access is denied.
+    private static string[]? NamesIn(string state, string folder)
+    {
+        try
+        {
+            return [.. Directory.GetFiles(Path.Combine(state, folder)).Select(static file => Path.GetFileName(file))];
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private sealed class Publication(FileStream? protectedFile, FileStream file) : IDisposable
+    {
+        public void Dispose()
+        {
+            file.Dispose();
+            protectedFile?.Dispose();
+        }
+    }
+}

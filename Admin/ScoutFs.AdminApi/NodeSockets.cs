@@ -1,0 +1,301 @@
+using System;
+using System.Buffers.Binary;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using ScoutFs.Platform.Permissions;
+
+namespace ScoutFs.AdminApi;
+
+/// <summary>Where the nodes of this machine listen for whoever administers them.</summary>
+/// <remarks>
+/// <para>One socket a node, in a directory that only its user may enter: <c>/run/scoutfs</c> for root,
+/// <c>$XDG_RUNTIME_DIR/scoutfs</c> for others, <c>scoutfs-UID</c> below the temporary one where there is none. On
+/// Windows it is a named pipe (<see cref="NodePipes"/>).</para>
+/// <para>A socket appears under its name only when somebody listens. One that refuses connections is therefore left
+/// over from a killed node; it is removed under the lock of its directory, so that no new one is hit.</para>
+/// </remarks>
+public static class NodeSockets
+{
+    private const string RootDirectory = "/run/scoutfs";
+    private const string Suffix = ".sock";
+    private const string LockName = ".lock";
+
+    // Enough to recognise a mount point.
+    private const int MaxNameLetters = 40;
+
+    // SOL_SOCKET and SO_PEERCRED: process, user and group.
+    private const int SocketLevel = 1;
+    private const int PeerCredentials = 17;
+
+    // sun_path of Linux, less its end.
+    private const int MaxPathBytes = 107;
+
+    private const UnixFileMode PrivateDirectory =
+        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    /// <summary>Name of the node of a mount point, when it has none from the configuration:
+    /// "mnt-archive-1f3a22b0".</summary>
+    /// <param name="mountPoint">From <see cref="MountPointPath.Resolve"/>.</param>
+    public static string NameOf(string mountPoint)
+    {
+        string letters = new([.. mountPoint.Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-')]);
+        letters = letters.Trim('-');
+        if (letters.Length > MaxNameLetters)
+            letters = letters[^MaxNameLetters..].TrimStart('-');
+        uint first = BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(mountPoint)));
+        string hash = first.ToString("x8", CultureInfo.InvariantCulture);
+        return letters.Length == 0 ? hash : $"{letters}-{hash}";
+    }
+
+    /// <summary>Socket of a node that this user starts.</summary>
+    /// <param name="name">From the configuration or <see cref="NameOf"/>.</param>
+    public static string PathOf(string name) =>
+        OperatingSystem.IsWindows() ? NodePipes.PathOf(name) : Path.Combine(OwnDirectories().First(), name + Suffix);
+
+    /// <summary>Sockets of the nodes that run on this machine and that this user may ask; root may ask all.</summary>
+    /// <remarks>Removes what this user's killed nodes have left. Root changes nothing in the directories of other
+    /// users, who could redirect it with symbolic links.</remarks>
+    public static IReadOnlyList<string> List()
+    {
+        if (OperatingSystem.IsWindows())
+            return NodePipes.List();
+        var found = new List<string>();
+        foreach (string directory in OwnDirectories().Concat(OthersDirectories()).Distinct(StringComparer.Ordinal))
+        {
+            foreach (string path in SocketsIn(directory))
+            {
+                if (IsListening(path))
+                    found.Add(path);
+                else if (!IsOfAnotherUser(path))
+                    RemoveStale(path);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>A sentence for users who cannot see the nodes of root or of administrators; otherwise null.</summary>
+    public static string? FindPrivilegeHint()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return NodePipes.IsElevationNeeded()
+                ? "Volumes of the service and of administrators need elevation: use \"Run as administrator\"."
+                : null;
+        }
+
+        return !Environment.IsPrivilegedProcess
+            && ReadLines("/proc/net/unix").Any(line => line.Contains($" {RootDirectory}/", StringComparison.Ordinal))
+                ? "Volumes that root has mounted need root privileges: use sudo."
+                : null;
+    }
+
+    /// <summary>Makes the directory of a socket, for its user only, if it does not exist.</summary>
+    /// <exception cref="IOException">It cannot be made, belongs to somebody else, or the path is too long.</exception>
+    public static void MakeDirectory(string socketPath)
+    {
+        if (OperatingSystem.IsWindows())
+            return;
+        if (Encoding.UTF8.GetByteCount(socketPath) > MaxPathBytes)
+            throw new IOException($"{socketPath} is too long for a socket: {MaxPathBytes} bytes are possible.");
+        string directory = Path.GetDirectoryName(Path.GetFullPath(socketPath))!;
+        if (!OwnDirectories().Contains(directory))
+        {
+            // Somebody's choice; the socket itself is private.
+            if (!Directory.Exists(directory))
+                throw new DirectoryNotFoundException($"There is no directory {directory} for the socket.");
+            TrustedPaths.RequireExistingPart(Path.Combine(directory, LockName), "socket lock file");
+            return;
+        }
+
+        if (Environment.IsPrivilegedProcess)
+            TrustedPaths.CreateDirectory(directory, "socket directory", isPrivate: true);
+        var made = Directory.CreateDirectory(directory, PrivateDirectory);
+        try
+        {
+            if (made.LinkTarget is not null)
+                throw new IOException($"{directory} is a symbolic link; remove it.");
+            // Only its owner may do that, so it also proves who made it.
+            File.SetUnixFileMode(directory, PrivateDirectory);
+        }
+        catch (UnauthorizedAccessException exception)
+        {
+            throw new IOException($"{directory} belongs to another user; remove it.", exception);
+        }
+    }
+
+    /// <summary>Gives a socket that listens already its name, unless another node listens there.</summary>
+    /// <param name="boundPath">Where it was bound, in the same directory.</param>
+    /// <param name="path">Its name.</param>
+    /// <returns>False when another node has that name.</returns>
+    public static bool TryPublish(string boundPath, string path)
+    {
+        using var directoryLock = LockDirectory(path, isWaiting: true);
+        if (File.Exists(path) && IsListening(path))
+            return false;
+        File.Move(boundPath, path, overwrite: true);
+        return true;
+    }
+
+    /// <summary>Whether somebody accepts connections there.</summary>
+    public static bool IsListening(string path)
+    {
+        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+
+        // A blocking connect would wait without limit for a listener whose queue is full.
+        socket.Blocking = false;
+        try
+        {
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return true;
+        }
+        catch (SocketException exception)
+        {
+            // All else (no right to connect, a full queue) means that there is somebody.
+            return exception.SocketErrorCode is not (SocketError.ConnectionRefused or SocketError.AddressNotAvailable);
+        }
+    }
+
+    /// <summary>Whether the process at the other end runs for this user or for root. Root also trusts the user
+    /// whose directory the socket is in, and any process behind a socket elsewhere.</summary>
+    /// <remarks>Anybody may make a directory below the temporary one first.</remarks>
+    internal static bool IsTrusted(Socket socket, string path)
+    {
+        uint? expected = !OperatingSystem.IsLinux() ? null
+            : Environment.IsPrivilegedProcess ? UserOf(Path.GetDirectoryName(path))
+            : GetEffectiveUserId();
+        if (expected is null)
+            return true;
+        Span<int> credentials = stackalloc int[3];
+        _ = socket.GetRawSocketOption(SocketLevel, PeerCredentials, MemoryMarshal.AsBytes(credentials));
+        uint user = (uint)credentials[1];
+        return user == 0 || user == expected;
+    }
+
+    /// <summary>Whether a node may be believed about its mount point. Any user can run a program that answers like a
+    /// node, so root believes another user's node only if the kernel lists that user's mount there.</summary>
+    internal static bool MayServe(string path, string mountPoint)
+    {
+        if (!IsOfAnotherUser(path))
+            return true;
+        string escaped = string.Concat(mountPoint.Select(letter => letter is ' ' or '\t' or '\n' or '\\'
+            ? "\\" + Convert.ToString(letter, 8).PadLeft(3, '0')
+            : letter.ToString()));
+        string[]? top = ReadLines("/proc/self/mounts").Select(line => line.Split(' '))
+            .LastOrDefault(fields => fields.Length > 3 && fields[1] == escaped);
+        string owner = string.Create(CultureInfo.InvariantCulture, $"user_id={UserOf(Path.GetDirectoryName(path))}");
+        return top is not null && top[3].Split(',').Contains(owner);
+    }
+
+    private static bool IsOfAnotherUser(string path) => OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess
+        && UserOf(Path.GetDirectoryName(path)) is not null;
+
+    // The UID in the name of a user's socket directory; null for other directories, and root has none of these.
+    private static uint? UserOf(string? directory)
+    {
+        string temporary = Path.Combine(Path.GetTempPath(), "scoutfs-");
+        string? number = directory?.Split('/') is ["", "run", "user", var name, "scoutfs"] ? name
+            : directory?.StartsWith(temporary, StringComparison.Ordinal) == true ? directory[temporary.Length..]
+            : null;
+        return uint.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out uint uid) && uid != 0
+            ? uid
+            : null;
+    }
+
+    private static string[] ReadLines(string path)
+    {
+        try
+        {
+            return File.ReadAllText(path).Split('\n');
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    private static void RemoveStale(string path)
+    {
+        try
+        {
+            using var directoryLock = LockDirectory(path, isWaiting: false);
+            if (directoryLock is not null && !IsListening(path))
+                File.Delete(path);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            // It is in nobody's way: whoever starts a node of that name replaces it.
+        }
+    }
+
+    // The lock lasts as long as the stream is open, however its process ends.
+    private static FileStream? LockDirectory(string path, bool isWaiting)
+    {
+        string file = Path.Combine(Path.GetDirectoryName(path)!, LockName);
+        for (int attempt = 0; ; attempt++)
+        {
+            try
+            {
+                return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            }
+            catch (IOException) when (!isWaiting)
+            {
+                return null;
+            }
+            catch (IOException) when (attempt < 100)
+            {
+                System.Threading.Thread.Sleep(20);
+            }
+        }
+    }
+
+    private static IEnumerable<string> SocketsIn(string directory)
+    {
+        try
+        {
+            return Directory.GetFiles(directory, "*" + Suffix).Order(StringComparer.Ordinal);
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
+
+    // The first is where this user's nodes listen; the others are where they do with another environment.
+    private static IEnumerable<string> OwnDirectories()
+    {
+        if (Environment.IsPrivilegedProcess)
+        {
+            yield return RootDirectory;
+            yield break;
+        }
+
+        string uid = GetEffectiveUserId().ToString(CultureInfo.InvariantCulture);
+        if (Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") is { Length: > 0 } runtime
+            && Directory.Exists(runtime))
+            yield return Path.Combine(runtime, "scoutfs");
+        if (Directory.Exists($"/run/user/{uid}"))
+            yield return $"/run/user/{uid}/scoutfs";
+        yield return Path.Combine(Path.GetTempPath(), $"scoutfs-{uid}");
+    }
+
+    private static IEnumerable<string> OthersDirectories()
+    {
+        if (!Environment.IsPrivilegedProcess)
+            return [];
+        var runtimes = Directory.Exists("/run/user") ? Directory.GetDirectories("/run/user") : [];
+        return runtimes.Select(runtime => Path.Combine(runtime, "scoutfs"))
+            .Concat(Directory.GetDirectories(Path.GetTempPath(), "scoutfs-*"))
+            .Where(directory => UserOf(directory) is not null);
+    }
+
+    [DllImport("libc", EntryPoint = "geteuid")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern uint GetEffectiveUserId();
+}

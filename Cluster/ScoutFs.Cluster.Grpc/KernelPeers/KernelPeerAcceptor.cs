@@ -1,0 +1,137 @@
+using System;
+using System.Net;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+using ScoutFs.Cluster.Grpc.Transport;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Grpc.KernelPeers;
+
+/// <summary>Takes the connections of nodes that run the Linux module out of those that come to a slot's port.</summary>
+/// <remarks>
+/// Nothing here fences anybody or keeps anybody waiting: who does not greet in time, or greets wrongly, is gone again
+/// (DEV-5, DEV-6).
+/// </remarks>
+internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, NetworkErrorLog journal)
+{
+    /// <summary>Serves a connection, or hands it on as it came.</summary>
+    /// <param name="next">Speaks TLS or HTTP/2.</param>
+    /// <param name="connection">The connection.</param>
+    public async Task OpenAsync(ConnectionDelegate next, ConnectionContext connection)
+    {
+        bool? isLinux = await IsLinuxAsync(connection);
+        if (isLinux == false)
+        {
+            await next(connection);
+            return;
+        }
+
+        if (isLinux == true)
+        {
+            NodeListener.Explain(connection);
+            await ServeAsync(connection);
+        }
+    }
+
+    // Null: it said next to nothing, in all the time it had or before it ended.
+    private static async ValueTask<bool?> IsLinuxAsync(ConnectionContext connection)
+    {
+        using var timeout = new CancellationTokenSource(NetworkTiming.Connect);
+        var input = connection.Transport.Input;
+        try
+        {
+            while (true)
+            {
+                var result = await input.ReadAsync(timeout.Token);
+                bool isEnough = result.Buffer.Length >= ProtocolSniffer.Count;
+                bool isLinux = isEnough && ProtocolSniffer.AreLinux(result.Buffer);
+                input.AdvanceTo(result.Buffer.Start, isEnough ? result.Buffer.Start : result.Buffer.End);
+                if (isEnough)
+                    return isLinux;
+                if (result.IsCompleted)
+                    return null;
+            }
+        }
+        catch (Exception exception) when (exception is OperationCanceledException or ConnectionResetException
+            or ConnectionAbortedException)
+        {
+            return null;
+        }
+    }
+
+    private static async Task RefuseAsync(LinuxFrameLink link, ulong greetingId)
+    {
+        byte[] refusal = new byte[ReliableSession.HeaderBytes];
+        Disk.Ref<FrameHeader>(refusal.AsSpan()) = new FrameHeader
+        {
+            Seq = 1,
+            Id = greetingId,
+            Command = (byte)WireCommand.Greeting,
+            Flags = FrameHeader.FlagResponse,
+            Error = WireErrors.ToWire(FsError.Invalid),
+        };
+        await link.SendAsync(refusal);
+    }
+
+    private async Task ServeAsync(ConnectionContext connection)
+    {
+        if (connection.Features.Get<IConnectionSocketFeature>()?.Socket is { } socket)
+            LinuxSockets.Prepare(socket);
+        var end = connection.RemoteEndPoint as IPEndPoint;
+        var peer = PeerAddresses.ToVolume(end?.Address, end?.Port ?? 0);
+        string address = end?.Address.ToString() ?? "an unknown address";
+        var link = new LinuxFrameLink(address, connection.Transport, journal);
+        if (!network.TryAdd(link))
+            return;
+        try
+        {
+            if (await link.PeekAsync(NetworkTiming.Connect) is { } first)
+                await ServeAsync(link, peer, first);
+        }
+        finally
+        {
+            network.Remove(link);
+        }
+    }
+
+    private async Task ServeAsync(LinuxFrameLink link, InetAddress peer, byte[] first)
+    {
+        var header = Disk.Ref<FrameHeader>(first.AsSpan());
+        bool isGreeting = header.Command == (byte)WireCommand.Greeting && header.Flags == 0
+            && header.DataLen == Disk.SizeOf<WireGreeting>();
+        if (!isGreeting)
+        {
+            journal.Refuse(
+                link.Peer,
+                "It began like a node with the Linux module, and did not greet.",
+                Counter.NetRecvInvalidMessage);
+            return;
+        }
+
+        if (Disk.Ref<WireGreeting>(first.AsSpan(ReliableSession.HeaderBytes)).Fsid != fsid)
+        {
+            journal.Refuse(link.Peer, "A node with the Linux module greeted the leader of another volume.");
+            await RefuseAsync(link, header.Id);
+            return;
+        }
+
+        // It looks for the leader on the disk, and may come a moment too early or late.
+        if (network.Accept(peer) is not { } endpoint)
+            return;
+        string obstacle = await network.FindLinuxObstacleAsync(peer.Addr);
+        if (obstacle.Length > 0)
+        {
+            journal.Refuse(link.Peer, obstacle);
+            await RefuseAsync(link, header.Id);
+            return;
+        }
+
+        journal.Log.LinuxMountConnected(link.Peer);
+        string reason = await link.RunAsync(endpoint);
+        journal.Log.ConnectionEnded(link.Peer, reason);
+    }
+}

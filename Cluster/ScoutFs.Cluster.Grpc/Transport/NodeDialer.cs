@@ -1,0 +1,81 @@
+using System.IO;
+using System.Net;
+using System.Net.Http;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Threading;
+using System.Threading.Tasks;
+using Grpc.Net.Client;
+using ScoutFs.Cluster.Grpc.Security;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Cluster.Grpc.Transport;
+
+/// <summary>Opens connections to the addresses of quorum slots.</summary>
+/// <param name="own">Slot of this node, whose address all its connections come from; null: the system chooses.</param>
+/// <param name="credentials">Null: plain text, on this machine only.</param>
+internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credentials)
+{
+    /// <summary>False: the slot is on another machine, and there are no credentials to protect the way.</summary>
+    public bool MayReach(in QuorumSlot slot) => credentials is not null || PeerAddresses.IsLoopback(slot);
+
+    /// <summary>A channel with a connection of its own, made with the first call and again when it has ended.</summary>
+    public GrpcChannel Open(in QuorumSlot to)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ActivityHeadersPropagator = null,
+            ConnectTimeout = NetworkTiming.Connect,
+            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
+            KeepAlivePingDelay = NetworkTiming.PingDelay,
+            KeepAlivePingTimeout = NetworkTiming.PingTimeout,
+            ConnectCallback = ConnectAsync,
+        };
+        if (credentials is not null)
+            handler.SslOptions = OptionsFor(to, credentials);
+        string scheme = credentials is null ? "http" : "https";
+        return GrpcChannel.ForAddress($"{scheme}://{PeerAddresses.EndPointOf(to)}", new GrpcChannelOptions
+        {
+            HttpHandler = handler,
+            DisposeHttpClient = true,
+            MaxReceiveMessageSize = NetworkTiming.MaxMessageBytes,
+        });
+    }
+
+    private static SslClientAuthenticationOptions OptionsFor(QuorumSlot to, ClusterCredentials credentials) =>
+        credentials.CreateClientOptions((_, certificate, _, _) =>
+            credentials.FaultOf(certificate, to.AddressText) is not { } fault
+                ? true
+                : throw new AuthenticationException(fault));
+
+    private async ValueTask<Stream> ConnectAsync(
+        SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var to = new IPEndPoint(IPAddress.Parse(context.DnsEndPoint.Host), context.DnsEndPoint.Port);
+        return await ConnectAsync(to, cancellationToken);
+    }
+
+    /// <summary>Connects, from the address of this node's slot.</summary>
+    public async ValueTask<NetworkStream> ConnectAsync(IPEndPoint to, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            // Leaders remember where a mount comes from, and whoever fences it goes by that (cluster §3.4).
+            if (own is { } slot)
+                socket.Bind(new IPEndPoint(PeerAddresses.AddressOf(slot), 0));
+            await socket.ConnectAsync(to, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

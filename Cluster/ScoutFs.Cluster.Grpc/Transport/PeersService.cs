@@ -1,0 +1,84 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using Grpc.Core;
+using Microsoft.AspNetCore.Http;
+using ScoutFs.Cluster.Grpc.Wire;
+using ScoutFs.Cluster.Sessions;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Cluster.Grpc.Transport;
+
+/// <summary>What other nodes call.</summary>
+internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog journal) : Peers.PeersBase
+{
+    /// <summary>Status detail of a node that was asked for a leader and is none.</summary>
+    public const string NotLeading = "This node does not lead.";
+
+    /// <inheritdoc/>
+    public override async Task Session(
+        IAsyncStreamReader<SessionMessage> requestStream,
+        IServerStreamWriter<SessionMessage> responseStream,
+        ServerCallContext context)
+    {
+        var http = context.GetHttpContext();
+        string address = NodeListener.Greet(http);
+        var link = new GrpcFrameLink(address, journal, NetworkTiming.Connect);
+
+        // Before the answer ends: the context is used again for others then.
+        using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
+        if (!await TryHearHelloAsync(requestStream, link))
+            throw new RpcException(new Status(StatusCode.InvalidArgument, "A session begins with a hello."));
+        if (!network.AcceptsFence(address, requestStream.Current.Hello.Fence))
+        {
+            var refusal = new SessionMessage { Hello = new Hello { Version = 1, Fence = network.Fence } };
+            await responseStream.WriteAsync(refusal, context.CancellationToken);
+            return;
+        }
+
+        link.Features = network.Features & (LinkFeatures)requestStream.Current.Hello.Features;
+        var peer = PeerAddresses.ToVolume(http.Connection.RemoteIpAddress, http.Connection.RemotePort);
+        if (network.Accept(peer, link) is not { } endpoint)
+            throw new RpcException(new Status(StatusCode.Unavailable, NotLeading));
+        journal.Log.MountConnected(address);
+        await network.CarryAsync(link, endpoint, requestStream, responseStream, network.Hello);
+    }
+
+    /// <inheritdoc/>
+    public override Task<QuorumReceipt> Deliver(QuorumDatagram request, ServerCallContext context)
+    {
+        string address = NodeListener.Greet(context.GetHttpContext());
+        if (!network.TryHear(request.Datagram.Span))
+        {
+            journal.Refuse(address, GrpcNodeNetwork.DamagedMessage, Counter.QuorumRecvInvalid);
+        }
+
+        return Task.FromResult(new QuorumReceipt());
+    }
+
+    /// <inheritdoc/>
+    public override Task<FenceReport> ReportFences(FenceReport request, ServerCallContext context)
+    {
+        string address = NodeListener.Greet(context.GetHttpContext());
+        if (network.IsClosed || network.AnswerFenceReport is not { } answer)
+            throw new RpcException(new Status(StatusCode.Unimplemented, "This node sends no fence reports."));
+        return Task.FromResult(
+            network.AcceptsFence(address, request.Fence) ? answer(request) : new FenceReport { Fence = network.Fence });
+    }
+
+    private async Task<bool> TryHearHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
+    {
+        try
+        {
+            if (await reader.MoveNext(CancellationToken.None) && reader.Current.Hello is not null)
+                return true;
+        }
+        catch (Exception exception) when (exception is not OutOfMemoryException)
+        {
+            // Gone again, silent for too long, or no node at all.
+        }
+
+        journal.Refuse(link.Peer, "It opened a session and did not say hello.", Counter.NetRecvInvalidMessage);
+        return false;
+    }
+}

@@ -1,0 +1,199 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Text.Json;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.Json;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Hosting;
+
+/// <summary>Reads values of the configuration files one by one; what nobody has asked for in the end is
+/// unknown.</summary>
+/// <remarks>Failures name file, key, value and what is possible.</remarks>
+public sealed class SettingsReader
+{
+    private readonly IConfigurationRoot _configuration;
+    private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Reads files; later ones win.</summary>
+    /// <exception cref="NodeException">One cannot be read, or is not JSON.</exception>
+    public SettingsReader(params IEnumerable<string> files)
+    {
+        var builder = new ConfigurationBuilder();
+        foreach (string file in files)
+        {
+            builder.Add(new JsonConfigurationSource
+            {
+                FileProvider = new Microsoft.Extensions.FileProviders.PhysicalFileProvider(
+                    Path.GetDirectoryName(file)!, Microsoft.Extensions.FileProviders.Physical.ExclusionFilters.None),
+                Path = Path.GetFileName(file),
+            });
+        }
+
+        try
+        {
+            _configuration = builder.Build();
+        }
+        catch (Exception exception) when (exception is InvalidDataException or IOException
+            or UnauthorizedAccessException or FormatException)
+        {
+            // The first names the file, the last the place in it.
+            string place = exception.InnerException is null ? "" : " " + Describe(exception.GetBaseException());
+            throw new NodeException(exception.Message + place, ExitCodes.Usage, exception);
+        }
+    }
+
+    /// <summary>Whether the last file has a key.</summary>
+    public bool IsInLastFile(string key) => _configuration.Providers.Last().TryGet(key, out _);
+
+    /// <summary>A text; the fallback when the key is missing.</summary>
+    public string Text(string key, string? fallback = null)
+    {
+        _ = _known.Add(key);
+        if (_configuration.GetSection(key).GetChildren().Any())
+            throw Refusal(key, "it must be a text, not a group");
+        return _configuration[key] ?? fallback ?? throw Missing(key);
+    }
+
+    // The parser counts lines from 0.
+    private static string Describe(Exception fault) => fault is JsonException { LineNumber: { } line }
+        ? string.Create(CultureInfo.InvariantCulture, $"Line {line + 1}: {fault.Message.Split(" LineNumber:")[0]}")
+        : fault.Message;
+
+    // It may be there under a name that was mistyped.
+    private NodeException Missing(string key)
+    {
+        if (IsInLastFile(key))
+            return Refusal(key, "it must not be null. Give it a value, or remove it");
+        int end = key.LastIndexOf(':');
+        var (group, name) = (key[..Math.Max(end, 0)], key[(end + 1)..]);
+        var others = _configuration.GetSection(group).GetChildren().Where(child => !_known.Contains(child.Path));
+        return NearestName.Find(name, others.Select(child => child.Key)) is { } typed
+            ? new NodeException(
+                $"{FileOf($"{group}:{typed}")}: there is no setting {Readable(group)}.{typed}. Did you mean {name}?",
+                ExitCodes.Usage)
+            : new NodeException($"The configuration lacks {Readable(key)}.", ExitCodes.Usage);
+    }
+
+    /// <summary>A whole number in a range.</summary>
+    public int Number(string key, int min, int max) =>
+        int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            && number >= min && number <= max
+            ? number
+            : throw Refusal(key, FormattableString.Invariant($"it must be a whole number, {min}..{max}"));
+
+    /// <summary>One of several words.</summary>
+    public T Choice<T>(string key, params ReadOnlySpan<(string Word, T Value)> choices)
+    {
+        string text = Text(key);
+        var words = new List<string>();
+        foreach (var (word, value) in choices)
+        {
+            if (word.Equals(text, StringComparison.OrdinalIgnoreCase))
+                return value;
+            words.Add(word);
+        }
+
+        throw Refusal(key, $"it must be one of {string.Join(", ", words)}");
+    }
+
+    /// <summary>The texts of a list, or a single one.</summary>
+    public IReadOnlyList<string> Texts(string key)
+    {
+        _ = _known.Add(key);
+        var section = _configuration.GetSection(key);
+        if (section.Value is { Length: > 0 } single)
+            return [single];
+        var texts = new List<string>();
+        foreach (var child in section.GetChildren())
+        {
+            if (!int.TryParse(child.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _))
+                throw Refusal(key, "it must be a list of texts");
+            texts.Add(Text(child.Path));
+        }
+
+        return texts;
+    }
+
+    /// <summary>Names of the groups in a group.</summary>
+    public IReadOnlyList<string> Groups(string key)
+    {
+        _ = _known.Add(key);
+        var section = _configuration.GetSection(key);
+        if (section.Value is { Length: > 0 })
+            throw Refusal(key, "it must be a group of named groups");
+        foreach (var child in section.GetChildren())
+        {
+            if (!child.GetChildren().Any())
+                throw Refusal(child.Path, "it must be a group");
+        }
+
+        return [.. section.GetChildren().Select(child => child.Key)];
+    }
+
+    /// <summary>The exception for a value that is not possible.</summary>
+    public NodeException Refusal(string key, string rule)
+    {
+        string value = _configuration[key] is { } text ? $" is \"{text}\"" : "";
+        return new NodeException($"{FileOf(key)}: {Readable(key)}{value}; {rule}.", ExitCodes.Usage);
+    }
+
+    /// <summary>Refuses keys that nobody has read: they are misspelt, or mean something elsewhere.</summary>
+    public void RequireNoOthers()
+    {
+        foreach (var (key, value) in _configuration.AsEnumerable())
+        {
+            if (value is null || _known.Contains(key))
+                continue;
+            bool isGroup = _known.Any(known => IsBelow(known, key));
+            if (isGroup && value.Length > 0)
+                throw Refusal(key, "it must be a group");
+
+            // An empty group has an empty value.
+            if (!isGroup)
+                throw Unknown(key, _known);
+        }
+    }
+
+    // Names the first word on the way to it that does not exist.
+    private NodeException Unknown(string key, IEnumerable<string> known)
+    {
+        string[] words = key.Split(':');
+        string group = "";
+        foreach (string word in words)
+        {
+            string[] here = [.. known.Where(other => group.Length == 0 || IsBelow(other, group))
+                .Select(other => other[(group.Length == 0 ? 0 : group.Length + 1)..].Split(':')[0])
+                .Distinct(StringComparer.OrdinalIgnoreCase)];
+            string path = group.Length == 0 ? word : $"{group}:{word}";
+            if (here.Contains(word, StringComparer.OrdinalIgnoreCase))
+            {
+                group = path;
+                continue;
+            }
+
+            string meant = NearestName.Find(word, here) is { } near ? $" Did you mean {near}?" : "";
+            return new NodeException(
+                $"{FileOf(key)}: there is no setting {Readable(path)}.{meant} Here can be: {string.Join(", ", here)}.",
+                ExitCodes.Usage);
+        }
+
+        return Refusal(key, "it must be a text, not a group");
+    }
+
+    private static bool IsBelow(string key, string group) =>
+        key.Length > group.Length && key[group.Length] == ':'
+            && key.StartsWith(group, StringComparison.OrdinalIgnoreCase);
+
+    private static string Readable(string key) => key.Replace(':', '.');
+
+    private string FileOf(string key)
+    {
+        var provider = _configuration.Providers.OfType<JsonConfigurationProvider>().Reverse().FirstOrDefault(
+            provider => provider.TryGet(key, out _) || provider.GetChildKeys([], key).Any());
+        return provider?.Source.FileProvider?.GetFileInfo(provider.Source.Path!).PhysicalPath ?? "The configuration";
+    }
+}

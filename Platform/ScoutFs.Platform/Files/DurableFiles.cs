@@ -1,0 +1,74 @@
+using System;
+using System.IO;
+using System.Runtime.InteropServices;
+using System.Text;
+using Microsoft.Win32.SafeHandles;
+
+namespace ScoutFs.Platform.Files;
+
+/// <summary>Makes files and names of directories durable, and says when that fails.</summary>
+public static class DurableFiles
+{
+    private const int CloseOnExec = 0x80000;
+    private const int ErrorNoEntry = 2;
+
+    // MOVEFILE_REPLACE_EXISTING and MOVEFILE_WRITE_THROUGH.
+    private const uint ReplaceAndWriteThrough = 0x1 | 0x8;
+
+    /// <summary>Makes durable what was written through a handle.</summary>
+    /// <exception cref="IOException">Some of it is lost.</exception>
+    public static void Flush(SafeFileHandle file)
+    {
+        // The call of .NET takes some errors for a device that has nothing to flush.
+        if (OperatingSystem.IsWindows())
+            RandomAccess.FlushToDisk(file);
+        else if (Sync(file) != 0)
+            throw new IOException(Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError()));
+    }
+
+    /// <summary>Renames a file, replacing the target. Windows cannot flush a directory later, so there the new name
+    /// is written through.</summary>
+    /// <exception cref="IOException">The file keeps its name.</exception>
+    public static void Rename(string from, string to)
+    {
+        if (!OperatingSystem.IsWindows())
+            File.Move(from, to, overwrite: true);
+        else if (MoveFile(ToLongPath(from), ToLongPath(to), ReplaceAndWriteThrough) == 0)
+            throw new IOException(Marshal.GetLastPInvokeErrorMessage(), Marshal.GetHRForLastWin32Error());
+    }
+
+    /// <summary>Returns a full Windows path in the form that may be longer than 260 characters.</summary>
+    public static string ToLongPath(string path) => path switch
+    {
+        ['\\', '\\', '?' or '.', '\\', ..] => path,
+        ['\\', '\\', .. var share] => @"\\?\UNC\" + share,
+        _ => @"\\?\" + path,
+    };
+
+    /// <summary>Makes names of a directory durable. On Windows <see cref="Rename"/> has done that.</summary>
+    /// <returns>Null, or why it failed.</returns>
+    public static string? TryFlushDirectory(string path)
+    {
+        if (OperatingSystem.IsWindows())
+            return null;
+        using var file = new SafeFileHandle(Open(Encoding.UTF8.GetBytes(path + '\0'), CloseOnExec), ownsHandle: true);
+        if (!file.IsInvalid && Sync(file) == 0)
+            return null;
+
+        // Deleted meanwhile, it has no names any more.
+        int errno = Marshal.GetLastPInvokeError();
+        return errno == ErrorNoEntry ? null : $"{path}: {Marshal.GetPInvokeErrorMessage(errno)}";
+    }
+
+    [DllImport("kernel32", EntryPoint = "MoveFileExW", CharSet = CharSet.Unicode, SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
+    private static extern int MoveFile(string from, string to, uint flags);
+
+    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Open(byte[] path, int flags);
+
+    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Sync(SafeFileHandle file);
+}

@@ -1,0 +1,77 @@
+using System;
+using System.IO;
+using ScoutFs.Platform.Permissions;
+
+namespace ScoutFs.Platform.Hosts;
+
+/// <summary>Where the program keeps what must outlive it.</summary>
+public static class StateDirectory
+{
+    /// <summary>Facts: /var/lib/scoutfs, or the user's.</summary>
+    public static string Path => Of("/var/lib/scoutfs", "state");
+
+    /// <summary>Logs: /var/log/scoutfs, or the user's.</summary>
+    public static string LogPath => Of("/var/log/scoutfs", "log");
+
+    /// <summary>The configuration of this machine.</summary>
+    public static string ConfigurationFile => OperatingSystem.IsWindows()
+        ? OfMachine("scoutfs.json")
+        : "/etc/scoutfs/scoutfs.json";
+
+    /// <summary>The fence program of a host whose mount options name none.</summary>
+    public static string FenceProgramBeside(string configurationFile) => System.IO.Path.Combine(
+        System.IO.Path.GetDirectoryName(configurationFile)!, OperatingSystem.IsWindows() ? "fence.exe" : "fence");
+
+    /// <summary>Returns a subdirectory of <see cref="Path"/>, after creating it if that is possible.</summary>
+    /// <exception cref="UntrustedPathException">This process is privileged, and other accounts can change the
+    /// subdirectory or have left files in it.</exception>
+    public static string Prepare(string name) => Prepare(Path, name);
+
+    /// <summary>The same below any directory.</summary>
+    public static string Prepare(string state, string name)
+    {
+        const string Role = "state directory";
+        string path = System.IO.Path.Combine(state, name);
+        try
+        {
+            TrustedPaths.CreateDirectory(path, Role, isPrivate: true);
+            TrustedPaths.RequireOwnEntries(path, "*", Role);
+        }
+        catch (Exception exception) when (exception is IOException
+            or (UnauthorizedAccessException and not UntrustedPathException))
+        {
+            // On a read-only filesystem there is no state, which callers cope with.
+            TrustedPaths.Require(path, Role);
+        }
+
+        return path;
+    }
+
+    /// <summary>On Windows: where administrators and the service keep such things.</summary>
+    public static string OfMachine(string name) => In(Environment.SpecialFolder.CommonApplicationData, name);
+
+    private static string In(Environment.SpecialFolder folder, string name) =>
+        System.IO.Path.Combine(Environment.GetFolderPath(folder), "ScoutFs", name);
+
+    private static string Of(string ofRoot, string name)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            // The machine's is the administrators' alone.
+            return Environment.IsPrivilegedProcess
+                ? OfMachine(name)
+                : In(Environment.SpecialFolder.LocalApplicationData, name);
+        }
+
+        if (Environment.IsPrivilegedProcess)
+            return ofRoot;
+        string? state = Environment.GetEnvironmentVariable("XDG_STATE_HOME");
+        if (string.IsNullOrEmpty(state))
+        {
+            string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
+            state = System.IO.Path.Combine(home.Length > 0 ? home : System.IO.Path.GetTempPath(), ".local", "state");
+        }
+
+        return System.IO.Path.Combine(state, "scoutfs");
+    }
+}

@@ -1,0 +1,38 @@
+using System;
+using System.Runtime.InteropServices;
+using System.Threading;
+
+namespace ScoutFs.Platform.Processes;
+
+/// <summary>Starts threads that do little, and must do it in time on a busy machine.</summary>
+public static class HighPriorityThreads
+{
+    // About ten times the share of an ordinary thread.
+    private const int Niceness = -10;
+
+    // SCHED_OTHER with SCHED_RESET_ON_FORK: threads that this one starts are ordinary ones.
+    private const int NotInherited = 0x40000000;
+
+    /// <summary>Starts one; where the system refuses it the priority, it has the usual one.</summary>
+    public static void Start(string name, Action work) => new Thread(() =>
+    {
+        // .NET gives threads no priorities on Linux.
+        int none = 0;
+        if (OperatingSystem.IsLinux() && SetScheduler(0, NotInherited, ref none) == 0)
+            _ = SetPriority(0, 0, Niceness);
+        work();
+    })
+    {
+        IsBackground = true,
+        Name = name,
+        Priority = ThreadPriority.Highest,
+    }.UnsafeStart();
+
+    [DllImport("libc", EntryPoint = "sched_setscheduler")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SetScheduler(int thread, int policy, ref int priority);
+
+    [DllImport("libc", EntryPoint = "setpriority")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int SetPriority(int kind, int thread, int niceness);
+}
