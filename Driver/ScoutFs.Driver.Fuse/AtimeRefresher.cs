@@ -6,31 +6,31 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Keeps times of access from growing old where the kernel answers all reads from its cache.</summary>
+/// <summary>Keeps atime current for files whose reads are all served from the page cache.</summary>
 /// <remarks>
-/// The kernel tells of no read that it can answer by itself. A file that is read every day would look unused, and
-/// whoever releases what nobody reads would release just that. So now and then the kernel has to drop what it has
-/// cached of files whose time the next read would move, and asks us for it again.
+/// The kernel does not report cache hits. A file that is read every day would look unused, and a policy that releases
+/// cold files would pick it. This class therefore periodically drops the cached pages of files whose next read would
+/// update atime, so that the read reaches the daemon.
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="files">Opens files of the mount.</param>
 internal sealed class AtimeRefresher(FileSystem fs, SelfMountFiles files)
 {
-    // Nobody waits for this: what others want goes first.
+    // This is background work: small batches with pauses give other requests priority.
     private const int BatchInodes = 256;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Looks again and again until the end.</summary>
-    /// <param name="interval">Time between two looks.</param>
+    /// <summary>Scans periodically until the connection ends.</summary>
+    /// <param name="interval">Time between scans.</param>
     public async Task WatchAsync(TimeSpan interval)
     {
         while (await PauseAsync(interval))
             await PollAsync();
     }
 
-    /// <summary>The kernel has ended the connection.</summary>
+    /// <summary>Stops scanning; called when the kernel has closed the connection.</summary>
     public void End() => _end.TrySetResult();
 
     private async Task PollAsync()
@@ -52,7 +52,7 @@ internal sealed class AtimeRefresher(FileSystem fs, SelfMountFiles files)
         }
     }
 
-    // False: it is over.
+    // Returns false once scanning has been stopped.
     private async Task<bool> PauseAsync(TimeSpan time) =>
         await Task.WhenAny(_end.Task, Task.Delay(time)) != _end.Task;
 }

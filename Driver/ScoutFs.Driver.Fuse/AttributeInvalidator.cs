@@ -7,20 +7,22 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Has the kernel forget attributes and ACLs of inodes before another node can change them.</summary>
+/// <summary>Invalidates the kernel's cached attributes and ACLs of inodes before another node can change
+/// them.</summary>
 /// <remarks>
-/// <para>The kernel drops answers that were on their way when it was told of an inode. Of an inode that it does not
-/// know yet it can be told only once its answer has arrived: then it is told again, until it knows the inode, or has
-/// forgotten it for good.</para>
-/// <para>Telling waits for nothing but an inode that the kernel is just giving up. That may take until pages of it were
-/// read, for which we need the very lock that is to go. Nobody can see such an inode any more, so after a second it
-/// counts as forgotten. Any thread.</para>
+/// <para>The kernel discards replies that were in flight when their inode was invalidated. An inode that the kernel
+/// does not know yet can be invalidated only after the reply has arrived, so the notification is repeated until the
+/// kernel knows the inode or has forgotten it.</para>
+/// <para>A notification blocks only on an inode that the kernel is evicting. Eviction can wait for page reads, which
+/// need the very lock that is being released. No process can see such an inode, so after one second it counts as
+/// invalidated. Thread-safe.</para>
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
-/// <param name="notifier">Way to the kernel.</param>
+/// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="pages">Pages of mapped files.</param>
 /// <param name="names">Directory entries that the kernel has cached.</param>
-internal sealed class AttributeInvalidator(FileSystem fs, FuseNotifier notifier, PageCacheCoherence pages, KernelNames names)
+internal sealed class AttributeInvalidator(
+    FileSystem fs, FuseNotifier notifier, PageCacheCoherence pages, KernelNames names)
     : IInodeCaches
 {
     private const int TimeoutMs = 1000;
@@ -34,11 +36,11 @@ internal sealed class AttributeInvalidator(FileSystem fs, FuseNotifier notifier,
             return;
         pages.Sizes.MarkStale(inos);
 
-        // Otherwise they have gone before.
+        // Unless the mount is isolated, the pages have already been dropped.
         if (fs.IsIsolated)
             _ = pages.GiveBackAsync(inos);
 
-        // Where one waits, another goes on with the rest.
+        // If one worker blocks, another continues with the remaining inodes.
         int next = -1;
         var workers = new List<Task>();
         Task ended;
@@ -66,7 +68,7 @@ internal sealed class AttributeInvalidator(FileSystem fs, FuseNotifier notifier,
             await notifier.DropEntriesAsync(TakeEntries(unlinked)).WaitAsync(cancellationToken);
     }
 
-    // Lazy: a name that a lookup has meanwhile given to another inode must not be invalidated.
+    // Lazy: a name that a lookup has since bound to another inode must not be invalidated.
     private IEnumerable<(ulong Directory, byte[] Name)> TakeEntries(List<ulong> inos)
     {
         foreach (ulong ino in inos)
@@ -85,7 +87,7 @@ internal sealed class AttributeInvalidator(FileSystem fs, FuseNotifier notifier,
 
     private void Forget(ulong ino)
     {
-        // The kernel is at work with the answer, or we with what it says about the inode's end.
+        // Spin while the kernel processes the reply that introduces the inode, or we process its FORGET.
         var pause = default(SpinWait);
         long start = Environment.TickCount64;
         while (!notifier.DropAttributes(ino) && fs.IsInUse(ino) && Environment.TickCount64 - start < TimeoutMs)

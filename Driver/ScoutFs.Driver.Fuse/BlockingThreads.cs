@@ -5,15 +5,15 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Threads for system calls that may wait for requests to this very mount.</summary>
+/// <summary>Runs system calls that may block on requests to this same mount.</summary>
 /// <remarks>
-/// A page of a caller's memory may be a page of a file of ours, and a page that the kernel is told to drop may be one
-/// that it waits for. On a thread that serves requests, or on one of a limited number, such a wait could be for itself.
-/// So every call gets a thread at once, an idle one or a new one.
+/// A page of a caller's memory may map one of our files, and a page to invalidate may be locked for a pending request.
+/// On a request thread, or in a bounded pool, such a call could deadlock. Every call therefore gets a thread
+/// immediately, either an idle or a new one.
 /// </remarks>
-/// <param name="sharesHandles">False: the threads have open files of their own, and none in the beginning; a system
-/// that cannot do that leaves them the process's.</param>
-/// <param name="kept">One that they have all the same; 0: none.</param>
+/// <param name="sharesHandles">False: each thread gets its own, initially empty descriptor table. If the kernel does
+/// not support that, the threads keep the process's table.</param>
+/// <param name="kept">A descriptor that the private tables keep; 0 for none.</param>
 internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
 {
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
@@ -26,10 +26,10 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
     private readonly Lock _latch = new();
     private readonly List<Worker> _idle = [];
 
-    /// <summary>Uses the open files of the calling thread, one of these, while it waits.</summary>
+    /// <summary>A helper thread that can use the calling worker's descriptors while the worker is blocked.</summary>
     public static SharedFdThread Companion => _companionOfThread ??= new SharedFdThread();
 
-    /// <summary>Runs a call; what awaits it goes on elsewhere.</summary>
+    /// <summary>Runs a call. Continuations run on another thread.</summary>
     public Task<T> RunAsync<T>(Func<T> call)
     {
         var done = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -94,7 +94,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
         _companionOfThread?.End();
     }
 
-    // Whoever is not idle any more has got work, and is being woken.
+    // A worker that is no longer in the idle list has been assigned a call and is about to be woken.
     private bool Leave(Worker worker)
     {
         lock (_latch)

@@ -6,8 +6,8 @@ using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>What the process behind a request may do, as Linux has it in /proc.</summary>
-/// <remarks>Whoever is root only in a user namespace of its own has every capability there, and none here.</remarks>
+/// <summary>The capabilities and groups of the process behind a request, read from /proc.</summary>
+/// <remarks>A process in another user namespace may have every capability there, but has none here.</remarks>
 internal sealed class CallerCapabilities
 {
     private const int OverrideAccess = 1;
@@ -29,13 +29,13 @@ internal sealed class CallerCapabilities
         _groups = groups;
     }
 
-    /// <summary>Capability SYS_ADMIN, as the archive interface asks for (archive §9.1).</summary>
+    /// <summary>CAP_SYS_ADMIN, which the archive interface requires.</summary>
     public bool IsAdministrator => Has(SysAdmin);
 
-    /// <summary>Capability DAC_READ_SEARCH.</summary>
+    /// <summary>CAP_DAC_READ_SEARCH.</summary>
     public bool MaySearchAll => Has(ReadAndSearch);
 
-    /// <summary>Finds the rights of a request's caller.</summary>
+    /// <summary>Reads the credentials of a request's caller.</summary>
     public static CallerCapabilities Of(in FuseInHeader header)
     {
         string process = header.Pid.ToString(CultureInfo.InvariantCulture);
@@ -56,14 +56,14 @@ internal sealed class CallerCapabilities
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // It lives in a world of its own, or is none of this user's: then only its user counts.
+            // The process is in another PID namespace or hidden from this user, so go by its UID alone.
             capabilities = header.Uid == 0 ? ulong.MaxValue : 0;
         }
 
         return new CallerCapabilities(header.Uid, header.Gid, capabilities, groups);
     }
 
-    /// <summary>Whether permission bits and ACL of an inode give the caller's user an access.</summary>
+    /// <summary>Whether the mode bits and ACL of an inode grant the caller an access.</summary>
     /// <param name="item">The inode.</param>
     /// <param name="acl">Its access ACL; empty when it has none.</param>
     /// <param name="access">Permission bits, 0..7.</param>

@@ -7,12 +7,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Open files of the processes behind requests.</summary>
+/// <summary>Inspects the open files of the processes behind requests.</summary>
 /// <remarks>
-/// The kernel does not tell which of them a call is made on: files are not opened in this protocol. So what any of
-/// the caller's files on the inode is open for, counts: who has it open for writing may do what needs that, through
-/// whichever. Where /proc hides the caller from the node, because the node is neither root nor the same user, the
-/// caller has nothing open.
+/// A request does not identify its open file, because this front end does without OPEN. Access is therefore the union
+/// of all the caller's descriptors for the inode: if one is open for writing, the caller may write through any. If
+/// /proc hides the caller, because the daemon is neither root nor the same user, the caller has no open files.
 /// </remarks>
 /// <param name="device">Device number of the mount, "0:57".</param>
 internal sealed class CallerFiles(string device)
@@ -20,27 +19,27 @@ internal sealed class CallerFiles(string device)
     private const int AccessMode = 3;
     private const int WriteOnly = 1;
 
-    // Append, synchronous in either way, and direct.
+    // O_APPEND, O_DSYNC, O_SYNC and O_DIRECT.
     private const int NotForStaging = 0x400 | 0x1000 | 0x100000 | (int)FuseReadIn.Direct;
 
     private const int KnownMs = 1000;
 
     private KnownMount? _lastMount;
 
-    // Where a file was found, by caller and inode: agents make many calls on one, and may have thousands open.
+    // Caches the descriptor by caller and inode: agents make many calls on one file, and may have thousands open.
     private readonly Found?[] _found = new Found?[256];
 
-    /// <summary>Whether an inode is open for a use.</summary>
-    /// <param name="process">Id of the process or one of its threads.</param>
+    /// <summary>Whether a process has an inode open for a given use.</summary>
+    /// <param name="process">ID of the process or one of its threads.</param>
     /// <param name="ino">Inode number.</param>
-    /// <param name="use">What for.</param>
+    /// <param name="use">The required use.</param>
     public bool IsOpenFor(uint process, ulong ino, OpenUses use)
     {
         if (Recall(process, ino) is { } known && Has(process, known, ino, use))
             return true;
         try
         {
-            // Not the folder of links: .NET would look where they lead, which may be here.
+            // Not /proc/PID/fd: .NET would stat the link targets, which may be on this mount.
             foreach (string path in Directory.EnumerateFiles(FolderOf(process) + "/fdinfo"))
             {
                 string descriptor = Path.GetFileName(path);
@@ -52,19 +51,19 @@ internal sealed class CallerFiles(string device)
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The process is hidden, or has ended.
+            // The process is hidden or has exited.
         }
 
         return false;
     }
 
-    /// <summary>Whether all that the caller has open of an inode is on mounts that were made read-only: the mount
-    /// itself later, or another of the same files.</summary>
-    /// <param name="process">Id of the process or one of its threads.</param>
+    /// <summary>Whether all the caller's descriptors for an inode are on read-only mounts, such as this mount after a
+    /// remount, or a read-only bind mount.</summary>
+    /// <param name="process">ID of the process or one of its threads.</param>
     /// <param name="ino">Inode number.</param>
     public bool IsReadOnly(uint process, ulong ino)
     {
-        // One that is not decides.
+        // One descriptor on a writable mount is enough.
         if (Recall(process, ino) is { } known && IsReadOnly(process, known, ino) == false)
             return false;
         bool isReadOnly = false;
@@ -84,7 +83,7 @@ internal sealed class CallerFiles(string device)
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The process is hidden, or has ended.
+            // The process is hidden or has exited.
         }
 
         return isReadOnly;
@@ -118,12 +117,12 @@ internal sealed class CallerFiles(string device)
     private bool Has(uint process, string descriptor, ulong ino, OpenUses use) =>
         Is(process, descriptor, ino) && (ReadUses($"{FolderOf(process)}/fdinfo/{descriptor}") & use) != 0;
 
-    // Null: it is another file's.
+    // Returns null if the descriptor refers to another file.
     private bool? IsReadOnly(uint process, string descriptor, ulong ino) => Is(process, descriptor, ino)
         ? IsMountReadOnly(process, ReadLabel($"{FolderOf(process)}/fdinfo/{descriptor}", "mnt_id:"))
         : null;
 
-    // Of a file that another thread has closed meanwhile nothing is known; the others still count.
+    // A descriptor that another thread has just closed grants nothing; the others still count.
     private static OpenUses ReadUses(string path)
     {
         const int octal = 8;
@@ -143,13 +142,13 @@ internal sealed class CallerFiles(string device)
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // As above.
+            // The descriptor was closed, or the process is hidden or has exited.
         }
 
         return "";
     }
 
-    // Agents make thousands of calls, and nobody makes a mount read-only so often.
+    // Cached briefly: agents make thousands of calls, and remounts are rare.
     private bool IsMountReadOnly(uint process, string mount)
     {
         long now = Environment.TickCount64;

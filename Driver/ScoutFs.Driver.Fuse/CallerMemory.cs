@@ -4,21 +4,20 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Memory of the process behind a request.</summary>
+/// <summary>Accesses the memory of the process behind an ioctl.</summary>
 /// <remarks>
-/// <para>The kernel sends along what it reads of a call's structure, and writes back what comes first in it, as the
-/// bits of the call's number say. Everything else is copied between the processes: for that the node must be root, or
-/// run as the caller's user on a system that lets a user's processes see each other (kernel.yama.ptrace_scope 0).
-/// </para>
-/// <para>The caller is inside its system call for as long as this is used, so its id is its own. Once the request was
-/// interrupted it may have left, and its memory is not touched any more.</para>
+/// <para>The kernel copies the ioctl's structure in and out as the direction and size bits of its number specify.
+/// Everything else is copied between the processes. For that the daemon must be root, or run as the caller's user with
+/// kernel.yama.ptrace_scope set to 0.</para>
+/// <para>The caller stays inside its system call while this object is in use, so its PID cannot be reused. After an
+/// interrupt it may have returned, and its memory is no longer accessed.</para>
 /// </remarks>
-/// <param name="process">Id of the process or one of its threads.</param>
-/// <param name="address">Where the call's structure lies.</param>
-/// <param name="sent">What the kernel read there.</param>
-/// <param name="roomBytes">What the kernel would write there.</param>
-/// <param name="threads">For copying.</param>
-/// <param name="interrupted">Cancelled when the request was interrupted.</param>
+/// <param name="process">ID of the process or one of its threads.</param>
+/// <param name="address">Address of the ioctl's structure.</param>
+/// <param name="sent">The bytes that the kernel copied in from there.</param>
+/// <param name="roomBytes">The number of bytes that the kernel can copy out to there.</param>
+/// <param name="threads">Runs the copies between processes.</param>
+/// <param name="interrupted">Canceled when the request is interrupted.</param>
 internal sealed class CallerMemory(
     uint process,
     ulong address,
@@ -30,7 +29,7 @@ internal sealed class CallerMemory(
     private readonly byte[] _returned = new byte[roomBytes];
     private int _returnedBytes;
 
-    /// <summary>What the kernel shall write at the structure's address.</summary>
+    /// <summary>The bytes for the kernel to copy out to the structure's address.</summary>
     public ReadOnlySpan<byte> Returned => _returned.AsSpan(0, _returnedBytes);
 
     /// <inheritdoc/>

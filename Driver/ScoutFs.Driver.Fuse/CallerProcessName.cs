@@ -4,15 +4,15 @@ using System.IO;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Names of the programs behind requests.</summary>
+/// <summary>Looks up the names of the processes behind requests.</summary>
 internal static class CallerProcessName
 {
-    /// <summary>Puts process and program in the place of the thread that the kernel has told.</summary>
+    /// <summary>Replaces the thread ID that the kernel reported with the PID and the process name.</summary>
     public static ProgramRequest Name(ProgramRequest request) => Find(request.ProcessId) is { } found
         ? request with { ProcessId = found.Process, Program = found.Program }
         : request;
 
-    /// <summary>Process and program of a thread; null when nothing is known of it.</summary>
+    /// <summary>Returns the PID and process name of a thread, or null if they are unavailable.</summary>
     public static (int Process, string Program)? Find(int thread)
     {
         const string label = "Tgid:";
@@ -28,7 +28,7 @@ internal static class CallerProcessName
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // It lives in a world of its own, or has ended.
+            // The process is in another PID namespace or has exited.
         }
 
         return null;

@@ -4,18 +4,18 @@ using System.Threading;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Completes tasks for threads that have open files of their own.</summary>
-/// <remarks>Whoever completes a task may make .NET start a thread for what comes next, and a thread starts with the
-/// open files of the one that starts it. On such a thread the rest of the node would find no device, or another file in
-/// its place.</remarks>
+/// <summary>Completes tasks on behalf of threads that have a private descriptor table.</summary>
+/// <remarks>Completing a task can make .NET start a thread for the continuation, and a new thread inherits the
+/// descriptor table of its creator. On such a thread the daemon's device descriptors would be closed or refer to other
+/// files.</remarks>
 internal static class CompletionThread
 {
     private static readonly Queue<Action> Waiting = Start();
 
-    /// <summary>Makes sure that the thread runs; from a thread with the process's files.</summary>
+    /// <summary>Starts the thread if necessary. Call it from a thread with the process's descriptor table.</summary>
     public static void Require() => _ = Waiting;
 
-    /// <summary>Runs a short action soon.</summary>
+    /// <summary>Queues a short action.</summary>
     public static void Post(Action action)
     {
         lock (Waiting)

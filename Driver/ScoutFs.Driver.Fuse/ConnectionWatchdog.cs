@@ -4,13 +4,13 @@ using System.Diagnostics;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>A small process that ends a mount's connection when this one has ended, however.</summary>
-/// <remarks>The kernel does so itself once nobody has the connection open. But a thread that tells it to drop pages
-/// has, and cannot be killed while it waits for requests that nobody answers any more. Such threads share no other open
-/// file with the process, so the watcher's input ends without them.</remarks>
+/// <summary>A small helper process that aborts the FUSE connection when the daemon exits or is killed.</summary>
+/// <remarks>The kernel aborts a connection when its last descriptor is closed. But a thread that invalidates pages
+/// holds one, and cannot be killed while it waits for requests that will never be answered. Such threads share no other
+/// descriptor with the process, so the watchdog's standard input reaches EOF even while they hang.</remarks>
 internal sealed class ConnectionWatchdog : IDisposable
 {
-    // It opens the file at once: the number in its path is another mount's when this one has ended.
+    // Opens the abort file immediately, because the connection number in its path can be reused after this mount ends.
     private const string Script = """trap '' HUP INT QUIT TERM; exec 3>>"$1"; echo ready; read -r _; echo 1 >&3""";
 
     private readonly Process _watcher;
@@ -18,8 +18,8 @@ internal sealed class ConnectionWatchdog : IDisposable
     private ConnectionWatchdog(Process watcher) => _watcher = watcher;
 
     /// <summary>Starts watching.</summary>
-    /// <param name="abortPath">The kernel's file that ends the connection.</param>
-    /// <returns>Null: there is no such file, or no shell.</returns>
+    /// <param name="abortPath">The connection's abort file in fusectl.</param>
+    /// <returns>Null if that file or the shell is missing.</returns>
     public static ConnectionWatchdog? TryStart(string abortPath)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", Script, "scoutfs-abort-watch", abortPath])
@@ -45,7 +45,7 @@ internal sealed class ConnectionWatchdog : IDisposable
         return null;
     }
 
-    /// <summary>Ends the connection, if it has not ended, and the watcher.</summary>
+    /// <summary>Aborts the connection if it is still open, and waits for the watchdog to exit.</summary>
     public void Dispose()
     {
         _watcher.StandardInput.Close();

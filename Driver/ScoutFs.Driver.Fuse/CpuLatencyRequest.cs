@@ -5,12 +5,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Keeps processors that have nothing to do from falling asleep while many requests come.</summary>
+/// <summary>Keeps CPUs out of deep idle states while the request rate is high.</summary>
 /// <remarks>
-/// <para>Every request wakes two threads, one that serves and the caller. In a virtual machine waking a processor takes
-/// longer than serving the request, on other machines it does after some deep sleep. So the kernel is asked for quick
-/// wake-ups (PM QoS), which only root may; the request is withdrawn soon after the requests have stopped.</para>
-/// <para>Any thread.</para>
+/// <para>Every request wakes two threads: a worker and the caller. Waking a CPU takes longer than serving the request
+/// in a virtual machine, and on physical hosts after a deep idle state. This class therefore makes a PM QoS latency
+/// request, which requires root, and withdraws it soon after the load stops.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed unsafe class CpuLatencyRequest : IDisposable
 {
@@ -22,8 +22,8 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     private const int PollIntervalMs = 100;
     private const int QuietStrides = 2;
 
-    // In a virtual machine the kernel knows nothing of what waking costs, so only not sleeping at all helps. Others
-    // may take the first levels of sleep.
+    // A guest kernel does not know its wakeup cost, so only a latency of 0 helps there. Physical hosts may still use
+    // shallow idle states.
     private static readonly int QuickUs = X86Base.IsSupported && X86Base.CpuId(1, 0).Ecx >= 0 ? 10 : 0;
 
     private readonly SafeFileHandle _device;
@@ -44,11 +44,12 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
         _timer = new Timer(_ => Look());
     }
 
-    /// <summary>Whether processors are kept awake now.</summary>
+    /// <summary>Whether the latency request is active.</summary>
     public bool AreAwake => _isAwake;
 
-    /// <summary>Creates it; null where the system lets nobody ask, or not this user.</summary>
-    /// <param name="path">Where to ask: the wake-up time in microseconds as an integer of 4 bytes, -1 for any.</param>
+    /// <summary>Returns null if PM QoS is unavailable or this user may not use it.</summary>
+    /// <param name="path">The device, which takes a latency in microseconds as a 32-bit integer; -1 for no
+    /// limit.</param>
     public static CpuLatencyRequest? TryCreate(string path = "/dev/cpu_dma_latency")
     {
         var device = FuseNative.Open(path, FuseNative.ReadWrite | FuseNative.CloseOnExec);
@@ -58,13 +59,13 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
             return null;
         }
 
-        // Opening it asks for no sleep already.
+        // Reset the limit, because opening the device already registers a request.
         var processors = new CpuLatencyRequest(device);
         processors.Ask(Default);
         return processors;
     }
 
-    /// <summary>Another <see cref="Stride"/> requests have come.</summary>
+    /// <summary>Called after every <see cref="Stride"/> requests.</summary>
     public void OnRequests()
     {
         _ = Interlocked.Increment(ref _strides);

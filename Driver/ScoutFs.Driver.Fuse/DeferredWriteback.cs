@@ -9,19 +9,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Changes of mapped files that wait for the archive here, so that nobody waits for them in the
+/// <summary>Holds mmap writeback of offline files until they are staged, so that no process blocks on it in the
 /// kernel.</summary>
 /// <remarks>
-/// <para>Whoever closes, unmaps or syncs a file has the kernel write out what any program has changed in it, and waits
-/// for that. A file whose contents are partly in the archive alone cannot take changes, and the one who waits may be
-/// the agent that was just about to bring them. So the kernel gets its answer at once. The changes are read from here
-/// (<see cref="PendingWriteOverlay"/>), the archive is asked for the rest of the file, and the engine gets them in their
-/// order as soon as it can. A sync of the file waits for that.</para>
-/// <para>Meanwhile the file is open, which keeps the mount from being unmounted by accident. Any thread.</para>
+/// <para>close, munmap and fsync make the kernel write back all dirty pages of a file and wait for them. A partly
+/// offline file cannot accept writes, and the blocked process may be the agent that was about to stage it. The
+/// writeback is therefore acknowledged immediately. Reads see the data through <see cref="PendingWriteOverlay"/>, the
+/// rest of the file is recalled, and the writes are applied in order as soon as the engine accepts them. fsync waits
+/// for that.</para>
+/// <para>The daemon keeps the file open during that time, which prevents an accidental unmount. Thread-safe.</para>
 /// </remarks>
 internal sealed class DeferredWriteback
 {
-    // More stay with the kernel, as if they were being written.
+    // Beyond this limit, pages stay under writeback in the kernel.
     private const long MaxBytes = 64 << 20;
 
     private readonly FileSystem _fs;
@@ -30,7 +30,7 @@ internal sealed class DeferredWriteback
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, ParkedFile> _parked = [];
 
-    // Why changes of files were lost, until somebody syncs them.
+    // The error of each file whose deferred writes were lost, kept until the next fsync reports it.
     private readonly Dictionary<ulong, FsError> _losses = [];
     private volatile int _countLosses;
     private volatile int _count;
@@ -38,7 +38,7 @@ internal sealed class DeferredWriteback
     private ulong _lastWaiter;
     private bool _isOver;
 
-    /// <summary>Creates it for a mount.</summary>
+    /// <summary>Creates the queue of a mount.</summary>
     public DeferredWriteback(FileSystem fs, SelfMountFiles files, PendingWriteOverlay untaken)
     {
         _fs = fs;
@@ -46,16 +46,16 @@ internal sealed class DeferredWriteback
         _untaken = untaken;
     }
 
-    /// <summary>Called when changes of a file begin to wait, and when none is left.</summary>
+    /// <summary>Called when a file gets its first deferred write, and when its last one is gone.</summary>
     public (Action Begun, Action Ended) Watchers { get; set; } = (static () => { }, static () => { });
 
-    /// <summary>Called with inode, range and reason when changes could not be kept.</summary>
+    /// <summary>Called with the inode, range and error when a deferred write is lost.</summary>
     public Action<ulong, ulong, int, FsError> Lost { get; set; } = static (_, _, _, _) => { };
 
-    /// <summary>Files with changes that wait.</summary>
+    /// <summary>Number of files with deferred writes.</summary>
     public int FileCount => _count;
 
-    /// <summary>Whether changes of a file wait; whatever comes later must wait behind them.</summary>
+    /// <summary>Whether a file has deferred writes. Later writes must queue behind them.</summary>
     public bool Has(ulong ino)
     {
         if (_count == 0)
@@ -64,12 +64,12 @@ internal sealed class DeferredWriteback
             return _parked.ContainsKey(ino);
     }
 
-    /// <summary>Keeps changes of a file until it can take them.</summary>
+    /// <summary>Defers a write until the file can accept it.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The bytes; copied.</param>
-    /// <param name="traits">How they are to be written.</param>
-    /// <returns>False: there is no room.</returns>
+    /// <param name="traits">Flags of the write.</param>
+    /// <returns>False if the queue is full or the mount has ended.</returns>
     public bool TryAdd(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits)
     {
         lock (_latch)
@@ -99,7 +99,7 @@ internal sealed class DeferredWriteback
         }
     }
 
-    /// <summary>Why changes of a file were lost since this was asked last; None: none were.</summary>
+    /// <summary>Returns and clears the error with which deferred writes of a file were lost, or None.</summary>
     public FsError TakeLoss(ulong ino)
     {
         if (_countLosses == 0)
@@ -112,10 +112,10 @@ internal sealed class DeferredWriteback
         }
     }
 
-    /// <summary>Waits until the engine has all changes of a file.</summary>
+    /// <summary>Waits until the engine has accepted all deferred writes of a file.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">The caller keeps everybody else from writing to the file meanwhile.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="isAlone">The caller excludes all other writers of the file while it waits.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>None, Cancelled.</returns>
     public async ValueTask<FsError> DrainAsync(ulong ino, bool isAlone, CancellationToken cancellationToken)
     {
@@ -149,8 +149,8 @@ internal sealed class DeferredWriteback
         }
     }
 
-    /// <summary>Waits until the engine has all changes of a file, or must wait for the archive itself.</summary>
-    /// <returns>Whether it has them.</returns>
+    /// <summary>Waits until the engine has accepted all deferred writes of a file, or blocks on a recall.</summary>
+    /// <returns>True if all writes were accepted.</returns>
     public async ValueTask<bool> TryDrainAsync(ulong ino)
     {
         while (true)
@@ -169,9 +169,8 @@ internal sealed class DeferredWriteback
         }
     }
 
-    /// <summary>Finds the program that waits for changes of a file, and keeps everybody else from writing to
-    /// it.</summary>
-    /// <returns>A number of its own for each wait; 0: there is none.</returns>
+    /// <summary>Finds the request that waits for a file's deferred writes while excluding all other writers.</summary>
+    /// <returns>A unique ID of that wait, or 0 if there is none.</returns>
     public ulong FindWaiter(ulong ino)
     {
         if (_count == 0)
@@ -180,12 +179,11 @@ internal sealed class DeferredWriteback
             return _parked.TryGetValue(ino, out var file) ? file.Waiter : 0;
     }
 
-    /// <summary>Runs a change of size while the engine gets no changes of the file, and cuts off those that lie behind
-    /// the new end.</summary>
+    /// <summary>Pauses a file's deferred writes, changes its size, and trims the writes past the new EOF.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="size">The new size.</param>
     /// <param name="resize">Changes the size.</param>
-    /// <returns>What that returned.</returns>
+    /// <returns>The result of <paramref name="resize"/>.</returns>
     public async ValueTask<(FsError Error, InodeItem Item)> CutAsync(
         ulong ino, ulong size, Func<ValueTask<(FsError Error, InodeItem Item)>> resize)
     {
@@ -211,7 +209,7 @@ internal sealed class DeferredWriteback
         return (error, item);
     }
 
-    /// <summary>A program has given a file a time that holds against its older changes.</summary>
+    /// <summary>Keeps the deferred writes of a file from replacing an mtime that an application has just set.</summary>
     public void KeepTime(ulong ino)
     {
         lock (_latch)
@@ -223,7 +221,7 @@ internal sealed class DeferredWriteback
         }
     }
 
-    /// <summary>The mount has ended: what still waits for the archive is lost.</summary>
+    /// <summary>Called when the mount ends. Writes that still wait for a recall are lost.</summary>
     public void GiveUp()
     {
         lock (_latch)
@@ -248,7 +246,7 @@ internal sealed class DeferredWriteback
         _untaken.Remove(write);
     }
 
-    // Something in the engine is broken: nothing more may be written (engine §11.7).
+    // An exception means an internal error in the engine, after which nothing more may be written.
     private async Task GuardAsync(ParkedFile file)
     {
         try
@@ -257,7 +255,7 @@ internal sealed class DeferredWriteback
         }
         catch (Exception failure)
         {
-            _fs.Isolate($"Changes of a mapped file met a broken invariant: {failure.Message}");
+            _fs.Isolate($"Internal error during mmap writeback: {failure.Message}");
             lock (_latch)
             {
                 foreach (var (write, _) in file.Writes)
@@ -323,7 +321,7 @@ internal sealed class DeferredWriteback
         Watchers.Ended();
     }
 
-    // Guarded by the latch.
+    // Guarded by _latch.
     private sealed class ParkedFile(ulong ino)
     {
         private int _pauses;
@@ -347,7 +345,7 @@ internal sealed class DeferredWriteback
                 Monitor.PulseAll(Writes);
         }
 
-        // Takes the calling thread.
+        // Blocks the calling thread.
         public void WaitForEnd()
         {
             lock (Writes)
@@ -357,7 +355,7 @@ internal sealed class DeferredWriteback
             }
         }
 
-        // Completes when the engine gets nothing of the file any more.
+        // Completes when no write of the file is in flight in the engine.
         public Task PauseAsync()
         {
             if (_pauses++ == 0)

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>The process behind an IOCTL request; looked at only as far as the call depends on it.</summary>
+/// <summary>The process behind an IOCTL request. Its details are read only when the call needs them.</summary>
 internal sealed class FuseCaller : IArchiveCaller
 {
     private readonly FileSystem _fs;
@@ -46,7 +46,7 @@ internal sealed class FuseCaller : IArchiveCaller
     public bool MaySearchAll => Rights.MaySearchAll;
 
     /// <inheritdoc/>
-    /// <remarks>Directories are open for reading and nothing else.</remarks>
+    /// <remarks>A directory can only be open for reading.</remarks>
     public bool HasOpenFor(OpenUses use) =>
         _isOnDirectory ? use == OpenUses.Read : _files.IsOpenFor(_header.Pid, _header.Node, use);
 
@@ -70,7 +70,7 @@ internal sealed class FuseCaller : IArchiveCaller
         if (error == FsError.None && _options.HasAcl && item.NextXattrId != 0UL)
             (_, acl) = await _fs.GetXattrAsync(ino, PosixAcl.AccessName.ToArray(), cancellationToken);
 
-        // What cannot be read fails in the call itself, with its own error.
+        // If the inode cannot be read, allow the call so that it fails with the real error.
         return error != FsError.None || Rights.May(item, acl, access);
     }
 }

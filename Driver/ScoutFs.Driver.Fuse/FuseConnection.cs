@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>What the ways to the kernel share: its device, the operations, and who is still at work.</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>State that the transports share: the FUSE device, the operations, and the count of active work.</summary>
+/// <remarks>Thread-safe.</remarks>
 internal sealed partial class FuseConnection : IDisposable
 {
     private readonly FuseOperations _operations;
@@ -17,11 +17,11 @@ internal sealed partial class FuseConnection : IDisposable
     private readonly List<Func<ulong, FuseRequest?>> _finders = [];
     private readonly List<Func<FuseRequest[]>> _listers = [];
 
-    // Interlocked: threads that serve, requests that wait, and whoever sets the connection up.
+    // Interlocked. Counts worker threads, pending requests, and the code that sets up the connection.
     private int _active = 1;
     private int _isEnding;
 
-    /// <summary>Creates a connection; whoever does has entered it.</summary>
+    /// <summary>Creates a connection, with one reference that the creator must drop with <c>Leave</c>.</summary>
     public FuseConnection(SafeFileHandle device, FuseOperations operations, ILogger log)
     {
         Device = device;
@@ -34,23 +34,23 @@ internal sealed partial class FuseConnection : IDisposable
         _operations.RecallRefused = ino => LogRefused(log, ino);
     }
 
-    /// <summary>The kernel's end, an open /dev/fuse.</summary>
+    /// <summary>The open /dev/fuse.</summary>
     public SafeFileHandle Device { get; }
 
-    /// <summary>Where to tell what goes wrong.</summary>
+    /// <summary>Receives errors.</summary>
     public ILogger Log { get; }
 
-    /// <summary>What kernel and front end agreed on; 0 before INIT.</summary>
+    /// <summary>The features negotiated with the kernel; 0 before INIT.</summary>
     public FuseFlags Flags => _operations.Flags;
 
-    /// <summary>Completes when the kernel has ended the connection and nothing is at work any more.</summary>
+    /// <summary>Completes when the kernel has closed the connection and no work is in flight.</summary>
     public Task Completion => _completion.Task;
 
-    /// <summary>Takes the filesystem from the kernel, whoever uses it; set before the first request.</summary>
+    /// <summary>Forcibly unmounts the filesystem. Set before the first request.</summary>
     public Action Cut { get; set; } = () => { };
 
-    /// <summary>Requests cannot be served any more: ends the connection, so that nobody waits for ever.</summary>
-    /// <param name="reason">For people.</param>
+    /// <summary>Aborts the connection when requests can no longer be served, so that no caller hangs.</summary>
+    /// <param name="reason">The reason to log.</param>
     public void End(string reason)
     {
         if (Interlocked.Exchange(ref _isEnding, 1) != 0)
@@ -69,33 +69,33 @@ internal sealed partial class FuseConnection : IDisposable
         });
     }
 
-    /// <summary>The kernel has ended the connection: nobody brings what is waited for any more.</summary>
+    /// <summary>Cancels background work after the kernel has closed the connection.</summary>
     public void EndWaits()
     {
         _operations.Parked.GiveUp();
         _operations.AtimeRefresher.End();
     }
 
-    /// <summary>One more at work.</summary>
+    /// <summary>Adds a reference for active work.</summary>
     public void Enter() => Interlocked.Increment(ref _active);
 
-    /// <summary>One less at work.</summary>
+    /// <summary>Drops a reference.</summary>
     public void Leave()
     {
         if (Interlocked.Decrement(ref _active) == 0)
             _completion.SetResult();
     }
 
-    /// <summary>Adds a way by which requests come, before the first of them does.</summary>
-    /// <param name="find">Finds the request of a number that is at work; any thread.</param>
-    /// <param name="list">Lists requests, those at work among them; any thread.</param>
+    /// <summary>Registers a transport, before its first request.</summary>
+    /// <param name="find">Finds an in-flight request by its unique ID; must be thread-safe.</param>
+    /// <param name="list">Lists requests, including all in flight; must be thread-safe.</param>
     public void AddTransport(Func<ulong, FuseRequest?> find, Func<FuseRequest[]> list)
     {
         _finders.Add(find);
         _listers.Add(list);
     }
 
-    /// <summary>Lists what programs wait for of some files. Any thread.</summary>
+    /// <summary>Lists the pending application requests on the given files. Thread-safe.</summary>
     public List<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos)
     {
         var found = new List<ProgramRequest>();
@@ -125,7 +125,7 @@ internal sealed partial class FuseConnection : IDisposable
         }
     }
 
-    /// <summary>Handles a request. Never fails: whatever goes wrong becomes the reply.</summary>
+    /// <summary>Handles a request. Never throws: any failure becomes an error reply.</summary>
     public ValueTask HandleAsync(FuseRequest request)
     {
         try
@@ -142,7 +142,7 @@ internal sealed partial class FuseConnection : IDisposable
         return default;
     }
 
-    /// <summary>A reply was not taken.</summary>
+    /// <summary>Called when the kernel did not accept a reply.</summary>
     public void OnUndelivered(FuseRequest request) => _operations.OnUndelivered(request);
 
     /// <inheritdoc/>
@@ -190,24 +190,24 @@ internal sealed partial class FuseConnection : IDisposable
         return null;
     }
 
-    [LoggerMessage(1, LogLevel.Critical, "The kernel's requests cannot be served any more: {Reason}. The mount ends.")]
+    [LoggerMessage(1, LogLevel.Critical, "FUSE requests can no longer be served: {Reason}. Aborting the mount.")]
     private static partial void LogEnding(ILogger log, string reason);
 
-    [LoggerMessage(5, LogLevel.Critical, "The mount cannot be ended, and its users wait: {Reason} End this program.")]
+    [LoggerMessage(5, LogLevel.Critical, "Cannot abort the mount, so applications hang: {Reason} Kill scoutfsd.")]
     private static partial void LogNotEnded(ILogger log, string reason);
 
     [LoggerMessage(7, LogLevel.Error, "{Opcode} of inode {Ino} failed; its caller gets an I/O error.")]
     private static partial void LogFailed(ILogger log, Exception failure, FuseOpcode opcode, ulong ino);
 
     [LoggerMessage(8, LogLevel.Error,
-        "{Bytes} bytes at {Offset} of inode {Ino}, which a program has changed through a mapping, are lost: {Reason}.")]
+        "Lost {Bytes} bytes at offset {Offset} of inode {Ino} that were written through mmap: {Reason}.")]
     private static partial void LogLost(ILogger log, int bytes, ulong offset, ulong ino, string reason);
 
     [LoggerMessage(10, LogLevel.Information,
-        "Inode {Ino} is in the archive and is not brought for the program that wants to read or change it: the options "
-        + "recall and never_recall keep it from that.")]
+        "Inode {Ino} is offline and is not recalled for the process that accessed it, because of the mount option "
+        + "recall or never_recall.")]
     private static partial void LogRefused(ILogger log, ulong ino);
 
-    [LoggerMessage(3, LogLevel.Critical, "{Opcode} of inode {Ino} met a broken invariant; the mount is isolated.")]
+    [LoggerMessage(3, LogLevel.Critical, "Internal error in {Opcode} of inode {Ino}; the mount is isolated.")]
     private static partial void LogBroken(ILogger log, Exception failure, FuseOpcode opcode, ulong ino);
 }

@@ -1,7 +1,7 @@
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>What a mount has done, since it began.</summary>
-/// <param name="Operations">Requests of the kernel.</param>
-/// <param name="ReadBytes">Bytes of files that were read.</param>
-/// <param name="WrittenBytes">Bytes of files that were written.</param>
+/// <summary>Counters of a mount since it started.</summary>
+/// <param name="Operations">FUSE requests.</param>
+/// <param name="ReadBytes">Bytes of file data read.</param>
+/// <param name="WrittenBytes">Bytes of file data written.</param>
 public readonly record struct FuseCounts(ulong Operations, ulong ReadBytes, ulong WrittenBytes);

@@ -4,9 +4,9 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>A request that came through /dev/fuse, with memory for a reply.</summary>
-/// <remarks>Small requests and replies, nearly all, have room in it; others borrow a buffer of a whole transfer for as
-/// long as they last. So what waits long (for archived contents, say) costs little.</remarks>
+/// <summary>A request read from /dev/fuse, with memory for its reply.</summary>
+/// <remarks>Nearly all requests and replies fit in its small buffers. The others rent a full transfer buffer while they
+/// last, so a request that waits long, such as for a recall, uses little memory.</remarks>
 internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseRequest
 {
     private const int SmallBytes = 8192;
@@ -19,11 +19,11 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
     /// <summary>The channel that the request came through and the reply must go to.</summary>
     public int Channel { get; set; }
 
-    /// <summary>Takes a request over.</summary>
+    /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
     /// <param name="arguments">Its fixed arguments.</param>
-    /// <param name="payload">What follows.</param>
-    /// <param name="buffer">The buffer that it was received in; replaced when the request keeps it.</param>
+    /// <param name="payload">The bytes after the arguments.</param>
+    /// <param name="buffer">The receive buffer; replaced with a new one if the request keeps it.</param>
     public void Take(
         in FuseInHeader header, ReadOnlySpan<byte> arguments, Memory<byte> payload, ref Memory<byte> buffer)
     {
@@ -51,7 +51,7 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
         return _largeReply[FuseTransferBuffers.HeadBytes..];
     }
 
-    /// <summary>The whole reply, header and payload, in one piece.</summary>
+    /// <summary>Returns the reply's header and payload as one contiguous span.</summary>
     public Span<byte> FinishReply()
     {
         int payloadBytes = Errno == 0 ? ReplyBytes : 0;
@@ -64,7 +64,7 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
         return reply;
     }
 
-    /// <summary>Ends the request and gives back what it borrowed.</summary>
+    /// <summary>Ends the request and returns its rented buffers.</summary>
     public void Release()
     {
         End();

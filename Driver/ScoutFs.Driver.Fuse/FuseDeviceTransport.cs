@@ -11,12 +11,12 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Requests and replies through /dev/fuse: threads that read, handle and answer.</summary>
+/// <summary>The /dev/fuse transport: worker threads that read, handle and reply to requests.</summary>
 /// <remarks>
-/// <para>Each thread has a channel of its own. A request that completes at once is answered by the thread that read it;
-/// one that must wait is answered by whoever completes it, and the thread reads on. So no number of waiting requests
-/// keeps others from being served.</para>
-/// <para>It ends when the kernel ends the connection: after an unmount, or when it is aborted.</para>
+/// <para>Each thread has its own cloned channel. The reading thread replies to a request that completes synchronously.
+/// For one that must wait, the continuation replies and the thread reads the next request, so pending requests never
+/// starve others.</para>
+/// <para>The threads exit when the kernel closes the connection, after an unmount or an abort.</para>
 /// </remarks>
 internal sealed partial class FuseDeviceTransport : IDisposable
 {
@@ -25,7 +25,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     private readonly List<SafeFileHandle> _channels = [];
     private FusePollScheduler? _pollScheduler;
 
-    // Guarded by _latch. Every request that was ever made is in _all, so that an interruption finds it.
+    // Guarded by _latch. _all holds every request object ever created, so that an INTERRUPT can find its target.
     private readonly Lock _latch = new();
     private readonly List<FuseDeviceRequest> _all = [];
     private readonly Stack<FuseDeviceRequest> _idle = new();
@@ -37,8 +37,8 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         connection.AddTransport(Find, List);
     }
 
-    /// <summary>Answers INIT on the calling thread, so that everything is agreed on when it returns.</summary>
-    /// <exception cref="FuseException">The kernel ended the connection, or is too old.</exception>
+    /// <summary>Handles INIT on the calling thread, so that negotiation is complete when it returns.</summary>
+    /// <exception cref="FuseException">The kernel closed the connection, or is too old.</exception>
     public void Initialize()
     {
         var buffer = _buffers.Rent();
@@ -48,9 +48,9 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             int channel = (int)_connection.Device.DangerousGetHandle();
             var turn = default(PollerState);
             if (!ReadRequest(channel, request, ref buffer, ref turn))
-                throw new FuseException("The kernel ended the connection before the mount began; see its log.");
+                throw new FuseException("The kernel closed the FUSE connection before INIT; see the kernel log.");
             if (request.Header.Opcode != FuseOpcode.Init)
-                throw new FuseException("The kernel's first request is not INIT: its FUSE is too old. 4.18 is needed.");
+                throw new FuseException("The kernel's first FUSE request is not INIT. Use Linux 4.18 or later.");
             var task = _connection.HandleAsync(request);
             System.Diagnostics.Debug.Assert(task.IsCompleted);
             Answer(request);
@@ -61,8 +61,8 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     }
 
     /// <summary>Starts the threads.</summary>
-    /// <param name="workers">How many, at least 1.</param>
-    /// <param name="isBusy">Whether most requests come this way.</param>
+    /// <param name="workers">Number of threads, at least 1.</param>
+    /// <param name="isBusy">Whether this transport carries most requests.</param>
     public void Start(int workers, bool isBusy)
     {
         _pollScheduler = new FusePollScheduler(isBusy && Environment.ProcessorCount > 1);
@@ -87,7 +87,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             channel.Dispose();
     }
 
-    // Without a channel of its own a thread shares the first.
+    // If cloning fails, the thread shares the first channel.
     private unsafe SafeFileHandle Clone()
     {
         var channel = FuseNative.Open("/dev/fuse", FuseNative.ReadWrite | FuseNative.CloseOnExec);
@@ -126,7 +126,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         GiveBack(request);
         _buffers.Return(ref buffer);
 
-        // Nobody waits for them any more.
+        // The connection is closed, so cancel all pending requests.
         _pollScheduler?.End();
         InterruptAll();
         _connection.EndWaits();
@@ -145,7 +145,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     private unsafe bool ReadRequest(
         int channel, FuseDeviceRequest request, ref Memory<byte> buffer, ref PollerState turn)
     {
-        // What a write brings begins at a page.
+        // Offset the read so that the payload of a WRITE is page-aligned.
         const int start = FuseTransferBuffers.HeadBytes - FuseWire.WriteHeadBytes;
         while (true)
         {
@@ -155,7 +155,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
                 received = FuseNative.Read(channel, target, room.Length);
             if (received < 0)
             {
-                // ENOENT: the caller was gone before the request was read.
+                // ENOENT: the request was interrupted before it was read.
                 int errno = Marshal.GetLastPInvokeError();
                 if (errno == ErrnoMap.Again)
                     _pollScheduler?.OnEmpty(ref turn, channel);
@@ -182,7 +182,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         }
     }
 
-    // Whatever transfers contents or flushes a device may take the thread for as long as that lasts.
+    // A request that transfers file data or flushes a device may block the thread for the whole operation.
     private static RequestDuration DurationOf(in FuseInHeader header, ReadOnlySpan<byte> arguments) =>
         header.Opcode switch
         {
@@ -194,7 +194,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             _ => RequestDuration.Short,
         };
 
-    // Never fails: a caller without an answer would wait for ever.
+    // Never throws, because a caller without a reply would hang.
     private void Answer(FuseDeviceRequest request)
     {
         if (request.HasNoReply)
@@ -277,7 +277,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         }
     }
 
-    [LoggerMessage(2, LogLevel.Warning, "The kernel refuses a reply to {Opcode}: {Reason}.")]
+    [LoggerMessage(2, LogLevel.Warning, "The kernel rejected a reply to {Opcode}: {Reason}.")]
     private static partial void LogReplyFailed(ILogger log, FuseOpcode opcode, string reason);
 
     [LoggerMessage(6, LogLevel.Error, "{Opcode} of inode {Ino} could not be answered; its caller gets an I/O error.")]

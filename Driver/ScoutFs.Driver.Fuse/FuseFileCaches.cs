@@ -7,30 +7,30 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>What the kernel holds of files of a mount.</summary>
+/// <summary>Controls the kernel's page cache for the files of a mount.</summary>
 /// <remarks>
-/// <para>The kernel lets one program at a time write to a file, from before it asks us until after it has used the
-/// answer. Only there it shows what was written, size included. Whoever wants to know that all of it has happened goes
-/// the same way: through an own file, for which the kernel asks us something, and gets its answer when the step is
-/// done. For a hole it asks where contents become others, as it then takes the old ones from everybody.</para>
-/// <para>A program that waits for the archive keeps the file meanwhile. Then the engine knows of it, and nobody else
-/// writes.</para>
+/// <para>The kernel holds the inode lock from before it sends a WRITE until it has processed the reply, and only then
+/// are the data and the size visible. To exclude writers, the daemon takes the same lock: it opens the file through its
+/// own mount, makes a call that sends a request with the lock held, and replies when the step is done. If the step
+/// replaces file data, the call is a hole punch, after which the kernel drops the old pages from all mappings.</para>
+/// <para>A writer that waits for a recall keeps the inode lock. The engine then knows about that writer, and no other
+/// can run.</para>
 /// </remarks>
 internal sealed class FuseFileCaches : IPageCacheControl
 {
-    // A program that changes a file through a mapping is taken to be at work with it for so long.
+    // A file counts as actively written through mmap for this long after a writeback.
     private const int AtWorkMs = 10_000;
 
-    // Files remembered, where no agent asks for them.
+    // Bounds the tracked inodes when no agent consumes the entries.
     private const int MaxInodes = 1 << 12;
 
-    // How long a file that is being written to is waited for before the engine is asked whether its writer waits.
+    // How long to wait for the inode lock before asking the engine whether its holder waits for a recall.
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
-    // So often, only those are looked for who are known to have the file.
+    // For this many polls, consider only waiters that are known to hold the inode lock.
     private const int MaxPolls = 4;
 
-    // How long an agent waits until refused changes are out of sight; else it learns of no version.
+    // How long an agent waits for rejected writes to leave the page cache. After that it gets no data_version.
     private static readonly TimeSpan RefusalTimeout = TimeSpan.FromSeconds(1);
 
     // A writeback that takes longer may be behind a writer that waits for the archive.
@@ -41,13 +41,13 @@ internal sealed class FuseFileCaches : IPageCacheControl
     private readonly DeferredWriteback _parked;
     private readonly FuseNotifier _notifier;
 
-    // Contents with refused changes that are being taken from everybody, or were since an agent asked, by inode.
+    // By inode: invalidations of rejected writes that are in progress, or have completed since an agent last asked.
     private readonly Dictionary<ulong, Task> _refusals = [];
 
-    // When the kernel wrote out changes of mapped files last; locked by itself.
+    // Time of the last mmap writeback, by inode. The dictionary is its own lock.
     private readonly Dictionary<ulong, long> _writtenBack = [];
 
-    /// <summary>Creates it for a mount.</summary>
+    /// <summary>Creates the cache control of a mount.</summary>
     public FuseFileCaches(FileSystem fs, SelfMountFiles files, DeferredWriteback parked, FuseNotifier notifier)
     {
         _fs = fs;
@@ -56,7 +56,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         _notifier = notifier;
     }
 
-    /// <summary>Pages that the kernel has under locks; null: no other node has the volume.</summary>
+    /// <summary>Tracks cached pages under cluster locks; null in standalone mode.</summary>
     public PageCacheCoherence? Pages { get; init; }
 
     /// <inheritdoc/>
@@ -75,8 +75,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     /// <inheritdoc/>
     public bool HasWaitingChanges(ulong ino) => _parked.Has(ino);
 
-    /// <summary>Has the kernel hand over what programs have changed in a mapped file that a request keeps from being
-    /// written to.</summary>
+    /// <summary>Writes back the dirty mmap pages of a file whose inode lock the current request holds.</summary>
     public async ValueTask WriteOutHeldAsync(ulong ino)
     {
         const int closingMs = 2;
@@ -91,8 +90,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         });
         _ = await Task.WhenAny(done.Task, used);
 
-        // Closing the file writes out once more, which must not happen beside an append, and then waits for the end of
-        // the request.
+        // close(2) writes back again, which must not overlap an append, and then blocks until the current request ends.
         if (hasChanges)
             _ = await Task.WhenAny(used, Task.Delay(closingMs));
     }
@@ -118,8 +116,8 @@ internal sealed class FuseFileCaches : IPageCacheControl
     }
 
     /// <inheritdoc/>
-    /// <remarks>Whoever is at work with the file through a mapping keeps what is cached, and does not have to wait for
-    /// it.</remarks>
+    /// <remarks>A file that is being actively written through mmap keeps its cached pages, so that the writer does not
+    /// have to wait for them.</remarks>
     public async ValueTask InvalidateAsync(ulong ino, ulong offset, ulong length, Func<ValueTask<bool>> step)
     {
         var (from, bytes) = RangeOf(offset, length);
@@ -166,11 +164,11 @@ internal sealed class FuseFileCaches : IPageCacheControl
     /// <summary>Whether a request comes from one of our own threads.</summary>
     public bool IsOwn(uint thread) => _files.IsOwn(thread);
 
-    /// <summary>Runs a step for which one of our own threads has the kernel ask, if the request is that; else
-    /// null.</summary>
+    /// <summary>Runs the step that one of our own threads sent this request for; returns null for any other
+    /// request.</summary>
     public Task? TryRunHeldAsync(uint thread) => _files.TryRunHeldAsync(thread);
 
-    /// <summary>The kernel has written out changes of a mapped file.</summary>
+    /// <summary>Records an mmap writeback of a file.</summary>
     public void OnWriteBack(ulong ino)
     {
         lock (_writtenBack)
@@ -181,8 +179,8 @@ internal sealed class FuseFileCaches : IPageCacheControl
         }
     }
 
-    /// <summary>Changes that the kernel wrote out, or showed to others, are refused: takes them from everybody, as soon
-    /// as the kernel has the answer.</summary>
+    /// <summary>Invalidates a range whose write was rejected but is visible in the page cache, as soon as the kernel
+    /// has the reply.</summary>
     public void OnRefused(ulong ino, ulong offset, ulong length)
     {
         lock (_refusals)
@@ -194,13 +192,13 @@ internal sealed class FuseFileCaches : IPageCacheControl
         }
     }
 
-    /// <summary>A program has added to a file from the middle of its last page on. If the kernel was writing that page
-    /// out meanwhile, because it was changed through a mapping, it has cleared in it what was being added.</summary>
-    /// <remarks>All filesystems on FUSE have this. Here the page is soon right again, unless the kernel has cleared it
-    /// before it handed over what was added.</remarks>
+    /// <summary>Called after a write that extends a file from the middle of its last page. If an mmap writeback of that
+    /// page ran concurrently, the kernel has zeroed the appended bytes in it.</summary>
+    /// <remarks>All FUSE filesystems have this race. Rereading the page repairs it, unless the kernel zeroed the bytes
+    /// before it sent them.</remarks>
     /// <param name="ino">Inode number.</param>
-    /// <param name="offset">Where the program's bytes begin.</param>
-    /// <param name="startedMs">When it began to write.</param>
+    /// <param name="offset">Offset of the write.</param>
+    /// <param name="startedMs">Start time of the write.</param>
     public void OnAdded(ulong ino, ulong offset, long startedMs)
     {
         const int leewayMs = 100;
@@ -208,7 +206,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
             ReadAgain(ino, offset, 1);
     }
 
-    /// <summary>The kernel has contents that are not right: soon it will have read them again.</summary>
+    /// <summary>Invalidates a range of stale pages in the background.</summary>
     public void ReadAgain(ulong ino, ulong offset, ulong length) => _ = ReadAgainAsync(ino, offset, length);
 
     private bool WasWrittenBackSince(ulong ino, long timeMs)
@@ -217,7 +215,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
             return _writtenBack.TryGetValue(ino, out long last) && last > timeMs;
     }
 
-    // Whole blocks, to any end.
+    // Rounds outward to whole blocks, and clamps to the largest offset.
     private static (long Offset, long Length) RangeOf(ulong offset, ulong length)
     {
         const ulong block = FormatConstants.SmallBlockBytes;
@@ -253,15 +251,15 @@ internal sealed class FuseFileCaches : IPageCacheControl
             hold.Range is null ? 0 : FuseNative.ReadWrite);
         for (int looks = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(PollInterval)) != used; looks++)
         {
-            // Whoever has the file may wait for the archive, and that for this very call. Or he waits for a page,
-            // before he asks us for anything, which is being read for somebody who waits for the archive.
+            // The lock holder may be waiting for a recall that depends on this call. Or, before it sends any request,
+            // it may be waiting for a page whose READ is blocked on a recall.
             hold.IsOfWriters &= looks < MaxPolls;
             waiter = FindWaiter(ino, hold.IsOfWriters);
             if (waiter != 0 && hold.TryBegin())
                 return await RunBesideAsync(ino, hold, waiter);
         }
 
-        // What cannot be opened, nobody has open either; or the mount has ended.
+        // If the file cannot be opened, no process has it open either, or the mount has ended.
         _ = await used;
         if (hold.TryBegin())
             return await RunBesideAsync(ino, hold, waiter);
@@ -291,13 +289,13 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
     private enum HoldResult
     {
-        // The whole time.
+        // The inode lock was held throughout the step.
         Held,
 
-        // Whoever had the file waited for the archive.
+        // The step ran while the lock holder waited for a recall.
         Beside,
 
-        // He waited no more in the end.
+        // The lock holder stopped waiting before the step ended.
         Disturbed,
     }
 }

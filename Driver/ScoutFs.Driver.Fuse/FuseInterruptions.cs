@@ -7,13 +7,13 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Ends requests whose callers are being killed, and no others.</summary>
+/// <summary>Cancels a request only if its caller is being killed.</summary>
 /// <remarks>
-/// <para>The kernel tells of every signal that a waiting caller gets, a timer's too, and never restarts what ends with
-/// EINTR, which programs do not expect of files. So a signal alone ends nothing. But the kernel tells once only: a
-/// caller who was told of is looked at again and again for as long as the request lasts, which ends when the caller is
-/// dying.</para>
-/// <para>What the kernel tells may come before the request itself; it is kept for a while.</para>
+/// <para>The kernel sends INTERRUPT for any signal to a waiting caller, even a timer's, and never restarts a call that
+/// fails with EINTR, which applications do not expect from files. A signal alone therefore cancels nothing. Because the
+/// kernel sends only one INTERRUPT per request, the caller is then polled until the request completes or a fatal signal
+/// is pending.</para>
+/// <para>An INTERRUPT can arrive before its request, so it is remembered for a while.</para>
 /// </remarks>
 internal sealed class FuseInterruptions
 {
@@ -24,15 +24,15 @@ internal sealed class FuseInterruptions
     private readonly Func<ulong, FuseRequest?> _find;
     private readonly Lock _latch = new();
 
-    // Guarded by _latch: requests to look at, with how often they were not found.
+    // Guarded by _latch: the requests to poll, each with the number of polls that did not find it.
     private readonly Dictionary<ulong, int> _noted = [];
     private bool _isLooking;
 
-    /// <summary>Creates it for a connection.</summary>
-    /// <param name="find">Finds the request of a number that is at work.</param>
+    /// <summary>Creates the tracker of a connection.</summary>
+    /// <param name="find">Finds an in-flight request by its unique ID.</param>
     public FuseInterruptions(Func<ulong, FuseRequest?> find) => _find = find;
 
-    /// <summary>The caller of a request got a signal.</summary>
+    /// <summary>Records that the caller of a request received a signal.</summary>
     public void Add(ulong unique)
     {
         lock (_latch)
@@ -46,7 +46,7 @@ internal sealed class FuseInterruptions
         _ = Task.Run(PollAsync);
     }
 
-    /// <summary>Whether a thread is there and about to end.</summary>
+    /// <summary>Whether a thread exists and has a fatal signal pending.</summary>
     public static bool IsBeingKilled(uint thread)
     {
         try
@@ -59,7 +59,7 @@ internal sealed class FuseInterruptions
         }
     }
 
-    /// <summary>Whether a thread is about to end: Linux notes SIGKILL on each thread that any signal kills.</summary>
+    /// <summary>Whether a thread is being killed. For any fatal signal, Linux marks SIGKILL pending on it.</summary>
     internal static bool IsDying(string status)
     {
         const string label = "SigPnd:";
@@ -100,7 +100,7 @@ internal sealed class FuseInterruptions
         bool isOver = request is not null && IsCallerDying(request) && request.Interrupt(unique);
         lock (_latch)
         {
-            // One that was found and is gone has ended; one never found may not have been read yet.
+            // A request that disappears after it was found has completed. One that was never found may still be unread.
             int looks = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;
             if (isOver || (request is null && looks > MaxPollsForUnknown))
                 _ = _noted.Remove(unique);
@@ -109,7 +109,7 @@ internal sealed class FuseInterruptions
         }
     }
 
-    // Callers in a world of their own have no number here. Of what they wait for, only reads can last.
+    // Callers in another PID namespace have PID 0 and cannot be checked. Only their reads can block for long.
     private static bool IsCallerDying(FuseRequest request)
     {
         uint thread = request.Header.Pid;

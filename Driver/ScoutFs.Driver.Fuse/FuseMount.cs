@@ -8,9 +8,9 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>A filesystem mounted on a directory of Linux.</summary>
-/// <remarks>The filesystem stays its owner's: when <see cref="Completion"/> has completed, nobody uses it any more, and
-/// its owner can unmount the volume. Any thread.</remarks>
+/// <summary>A filesystem mounted on a Linux directory through FUSE.</summary>
+/// <remarks>The caller keeps ownership of the filesystem, and can unmount the volume once <see cref="Completion"/> has
+/// completed. Thread-safe.</remarks>
 public sealed partial class FuseMount : IAsyncDisposable
 {
     private readonly FuseMountPoint _point;
@@ -41,24 +41,23 @@ public sealed partial class FuseMount : IAsyncDisposable
             _operations.Processors = CpuLatencyRequest.TryCreate();
     }
 
-    /// <summary>The directory.</summary>
+    /// <summary>The mount point.</summary>
     public string MountPoint { get; }
 
-    /// <summary>How requests come, for people.</summary>
+    /// <summary>Human-readable description of the transport.</summary>
     public string Transport { get; private set; } = "";
 
-    /// <summary>What the kernel holds of files; valid until <see cref="Completion"/>, harmless afterwards.</summary>
+    /// <summary>Controls the page cache. Calls after <see cref="Completion"/> have no effect.</summary>
     public IPageCacheControl Caches => _operations.Caches;
 
-    /// <summary>Completes when the kernel has ended the connection: after an unmount by whomever, or an
-    /// abort.</summary>
+    /// <summary>Completes when the kernel has closed the connection, after any unmount or an abort.</summary>
     public Task Completion => _connection.Completion;
 
-    /// <summary>Mounts; programs can use the directory when it returns.</summary>
+    /// <summary>Mounts the filesystem. Applications can use it when this returns.</summary>
     /// <param name="fs">The filesystem of a mounted volume.</param>
-    /// <param name="options">Where and how.</param>
-    /// <param name="log">Where to tell what goes wrong later.</param>
-    /// <exception cref="FuseException">It cannot be mounted there.</exception>
+    /// <param name="options">The mount point and options.</param>
+    /// <param name="log">Receives later errors.</param>
+    /// <exception cref="FuseException">The mount failed.</exception>
     public static FuseMount Start(FileSystem fs, FuseOptions options, ILogger log)
     {
         bool isRingOffered = options.UsesIoUring != false && FuseRingTransport.IsOffered();
@@ -89,24 +88,24 @@ public sealed partial class FuseMount : IAsyncDisposable
         return mount;
     }
 
-    /// <summary>Who brings contents from the archive, from now on.</summary>
+    /// <summary>Changes which processes may trigger a recall.</summary>
     public void SetRecalls(RecallRules rules) => _operations.Recalls = rules;
 
-    /// <summary>Lists what programs have asked of some files and wait for.</summary>
+    /// <summary>Lists the pending application requests on the given files.</summary>
     public IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _connection.ListRequests(inos);
 
-    /// <summary>What the mount has done.</summary>
+    /// <summary>Returns the counters of the mount.</summary>
     public FuseCounts ReadCounts() => _operations.Counts;
 
-    /// <summary>Takes the filesystem off its directory; <see cref="Completion"/> completes then.</summary>
-    /// <param name="isForced">Also while it is in use: its users get errors.</param>
-    /// <exception cref="FuseException">It is in use; the message says by whom.</exception>
+    /// <summary>Detaches the mount point; <see cref="Completion"/> completes afterward.</summary>
+    /// <param name="isForced">Detach even if the mount is busy; its users then get errors.</param>
+    /// <exception cref="FuseException">The mount is busy; the message names its users.</exception>
     public void Unmount(bool isForced) => _point.Unmount(isForced);
 
-    /// <summary>Says in a sentence what keeps <see cref="Completion"/> from completing after an unmount.</summary>
+    /// <summary>Explains what keeps <see cref="Completion"/> from completing after an unmount.</summary>
     public string ExplainRemaining() => _point.ExplainRemaining();
 
-    /// <summary>Unmounts by force if it is still mounted, and waits for the end.</summary>
+    /// <summary>Forces an unmount if necessary, and waits for the connection to close.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!Completion.IsCompleted)
@@ -116,7 +115,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         DisposeParts();
     }
 
-    // The filesystem is its owner's again only when this has ended, too.
+    // Holds a reference, so that Completion also waits until the refresher has stopped using the filesystem.
     private async Task WatchAsync(TimeSpan interval)
     {
         _connection.Enter();
@@ -136,7 +135,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _device.Initialize();
         if (_ring is not null && (_operations.Flags & FuseFlags.OverIoUring) != 0)
         {
-            // What is left for the device are notes that nobody waits for.
+            // The device then carries only messages that need no reply.
             workers = 1;
             _ring.Start();
             Transport = "io_uring, a queue for each processor";
@@ -171,14 +170,14 @@ public sealed partial class FuseMount : IAsyncDisposable
     }
 
     [LoggerMessage(9, LogLevel.Warning,
-        "The kernel ends this mount if a request takes longer than {Seconds} s. So programs that wait longer for the "
-        + "archive get \"Interrupted system call\". To let them wait, set fs.fuse.max_request_timeout to 0 and mount "
-        + "again.")]
+        "The kernel aborts this mount if a request takes longer than {Seconds} s, so applications that wait longer "
+        + "for a recall get \"Interrupted system call\" (EINTR). To let them wait, set fs.fuse.max_request_timeout to "
+        + "0 and mount again.")]
     private static partial void LogLimit(ILogger log, int seconds);
 
     [LoggerMessage(11, LogLevel.Warning,
-        "If this node is killed, programs that map files may hang until \"umount -f\". To prevent that it needs "
-        + "/bin/sh and the kernel's list of connections: mount -t fusectl fusectl /sys/fs/fuse/connections, and mount "
+        "If this node is killed, applications that use mmap may hang until \"umount -f\". Preventing that requires "
+        + "/bin/sh and fusectl: run \"mount -t fusectl fusectl /sys/fs/fuse/connections\" and mount "
         + "again.")]
     private static partial void LogUnwatched(ILogger log);
 }

@@ -10,11 +10,11 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Puts a connection to the kernel on a directory, and takes it off again.</summary>
-/// <remarks>Root mounts by system call, others through fusermount3.</remarks>
+/// <summary>Attaches a FUSE connection to a directory, and detaches it.</summary>
+/// <remarks>Root calls mount(2); other users go through fusermount3.</remarks>
 internal sealed class FuseMountPoint
 {
-    // MNT_FORCE: ends the connection, also where the kernel's directory of connections is not mounted.
+    // MNT_FORCE aborts the connection even if fusectl is not mounted.
     private const int EndConnection = 1;
 
     private static readonly (string Name, nuint Flag)[] GeneralFlags =
@@ -23,18 +23,18 @@ internal sealed class FuseMountPoint
         ("nodiratime", 2048), ("relatime", 1 << 21), ("strictatime", 1 << 24), ("lazytime", 1 << 25),
     ];
 
-    // Of these fusermount3 knows not all. The others are ours to keep: the kernel does nothing for them here.
+    // The flags that fusermount3 accepts. The daemon implements the others; the kernel ignores them for FUSE.
     private static readonly string[] UserFlags =
         ["ro", "nosuid", "nodev", "noexec", "sync", "dirsync", "noatime"];
 
-    // What is so anyway.
+    // Options that select the default behavior.
     private static readonly string[] Defaults = ["rw", "suid", "dev", "exec", "async", "atime", "diratime", "defaults"];
 
     private readonly FuseOptions _options;
     private readonly MountUsers _users;
     private SafeFileHandle? _connection;
 
-    /// <summary>Describes where to mount.</summary>
+    /// <summary>Creates a mount point that is not yet attached.</summary>
     public FuseMountPoint(FuseOptions options)
     {
         _options = options;
@@ -43,38 +43,39 @@ internal sealed class FuseMountPoint
 
     private string Directory => _options.MountPoint;
 
-    /// <summary>It is mounted by system call.</summary>
+    /// <summary>True if the daemon can call mount(2) directly.</summary>
     public bool IsRoot { get; } = FuseNative.EffectiveUser() == 0;
 
-    /// <summary>Device number of what was mounted, "0:57"; others may be mounted on the same directory later.</summary>
+    /// <summary>Device number of this mount, such as "0:57". It tells the mount from later ones on its
+    /// directory.</summary>
     public string Device { get; private set; } = "";
 
-    /// <summary>False once an unmount has taken the filesystem off its directory.</summary>
+    /// <summary>False once the filesystem has been detached from its directory.</summary>
     public bool IsAttached => IsMounted(out _);
 
-    /// <summary>Mounts; the kernel's first request can be read then.</summary>
+    /// <summary>Mounts the filesystem, after which INIT can be read.</summary>
     /// <returns>The connection.</returns>
-    /// <exception cref="FuseException">It cannot be mounted there.</exception>
+    /// <exception cref="FuseException">The mount failed.</exception>
     public SafeFileHandle Mount()
     {
         RemoveDead();
         if (!System.IO.Directory.Exists(Directory))
-            throw new FuseException($"There is no directory {Directory} to mount on. Create it first.");
+            throw new FuseException($"The mount point {Directory} does not exist. Create it first.");
         _connection = IsRoot ? MountAsRoot() : MountAsUser();
         _ = IsMounted(out string device);
         Device = device;
         return _connection;
     }
 
-    /// <summary>Takes the filesystem off its directory.</summary>
-    /// <param name="isForced">Also while it is in use.</param>
-    /// <exception cref="FuseException">It is in use; the message says by whom.</exception>
+    /// <summary>Detaches the filesystem from its directory.</summary>
+    /// <param name="isForced">Detach even if the mount is busy.</param>
+    /// <exception cref="FuseException">The mount is busy; the message names its users.</exception>
     public void Unmount(bool isForced)
     {
         if (isForced)
             Abort();
 
-        // Taken off already, though others may still have it. What is mounted there now is not ours.
+        // Already detached, though possibly still in use. Anything mounted there now is not ours.
         if (Device.Length > 0 && !IsMounted(out _))
             return;
         string? failure = IsRoot ? UnmountAsRoot(isForced) : UnmountAsUser(isForced);
@@ -82,23 +83,23 @@ internal sealed class FuseMountPoint
             return;
         string users = _users.Describe();
         throw new FuseException(users.Length > 0
-            ? $"{Directory} is in use by {users}. End that first, or force the unmount."
+            ? $"{Directory} is in use by {users}. Stop them first, or force the unmount."
             : $"{Directory} cannot be unmounted: {failure}.");
     }
 
-    /// <summary>The kernel's file that ends the connection; it may not be there.</summary>
+    /// <summary>Returns the path of the connection's abort file, which may not exist.</summary>
     public string FindAbortPath()
     {
         const string connections = "/sys/fs/fuse/connections";
         string folder = $"{connections}/{Device[(Device.IndexOf(':', StringComparison.Ordinal) + 1)..]}";
 
-        // Systems without systemd may not have it there.
+        // Without systemd, fusectl may not be mounted.
         if (IsRoot && !System.IO.Directory.Exists(folder))
             _ = FuseNative.Mount("fusectl", connections, "fusectl", 0, "");
         return folder + "/abort";
     }
 
-    /// <summary>Says in a sentence what keeps the filesystem alive after it was taken off its directory.</summary>
+    /// <summary>Explains what keeps the filesystem in use after it was detached.</summary>
     public string ExplainRemaining()
     {
         if (MountLines("/proc/self/mountinfo").FirstOrDefault(line => line.Device == Device) is { } other)
@@ -110,11 +111,11 @@ internal sealed class FuseMountPoint
             ? "Either applications still have files open after a lazy unmount, or a copy of the mount remains in a "
                 + "mount namespace that this node cannot inspect (see lsns -t mnt). Close the files or unmount the "
                 + "copy, or force the unmount."
-            : $"It is still mounted in the mount namespace (a container, say) of {users}; it ends with that, or when "
-                + "it is unmounted there.";
+            : $"It is still mounted in the mount namespace (such as a container) of {users}. Stop that, or unmount "
+                + "it there.";
     }
 
-    /// <summary>Lets the kernel read ahead as far as one request reaches, and beyond: its default is made for
+    /// <summary>Raises the readahead window to several full requests. The kernel's default is sized for
     /// disks.</summary>
     public void RaiseReadAhead()
     {
@@ -128,11 +129,11 @@ internal sealed class FuseMountPoint
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // Reads are slower then, nothing else.
+            // This only makes reads slower.
         }
     }
 
-    // A node that was killed leaves a mount behind on which every call fails.
+    // A killed daemon leaves a stale mount on which every call fails.
     private void RemoveDead()
     {
         string? failure = null;
@@ -140,7 +141,7 @@ internal sealed class FuseMountPoint
             failure = IsRoot ? UnmountAsRoot(isForced: true) : UnmountAsUser(isForced: true);
     }
 
-    // The kernel goes on to tell what it has cached; how much space there is, only the node knew.
+    // Probe with statfs, which always reaches the daemon. Other calls may be served from the kernel's caches.
     private bool IsDead()
     {
         try
@@ -179,13 +180,13 @@ internal sealed class FuseMountPoint
             return device;
         string failure = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
         device.Dispose();
-        throw new FuseException($"{Directory} cannot be mounted on: {failure}.");
+        throw new FuseException($"Cannot mount on {Directory}: {failure}.");
     }
 
     private SafeFileHandle MountAsUser()
     {
         if (!FuseNative.TryCreatePair(out var mine, out var theirs))
-            throw new FuseException("No socket can be made to talk to fusermount3: too many files are open.");
+            throw new FuseException("Cannot create a socket pair for fusermount3: too many open files.");
         using (mine)
         using (theirs)
         {
@@ -205,7 +206,7 @@ internal sealed class FuseMountPoint
                 return device;
             string said = helper.StandardError.ReadToEnd().Trim();
             helper.WaitForExit();
-            throw new FuseException($"{Directory} cannot be mounted on. {said}".TrimEnd());
+            throw new FuseException($"Cannot mount on {Directory}. {said}".TrimEnd());
         }
     }
 
@@ -260,10 +261,10 @@ internal sealed class FuseMountPoint
         }
     }
 
-    // Files stay open after a lazy unmount; this ends the connection under them.
+    // Files stay open after a lazy unmount, so abort the connection as well.
     private void Abort()
     {
-        // The number of one that has ended may be another's by now.
+        // The number of a closed connection may have been reused by another mount.
         if (Device.Length == 0 || _connection is null || FuseNative.HasEnded(_connection))
             return;
         try
@@ -272,11 +273,11 @@ internal sealed class FuseMountPoint
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The last user ends it.
+            // The connection then closes when its last user does.
         }
     }
 
-    // Whether it is mounted there, or any scoutfs before this one was, and its device number.
+    // Whether this mount is on the directory or, before this one is mounted, any scoutfs. Returns its device number.
     private bool IsMounted(out string device)
     {
         device = MountLines("/proc/self/mountinfo")
@@ -289,7 +290,7 @@ internal sealed class FuseMountPoint
     private static IEnumerable<MountLine> MountLines(string path) =>
         File.ReadLines(path).Select(MountLine.TryParse).OfType<MountLine>();
 
-    // The process's namespace of mounts if the filesystem is in it.
+    // Returns the process's mount namespace if the filesystem is mounted in it.
     private string? FindNamespace(string process)
     {
         try

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Memory and open files of the programs that make calls.</content>
+/// <content>Access to the memory and open files of calling processes.</content>
 internal static unsafe partial class FuseNative
 {
     private const int CurrentDirectory = -100;
@@ -21,12 +21,12 @@ internal static unsafe partial class FuseNative
             return (int)ReadAt(handle, start, target.Length, 0);
     }
 
-    /// <summary>Copies memory of another process, all of it or not.</summary>
-    /// <param name="process">Id of the process or one of its threads.</param>
-    /// <param name="address">Where, there.</param>
-    /// <param name="local">Where, here.</param>
-    /// <param name="bytes">How much.</param>
-    /// <param name="isWrite">Copy there; else here.</param>
+    /// <summary>Copies from or to another process; returns false unless all bytes were copied.</summary>
+    /// <param name="process">ID of the process or one of its threads.</param>
+    /// <param name="address">Address in that process.</param>
+    /// <param name="local">Address in this process.</param>
+    /// <param name="bytes">Number of bytes.</param>
+    /// <param name="isWrite">True to write to the other process, false to read from it.</param>
     public static bool CopyMemory(uint process, ulong address, byte* local, int bytes, bool isWrite)
     {
         var here = new IoVector { Base = local, Bytes = (nuint)bytes };
@@ -37,7 +37,7 @@ internal static unsafe partial class FuseNative
         return copied == bytes;
     }
 
-    /// <summary>Finds the inode behind a path, without asking its filesystem: it may be ours, or not answer.</summary>
+    /// <summary>Finds the inode of a path without calling its filesystem, which may be ours or hung.</summary>
     /// <param name="path">The path; links are followed.</param>
     /// <param name="device">Major and minor number, "0:57".</param>
     /// <param name="ino">Inode number.</param>

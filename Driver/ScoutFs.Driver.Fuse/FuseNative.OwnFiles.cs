@@ -9,13 +9,13 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Calls on files of our own mount; all of them may wait for requests to it.</content>
+/// <content>System calls on files of our own mount. Any of them may block on a request to it.</content>
 internal static unsafe partial class FuseNative
 {
     /// <summary>O_PATH: the filesystem gets no OPEN request, and closing writes nothing back.</summary>
     public const int PathOnly = 0x200000;
 
-    // Processors differ about which is which.
+    // The values of O_DIRECTORY and O_DIRECT depend on the architecture.
     public static readonly int OpenDirectory = IsArm ? 0x4000 : 0x10000;
     public static readonly int Direct = IsArm ? 0x10000 : 0x4000;
 
@@ -25,7 +25,7 @@ internal static unsafe partial class FuseNative
     private const int SeekData = 3;
     private const int Forget = 4;
 
-    // Write what is dirty, and wait for it, and for what was on its way before.
+    // SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER.
     private const uint WriteAndWait = 7;
 
     private static readonly nint Unreadable = ReserveMemory();
@@ -50,18 +50,17 @@ internal static unsafe partial class FuseNative
     [LibraryImport("libc", EntryPoint = "openat")]
     public static partial int OpenIn(int directory, byte* path, int flags);
 
-    /// <summary>Gives the calling thread a table of open files of its own, with nothing but the standard
-    /// ones.</summary>
-    /// <remarks>A thread that waits inside the system for requests to a mount would otherwise keep the mount's
-    /// connection open after its process was killed, so that nobody ever ended the wait.</remarks>
-    /// <param name="kept">Those that stay; 0: none.</param>
+    /// <summary>Gives the calling thread a private descriptor table with only the standard descriptors.</summary>
+    /// <remarks>Otherwise a thread that is blocked in the kernel on a request to the mount would keep the FUSE
+    /// connection open after its process is killed, and its wait would never end.</remarks>
+    /// <param name="kept">Further descriptors to keep; 0 is ignored.</param>
     public static bool LeaveHandles(int[] kept)
     {
         const nint closeRange = 436;
         const nuint ownTable = 2;
         const int lastStandard = 2;
 
-        // From the top: the kernel copies only what lies below the first range.
+        // Close from the top down, so that the kernel copies only the descriptors below the first range.
         nuint last = uint.MaxValue;
         foreach (int handle in kept.Where(static one => one > lastStandard).OrderDescending().Append(lastStandard))
         {
@@ -73,8 +72,7 @@ internal static unsafe partial class FuseNative
         return true;
     }
 
-    /// <summary>Finds the memory file through which .NET writes the code that it compiles, on whichever thread; 0: it
-    /// has none.</summary>
+    /// <summary>Finds the memfd through which the JIT writes code, on any thread; returns 0 if there is none.</summary>
     public static int FindCodeHandle()
     {
         foreach (string handle in Directory.EnumerateFileSystemEntries("/proc/self/fd"))
@@ -86,9 +84,9 @@ internal static unsafe partial class FuseNative
         return 0;
     }
 
-    /// <summary>Opens a mount once more, for this use alone: whoever unmounts it is not told that it is busy.</summary>
-    /// <param name="path">Where it is mounted.</param>
-    /// <returns>A handle that leads there; negative: not possible.</returns>
+    /// <summary>Clones a mount with open_tree(2), so that using it does not make the original busy.</summary>
+    /// <param name="path">The mount point.</param>
+    /// <returns>A descriptor of the clone's root, or a negative number on failure.</returns>
     public static int OpenMount(string path)
     {
         const nint openTree = 428;
@@ -98,11 +96,11 @@ internal static unsafe partial class FuseNative
             return (int)SystemCall(openTree, CurrentDirectory, (nuint)start, clone | CloseOnExec);
     }
 
-    /// <summary>Opens a file of a mount by its number.</summary>
+    /// <summary>Opens a file of a mount by inode number.</summary>
     /// <param name="root">Any open file of the mount.</param>
     /// <param name="ino">Inode number, known to the kernel.</param>
-    /// <param name="flags">How.</param>
-    /// <returns>A handle; negative: not possible.</returns>
+    /// <param name="flags">Flags of open(2).</param>
+    /// <returns>A descriptor, or a negative number on failure.</returns>
     public static int OpenInode(int root, ulong ino, int flags)
     {
         const int fuseKind = 0x81;
@@ -116,7 +114,7 @@ internal static unsafe partial class FuseNative
         return OpenByHandle(root, &handle, flags);
     }
 
-    /// <summary>Whether an open file lies on a device.</summary>
+    /// <summary>Whether an open file is on the given device.</summary>
     public static bool IsOn(int handle, (uint Major, uint Minor) device)
     {
         var status = default(ExtendedStatus);
@@ -137,37 +135,37 @@ internal static unsafe partial class FuseNative
         return GetStatus(handle, "", DontSync | EmptyPath, wantsSize, &status) == 0 ? status.Size : null;
     }
 
-    /// <summary>Whether programs have changed something in a mapped file that was not written out yet; where the kernel
-    /// does not tell, they may have.</summary>
+    /// <summary>Whether a file has pages that are dirty or under writeback; true if cachestat(2) is
+    /// unavailable.</summary>
     public static bool HasChanges(int handle) =>
         !TryGetStatus(handle, 0, 0, out var status) || status.Changed + status.BeingWritten > 0;
 
-    /// <summary>Writes out what programs have changed in a mapped file, without a lock of it.</summary>
-    /// <remarks>Only while nobody can write to the file: beside an append the kernel takes what is being added to the
-    /// last page for rubbish behind the end, and clears it. Closing a file does the same.</remarks>
+    /// <summary>Writes back the dirty mmap pages of a file, without taking its inode lock.</summary>
+    /// <remarks>Call it only while writers are excluded. During an append, the kernel treats the new bytes in the last
+    /// page as past EOF and zeroes them. Closing a file has the same effect.</remarks>
     public static void WriteOut(int handle) => _ = SyncRange(handle, 0, 0, WriteAndWait);
 
-    /// <summary>Has the kernel ask for data, for which it waits until nobody writes to the file.</summary>
+    /// <summary>Calls lseek(SEEK_DATA), whose request the kernel sends with the inode lock held.</summary>
     public static void AskForData(int handle) => _ = Seek(handle, 0, SeekData);
 
-    /// <summary>Has the kernel ask for a hole, for which it waits until nobody writes to the file, and take the range
-    /// from everybody when it has the answer.</summary>
+    /// <summary>Punches a hole. The kernel sends the request with the inode lock held, and drops the range from the
+    /// page cache and all mappings after the reply.</summary>
     public static void AskForHole(int handle, long offset, long length)
     {
         const int keepSizeAndPunchHole = 3;
         _ = Allocate(handle, keepSizeAndPunchHole, offset, length);
     }
 
-    /// <summary>Has the kernel write out what was changed in a range, and take it from everybody, when nobody writes to
-    /// the file otherwise.</summary>
-    /// <remarks>As it does before it writes past its cache. It is given nothing to write: memory that cannot be
-    /// read.</remarks>
-    /// <param name="handle">A file that is open for direct writing.</param>
+    /// <summary>Writes back a range and drops it from the page cache and all mappings, with other writers
+    /// excluded.</summary>
+    /// <remarks>The kernel does this before a direct write. The write's buffer is unreadable, so nothing is
+    /// written.</remarks>
+    /// <param name="handle">A file that is open for writing with O_DIRECT.</param>
     /// <param name="offset">First byte, the start of a block.</param>
     /// <param name="length">Bytes, whole blocks.</param>
     public static void Refresh(int handle, long offset, long length)
     {
-        // Errors of what was written out come first, and a page may be in use for a moment.
+        // Retry, because a pending writeback error is reported first, and a page may be busy briefly.
         const int tries = 10;
         for (long end = offset + length; offset < end; offset += UnreadableBytes)
         {
@@ -182,15 +180,15 @@ internal static unsafe partial class FuseNative
         }
     }
 
-    /// <summary>Writes a message in one call, perhaps with an end that the kernel cannot read.</summary>
+    /// <summary>Writes a message in one call, optionally followed by bytes that the kernel cannot read.</summary>
     public static nint Write(SafeFileHandle handle, byte* message, int bytes, int unreadableBytes)
     {
         nint* parts = stackalloc nint[] { (nint)message, bytes, Unreadable, unreadableBytes };
         return WriteParts(handle, parts, unreadableBytes == 0 ? 1 : 2);
     }
 
-    /// <summary>Whether a thread of this process sleeps as one does that waits for a page; where the system does not
-    /// tell, it may.</summary>
+    /// <summary>Whether one of our threads is in uninterruptible sleep, as when it waits for a page; true if /proc does
+    /// not say.</summary>
     public static bool IsWaitingForPage(int thread)
     {
         try
@@ -204,14 +202,14 @@ internal static unsafe partial class FuseNative
         }
     }
 
-    /// <summary>Whether the kernel has any page of a range cached; where it does not tell, it may have.</summary>
+    /// <summary>Whether any page of a range is cached; true if cachestat(2) is unavailable.</summary>
     /// <param name="handle">The file.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; 0: to the end.</param>
+    /// <param name="length">Bytes; 0 means up to EOF.</param>
     public static bool IsCached(int handle, long offset, long length) =>
         !TryGetStatus(handle, offset, length, out var status) || status.Cached > 0;
 
-    /// <summary>Drops cached pages that are neither changed nor in use; never waits.</summary>
+    /// <summary>Drops cached pages that are neither dirty nor in use. Never blocks.</summary>
     public static void DropUnused(int handle, long offset, long length) => _ = Advise(handle, offset, length, Forget);
 
     [LibraryImport("libc", EntryPoint = "syscall")]
@@ -220,7 +218,7 @@ internal static unsafe partial class FuseNative
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial nint SystemCall(nint number, nint first, nuint second, nuint flags);
 
-    // Older kernels do not tell.
+    // Older kernels lack cachestat(2).
     private static bool TryGetStatus(int handle, long offset, long length, out CacheStatus status)
     {
         const nint cacheStatus = 451;
@@ -231,7 +229,7 @@ internal static unsafe partial class FuseNative
         return isKnown;
     }
 
-    // Addresses without memory behind them.
+    // A PROT_NONE mapping, which faults on any access.
     private static nint ReserveMemory()
     {
         const int privateAndNameless = 0x22;

@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>System calls of Linux that mounts need.</summary>
+/// <summary>Linux system calls for FUSE mounts.</summary>
 /// <remarks>A negative result is a failure, with errno in <see cref="Marshal.GetLastPInvokeError"/>.</remarks>
 internal static unsafe partial class FuseNative
 {
@@ -12,7 +12,7 @@ internal static unsafe partial class FuseNative
     public const int CloseOnExec = 0x80000;
     public const int DetachLazily = 2;
 
-    /// <summary>Makes a device a further channel of the connection whose device number is given.</summary>
+    /// <summary>FUSE_DEV_IOC_CLONE: makes a new /dev/fuse descriptor another channel of a connection.</summary>
     public const nuint CloneDevice = 0x8004E500;
 
     private const int UnixFamily = 1;
@@ -44,11 +44,11 @@ internal static unsafe partial class FuseNative
     [LibraryImport("libc", EntryPoint = "getegid")]
     public static partial uint EffectiveGroup();
 
-    /// <summary>Makes something that a thread can wait for and another can signal.</summary>
+    /// <summary>Creates an eventfd.</summary>
     [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
     public static partial SafeFileHandle CreateEvent(uint initial, int flags);
 
-    /// <summary>Binds a thread (0: the calling one) to processors, given as a bit mask.</summary>
+    /// <summary>Sets the CPU affinity mask of a thread (0 for the calling thread).</summary>
     [LibraryImport("libc", EntryPoint = "sched_setaffinity", SetLastError = true)]
     public static partial int BindToProcessors(int thread, nuint maskBytes, ulong* mask);
 
@@ -59,7 +59,7 @@ internal static unsafe partial class FuseNative
         _ = Write((int)wakeEvent.DangerousGetHandle(), (byte*)&one, sizeof(ulong));
     }
 
-    /// <summary>Lets reads of a handle return at once when there is nothing to read.</summary>
+    /// <summary>Sets O_NONBLOCK.</summary>
     public static void SetNonBlocking(SafeFileHandle handle)
     {
         const int setFlags = 4;
@@ -67,14 +67,14 @@ internal static unsafe partial class FuseNative
         _ = ControlFile(handle, setFlags, ReadWrite | nonBlocking);
     }
 
-    /// <summary>Waits until there is something to read, or the other side has ended.</summary>
+    /// <summary>Waits until a descriptor is readable or its peer has closed.</summary>
     public static void WaitForInput(int handle)
     {
         var input = new PollHandle { Handle = handle, Events = 1 };
         _ = Poll(&input, 1, -1);
     }
 
-    /// <summary>Whether the other side of a handle has ended.</summary>
+    /// <summary>Whether a descriptor is closed or reports POLLERR.</summary>
     public static bool HasEnded(SafeFileHandle handle)
     {
         const short error = 8;
@@ -84,7 +84,7 @@ internal static unsafe partial class FuseNative
         return Poll(&input, 1, 0) > 0 && (input.Happened & error) != 0;
     }
 
-    /// <summary>A pair of connected sockets, which programs that are started inherit.</summary>
+    /// <summary>Creates a pair of connected sockets that child processes inherit.</summary>
     public static bool TryCreatePair(out SafeFileHandle left, out SafeFileHandle right)
     {
         int* pair = stackalloc int[2];
@@ -94,13 +94,13 @@ internal static unsafe partial class FuseNative
         return isMade;
     }
 
-    /// <summary>Receives a handle that another program sends through a socket; invalid when none comes.</summary>
+    /// <summary>Receives a descriptor through SCM_RIGHTS; the result is invalid if none arrives.</summary>
     public static SafeFileHandle ReceiveHandle(SafeFileHandle socket)
     {
         byte data;
         var part = new IoVector { Base = &data, Bytes = 1 };
 
-        // The control message: its length, level, kind, then the handle.
+        // struct cmsghdr (length, level, type), followed by the descriptor.
         byte* control = stackalloc byte[24];
         new Span<byte>(control, 24).Clear();
         var message = new MessageHeader { Parts = &part, PartCount = 1, Control = control, ControlBytes = 24 };

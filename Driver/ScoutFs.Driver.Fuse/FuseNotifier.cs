@@ -8,10 +8,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>Tells the kernel which inodes changed other than through its own requests.</summary>
-/// <remarks>The kernel refuses what it does not know, and everything once the connection has ended. Any thread.
-/// </remarks>
-/// <param name="device">The connection; stays its owner's. Null: there is no kernel to tell.</param>
+/// <summary>Notifies the kernel of inodes that changed other than through its own requests.</summary>
+/// <remarks>The kernel rejects notifications for unknown inodes, and all of them once the connection is closed.
+/// Thread-safe.</remarks>
+/// <param name="device">The connection, owned by the caller; null if there is no kernel to notify.</param>
 internal sealed class FuseNotifier(SafeFileHandle? device)
 {
     private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
@@ -40,16 +40,15 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         }
     }
 
-    /// <summary>Attributes of an inode have changed. Never waits for requests, as long as the inode is in use.
-    /// </summary>
-    /// <returns>False when the kernel does not know the inode: not yet, or not any more.</returns>
+    /// <summary>Invalidates the attributes of an inode. Never blocks on requests while the inode is in use.</summary>
+    /// <returns>False if the kernel does not know the inode yet, or has forgotten it.</returns>
     public bool DropAttributes(ulong ino) =>
         Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = ino, Offset = -1 });
 
-    /// <summary>A file is at least so long; returns when the kernel knows it.</summary>
-    /// <remarks>It is offered the last byte for its cache, in memory that cannot be read. It notes the size first, and
-    /// then waits for that page, as in <see cref="DropPagesAsync"/>: perhaps for an answer that the caller owes.
-    /// </remarks>
+    /// <summary>Raises the kernel's i_size of a file, and returns once the kernel has the new size.</summary>
+    /// <remarks>Sends NOTIFY_STORE for the last byte, from unreadable memory. The kernel updates the size first and
+    /// then locks that page, as in <see cref="DropPagesAsync"/>, which may wait for a reply that the caller still
+    /// owes.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="sizeBytes">At least 1.</param>
     public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
@@ -67,9 +66,9 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         }
     }
 
-    /// <summary>Has the kernel write out and drop pages of a file.</summary>
-    /// <remarks>It waits for each page that is being read or written out, on a thread that has the connection open.
-    /// After a kill both would wait for ever without an <see cref="ConnectionWatchdog"/>.</remarks>
+    /// <summary>Makes the kernel write back and drop pages of a file.</summary>
+    /// <remarks>The kernel waits for each page that is being read or written back, on a thread that holds the
+    /// connection open. If the daemon is killed, only a <see cref="ConnectionWatchdog"/> ends that wait.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="ranges">Whole pages, none empty.</param>
     public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(

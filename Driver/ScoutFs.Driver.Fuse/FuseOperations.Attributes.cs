@@ -44,8 +44,8 @@ internal sealed partial class FuseOperations
         return item;
     }
 
-    // Programs take a file without blocks for one that is empty, and would not look for what others have written into
-    // it through mappings. On a shared volume that counts once it is written out.
+    // Applications treat a file with st_blocks 0 as one hole, and would miss data written to it through mmap, so write
+    // it back first. In cluster mode such data counts only after its normal writeback.
     private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(FuseRequest request)
     {
         ulong ino = request.Header.Node;
@@ -55,7 +55,7 @@ internal sealed partial class FuseOperations
         if (error != FsError.None || !IsHole(item) || _options.IsShared || _caches.IsOwn(request.Header.Pid))
             return (error, item);
 
-        // Some who ask keep the file from being written to, and with it the kernel from writing it out.
+        // Bounded wait: some callers hold the inode lock, which blocks the writeback.
         _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs));
         return await _fs.GetAttributesAsync(ino, request.Interrupted);
     }
@@ -63,13 +63,13 @@ internal sealed partial class FuseOperations
     private static bool IsHole(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
         && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
 
-    // The kernel asks again for what it cannot know.
+    // A timeout of 0 makes the kernel ask again for attributes that can change without its knowledge.
     private ulong ValidSecOf(FuseRequest request, in InodeItem item)
     {
         if (!_options.IsShared)
             return IsHole(item) ? 0 : _attributesValidSec;
 
-        // Only answers to questions does it compare with what it was told meanwhile.
+        // The kernel checks only the replies to these requests against concurrent invalidations.
         return request.Header.Opcode is FuseOpcode.Lookup or FuseOpcode.GetAttr or FuseOpcode.Statx
             ? _attributesValidSec
             : 0;
@@ -107,14 +107,14 @@ internal sealed partial class FuseOperations
         });
     }
 
-    // The size first: it may have to wait for staging, and a file that cannot be truncated keeps all else.
+    // Change the size first: it may wait for staging, and if it fails no other attribute may change.
     private async ValueTask SetAttrAsync(FuseRequest request)
     {
         ulong ino = request.Header.Node;
         var wanted = request.Arguments<FuseSetAttrIn>();
         if (wanted.Valid == 0 && _caches.IsOwn(request.Header.Pid))
         {
-            // The kernel takes us for somebody who changes contents.
+            // The kernel treats our own cache-control call as a write and asks to clear set-ID bits. Change nothing.
             (var ownError, var own) = await _fs.GetAttributesAsync(ino, request.Interrupted);
             ReplyAttributes(request, ownError, await WithPreallocationAsync(ino, own, request.Interrupted));
             return;
@@ -127,7 +127,7 @@ internal sealed partial class FuseOperations
             KeepTime(ino);
         if ((wanted.Valid & FuseSetAttrValid.Size) != 0)
         {
-            // Nothing of a file is needed to empty it.
+            // Truncating to 0 needs no recall.
             (error, item) = wanted.Size != 0 && !_recalls.IsForAll && await IsRefusedChangeAsync(request)
                 ? (FsError.Offline, default)
                 : await TruncateAsync(ino, wanted.Size, request.Interrupted);
@@ -143,7 +143,7 @@ internal sealed partial class FuseOperations
         if (error == FsError.None && clearsSetId)
             error = await RemoveCapabilityAsync(ino, item);
 
-        // Once more: it may have taken longer than older changes take to come.
+        // Again, because the call may have outlasted the period in which older writeback is expected.
         if (setsTime)
             KeepTime(ino);
         if (error == FsError.None)
@@ -158,8 +158,7 @@ internal sealed partial class FuseOperations
             _parked.KeepTime(ino);
     }
 
-    // Nothing at all: somebody without privilege is about to change contents, and the kernel asks for the mode that the
-    // file will have.
+    // An empty mask means that an unprivileged process is about to write, and the kernel wants the resulting mode.
     private static bool ClearsSetId(FuseSetAttrValid valid) => valid == 0 || (valid & FuseSetAttrValid.KillSetId) != 0;
 
     private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
@@ -173,8 +172,7 @@ internal sealed partial class FuseOperations
         return (error, item);
     }
 
-    // Whoever changes a file's contents or owner takes its capabilities away, as the kernel leaves it to filesystems
-    // that handle set-id bits.
+    // A change of data or owner removes file capabilities. With FUSE_HANDLE_KILLPRIV_V2 the filesystem must do that.
     private async ValueTask<FsError> RemoveCapabilityAsync(ulong ino, InodeItem item)
     {
         if (item.NextXattrId == 0UL)
@@ -265,7 +263,7 @@ internal sealed partial class FuseOperations
 
     private static FuseStatxTime StatxTime(in Timespec time) => new() { Sec = time.Sec, Nsec = time.Nsec };
 
-    // Volumes have 12 bits of major and 20 of minor side by side; between kernel and programs the minor is split.
+    // The volume stores a 12-bit major above a 20-bit minor. The kernel's user-space encoding splits the minor.
     private static uint ToWireDevice(uint device)
     {
         uint major = device >> 20;

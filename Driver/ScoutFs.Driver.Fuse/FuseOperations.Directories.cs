@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Listings of directories.</content>
+/// <content>READDIR and READDIRPLUS.</content>
 internal sealed partial class FuseOperations
 {
     private static readonly int DirentBytes = Unsafe.SizeOf<FuseDirent>();
@@ -20,7 +20,7 @@ internal sealed partial class FuseOperations
     private readonly ConcurrentBag<List<ListedEntry>> _lists = [];
     private readonly ReaddirLimits _listingEnds = new();
 
-    // Positions 0 and 1 are "." and ".."; the offset behind an entry is the position of the next (engine §7.3).
+    // Positions 0 and 1 are "." and "..". The offset returned with an entry is the position of the next entry.
     private async ValueTask ReadDirAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseReadIn>();
@@ -87,7 +87,7 @@ internal sealed partial class FuseOperations
         return (error, used);
     }
 
-    // The kernel learns inodes from this long form, so they are in use.
+    // Each entry of READDIRPLUS counts as a lookup, so its inode is opened in the engine.
     private async ValueTask<(FsError Error, int Used)> ListInodesAsync(
         FuseRequest request, ulong fromPos, ulong lastPos, Memory<byte> room, int used)
     {
@@ -116,13 +116,13 @@ internal sealed partial class FuseOperations
 
     private static void AddDots(Span<byte> room, ref int used, bool isPlus, ulong ino, int dots)
     {
-        // Without a node: the kernel takes no reference to these.
+        // Node ID 0: the kernel takes no reference to "." and "..".
         if (isPlus)
             AddEntry(room, ref used, default);
         AddDirent(room, ref used, ino, (ulong)dots, DirentType.Directory, ".."u8[..dots]);
     }
 
-    // What follows ".." is known only now.
+    // Fills in the offset of "..", which is known only after the first real entry has been read.
     private static void LinkDots(Span<byte> room, int dotsEnd, ulong next)
     {
         const int nameBytes = 8;
@@ -156,7 +156,7 @@ internal sealed partial class FuseOperations
         used += padded;
     }
 
-    // A long listing that was not delivered: what it names is not in use after all.
+    // Drops the references of a READDIRPLUS reply that was not delivered.
     private void CloseListed(ReadOnlySpan<byte> reply)
     {
         while (reply.Length >= EntryBytes + DirentBytes)

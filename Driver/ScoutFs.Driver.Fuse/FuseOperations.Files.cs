@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Contents of files.</content>
+/// <content>File data.</content>
 internal sealed partial class FuseOperations
 {
     private const uint SeekData = 3;
@@ -21,7 +21,7 @@ internal sealed partial class FuseOperations
     private readonly PendingWriteOverlay _untaken = new();
     private readonly InFlightWrites _atWork = new();
 
-    // Several pages for the cache are what the kernel reads ahead: nobody may have to wait for those (engine §8.4).
+    // A buffered READ of several pages is readahead, which must not wait for a recall: no process may need its data.
     private async ValueTask ReadAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseReadIn>();
@@ -78,7 +78,7 @@ internal sealed partial class FuseOperations
         ulong ino = request.Header.Node;
         bool isOfPages = (wanted.WriteFlags & FuseWriteIn.IsWriteBack) != 0;
 
-        // Direct writes are in no page.
+        // Direct writes bypass the page cache.
         bool isDirect = IsDirect(wanted.FileFlags) && !isOfPages;
         long change = isDirect ? 0 : _atWork.Begin(ino, wanted.Offset, bytes, isOfPages);
         FsError error;
@@ -115,14 +115,14 @@ internal sealed partial class FuseOperations
         if (await _parked.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
             return (FsError.Cancelled, 0);
 
-        // Of files that it keeps nothing of, the kernel leaves their capabilities to us as well.
+        // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
         var (_, item) = clearsSetId || _options.IsShared ? await _fs.GetAttributesAsync(ino, default) : default;
         long startedMs = Environment.TickCount64;
         var writing = _writes is null
             ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted)
             : _writes.WriteAsync(request, item.Size);
 
-        // Direct writes are in nobody's cache.
+        // Direct writes are not visible in the page cache.
         bool isDirect = IsDirect(wanted.FileFlags);
         var untaken = writing.IsCompleted || isDirect
             ? null
@@ -131,8 +131,8 @@ internal sealed partial class FuseOperations
         if (untaken is not null)
             _untaken.Remove(untaken);
 
-        // Others may have read it meanwhile. Whoever waited for the archive did so in a file of which nobody takes
-        // copies.
+        // Other processes may have read the failed write from the page cache. If it was waiting for a recall, the file
+        // is offline and no agent is copying it, so an invalidation is enough.
         if (untaken is not null && (error == FsError.Cancelled || error >= FsError.AgentError))
             _caches.ReadAgain(ino, wanted.Offset, wanted.Length);
         else if (untaken is not null && error != FsError.None)
@@ -142,7 +142,7 @@ internal sealed partial class FuseOperations
         if (error != FsError.None || !(clearsSetId || _options.IsShared))
             return (error, written);
 
-        // The kernel goes on with the mode that it knows: nobody may run the changed program with rights of its owner.
+        // The kernel keeps its cached mode, and the modified program must not run set-user-ID or set-group-ID.
         if (clearsSetId && InodeAccess.WithoutSetId(item.Mode) != item.Mode)
             _caches.DropAttributes(ino);
         return (await RemoveCapabilityAsync(ino, item), written);
@@ -156,7 +156,7 @@ internal sealed partial class FuseOperations
         return mayRecall;
     }
 
-    // Whoever changes a file waits for all of it (engine §8.5).
+    // A change to a file requires a recall of all its offline blocks.
     private async ValueTask<bool> IsRefusedChangeAsync(FuseRequest request)
     {
         ulong ino = request.Header.Node;
@@ -164,10 +164,10 @@ internal sealed partial class FuseOperations
         return error == FsError.None && item.OfflineBlocks != 0UL && !MayRecall(request.Header.Pid, ino);
     }
 
-    // In nobody's cache.
+    // Whether I/O bypasses the page cache.
     private bool IsDirect(uint fileFlags) => _options.IsShared || (fileFlags & FuseReadIn.Direct) != 0;
 
-    // Nobody in the kernel waits for the archive here: whoever closes a file waits for this answer.
+    // Writeback must not wait for a recall, because any close(2) of the file waits for this reply.
     private async ValueTask<FsError> WriteBackAsync(
         ulong ino, ulong offset, Memory<byte> bytes, CancellationToken interrupted)
     {
@@ -187,7 +187,7 @@ internal sealed partial class FuseOperations
                 : await _fs.WriteBackAsync(ino, offset, bytes, traits, interrupted);
         }
 
-        // The kernel keeps what it could not write, and shows it to everybody.
+        // After a failed writeback the kernel keeps the pages, and all readers would see them.
         if (error != FsError.None)
             _caches.OnRefused(ino, offset, (ulong)bytes.Length);
         return error;
@@ -216,7 +216,7 @@ internal sealed partial class FuseOperations
             await _notices.OnExtendedAsync(request.Header.Node, wanted.Offset + wanted.Length);
     }
 
-    // What others have changed through mappings goes first, as with any write.
+    // Deferred mmap writeback is applied first, as for any write.
     private async ValueTask<FsError> ClearAsync(FuseRequest request, FuseFallocateIn wanted, bool keepsBlocks)
     {
         ulong ino = request.Header.Node;
@@ -247,7 +247,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        // What a program has written into a hole through a mapping, the kernel tells when it is made to.
+        // Data written into a hole through mmap is unknown to the engine until it is written back.
         bool isHole = wanted.Whence == SeekHole;
         if (await HasHolesAsync(ino))
             await _caches.WriteOutHeldAsync(ino);
@@ -287,7 +287,7 @@ internal sealed partial class FuseOperations
         if (error == FsError.None)
             error = _parked.TakeLoss(ino);
 
-        // Another node that has changed it commits before it lets this one look.
+        // Taking the lock makes another node that changed the file commit first.
         if (error == FsError.None && _options.IsShared
             && await _fs.GetAttributesAsync(ino, request.Interrupted) is (not FsError.NotFound and var unseen, _))
         {
@@ -300,8 +300,8 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        // Whoever syncs the whole mount wants it as it will be. Databases sync the directory of their logs after each
-        // removal, and must not wait for more than that.
+        // An fsync of the root stands for a sync of the whole mount. Other directories get a plain commit, because
+        // databases sync their log directory after every unlink and must not wait longer than that.
         if (request.Header.Opcode == FuseOpcode.FsyncDir && request.Header.Node == FormatConstants.RootIno)
         {
             request.Reply(await _fs.SyncNamesAsync(request.Interrupted));

@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Inode flags and project ids as lsattr(1) and chattr(1) know them. Of the flags volumes have one: retention,
-/// which is what others call immutable.</content>
+/// <content>Inode flags and project IDs for lsattr(1) and chattr(1). The only supported flag is immutable, which maps
+/// to retention.</content>
 internal sealed partial class FuseOperations
 {
     private const uint GetFlags = 0x80086601;
@@ -60,8 +60,8 @@ internal sealed partial class FuseOperations
         ReplyResult(request, 0, flags);
     }
 
-    // The kernel keeps everybody from writing to the file meanwhile. What programs have changed in a mapped file before
-    // belongs to what is retained.
+    // The kernel holds the inode lock during this request. Earlier mmap changes are written back first, because they
+    // belong to the retained data.
     private async ValueTask<FsError> SetInodeFlagsAsync(FuseRequest request, bool isExtended, FuseCaller caller)
     {
         var (error, changes) = await FindFlagChangesAsync(request, isExtended);

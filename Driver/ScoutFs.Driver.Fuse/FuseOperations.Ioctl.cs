@@ -7,10 +7,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Calls of archive agents, which Linux programs make by ioctl (archive §9).</content>
+/// <content>The ioctls of archive agents, and FITRIM.</content>
 internal sealed partial class FuseOperations
 {
-    // FITRIM, of { first byte, bytes, least bytes of an extent }.
+    // FITRIM, with struct fstrim_range { start, len, minlen }.
     private const uint Trim = 0xc0185879;
     private const int TrimBytes = 24;
 
@@ -50,7 +50,7 @@ internal sealed partial class FuseOperations
             request.Reply(error);
     }
 
-    // For fstrim(8). A volume has two devices, so a range of it means nothing: all of both are looked at.
+    // For fstrim(8). A volume has two devices, so the range is ignored and both are trimmed entirely.
     private async ValueTask TrimAsync(FuseRequest request, FuseCaller caller)
     {
         var error = request.Payload.Length < TrimBytes ? FsError.Invalid

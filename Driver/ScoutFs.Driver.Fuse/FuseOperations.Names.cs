@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Names: looking up, making, moving and removing them.</content>
+/// <content>Namespace operations: lookup, create, link, rename and unlink.</content>
 internal sealed partial class FuseOperations
 {
     private const uint RenameNoReplace = 1;
@@ -27,7 +27,7 @@ internal sealed partial class FuseOperations
         {
             _names?.Remove(directory, name.Span);
 
-            // Node 0 lets the kernel remember that there is no such name.
+            // Node ID 0 lets the kernel cache a negative dentry.
             request.Reply(new FuseEntryOut { EntryValidSec = _entryValidSec });
             return;
         }
@@ -37,7 +37,7 @@ internal sealed partial class FuseOperations
         ReplyEntry(request, error, ino, item);
     }
 
-    // Only who opens files by handles (NFS) asks for these.
+    // The kernel looks up "." and ".." only to resolve file handles, as for NFS export.
     private async ValueTask LookupDotsAsync(FuseRequest request, ulong directory, int dots)
     {
         var error = FsError.None;
@@ -77,7 +77,7 @@ internal sealed partial class FuseOperations
         request.ReplyNothing();
     }
 
-    // The kernel knows the root without having looked it up.
+    // The kernel holds the root without a lookup.
     private void Close(ulong ino, ulong lookups)
     {
         if (ino != FormatConstants.RootIno)
@@ -101,14 +101,14 @@ internal sealed partial class FuseOperations
     private ValueTask SymlinkAsync(FuseRequest request) =>
         MakeAsync(request, request.Name, FileMode.Symlink | 0x1ff, 0, request.SecondName, umask: 0);
 
-    // Only for unnamed files, and where files must be opened.
+    // Used only for O_TMPFILE, and when the mount needs OPEN requests.
     private async ValueTask CreateAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseCreateIn>();
         bool isUnnamed = request.Header.Opcode == FuseOpcode.TmpFile;
         if (!isUnnamed && (_flags & FuseFlags.NoOpenSupport) != 0)
         {
-            // The kernel goes on with MKNOD, now and ever after.
+            // After ENOSYS the kernel falls back to MKNOD permanently.
             request.Fail(ErrnoMap.NotImplemented);
             return;
         }
@@ -212,7 +212,7 @@ internal sealed partial class FuseOperations
     {
         ulong ino = request.Arguments<ulong>();
 
-        // The kernel lets only unnamed files get a first name, but it does not know what other nodes have removed.
+        // The kernel allows linking a file with nlink 0 only for O_TMPFILE, but does not know of other nodes' unlinks.
         var file = _pages?.Files.FindOpen(ino);
         var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
         if (error == FsError.None)

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <content>Extended attributes, ACLs among them.</content>
+/// <content>Extended attributes, including ACLs.</content>
 internal sealed partial class FuseOperations
 {
     private const uint AclKillsSetGid = 1;
@@ -81,7 +81,7 @@ internal sealed partial class FuseOperations
         ulong ino = request.Header.Node;
         var error = await _fs.SetXattrAsync(ino, name, value, mode, request.Interrupted);
 
-        // The kernel asks for it with both ACLs of a directory, but the default one has no part in the mode.
+        // The kernel sets this flag for both ACLs of a directory, but the default ACL does not affect the mode.
         if (error == FsError.None && (extraFlags & AclKillsSetGid) != 0 && name.Span.SequenceEqual(PosixAcl.AccessName))
         {
             (error, var item) = await _fs.GetAttributesAsync(ino, default);
@@ -93,7 +93,7 @@ internal sealed partial class FuseOperations
             }
         }
 
-        // For a value that is too long, xattrs have an errno of their own.
+        // setxattr(2) reports an oversized value as E2BIG, not EFBIG.
         if (error == FsError.FileTooLarge)
             request.Fail(ErrnoMap.TooBig);
         else
@@ -102,7 +102,7 @@ internal sealed partial class FuseOperations
 
     private async ValueTask RemoveXattrAsync(FuseRequest request)
     {
-        // Capabilities, of a file of which the kernel believes that we change it.
+        // The kernel treats our own cache-control call as a write and tries to remove file capabilities. Keep them.
         if (_caches.IsOwn(request.Header.Pid))
         {
             request.Reply(FsError.None);
@@ -116,7 +116,7 @@ internal sealed partial class FuseOperations
                 request.Header.Node, request.Name, null, XattrMode.Replace, request.Interrupted));
     }
 
-    // Tagged attributes are the archive's: they steer searches, totals and quota (archive §10.3).
+    // Tagged xattrs control searches, totals and quotas, so changing them requires CAP_SYS_ADMIN.
     private FsError RefusalOf(FuseRequest request, ReadOnlySpan<byte> name)
     {
         if (!_options.HasAcl && IsAcl(name))
@@ -127,7 +127,7 @@ internal sealed partial class FuseOperations
 
     private static bool IsAcl(ReadOnlySpan<byte> name) => name.StartsWith("system.posix_acl_"u8);
 
-    // Who asks with 0 wants to know the size.
+    // A buffer size of 0 requests only the length.
     private static void ReplySized(FuseRequest request, ReadOnlySpan<byte> value)
     {
         uint room = request.Arguments<FuseXattrSize>().Bytes;

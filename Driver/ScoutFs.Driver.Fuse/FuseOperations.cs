@@ -7,17 +7,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>What requests of the kernel mean for the filesystem: bytes in, bytes out, no system call.</summary>
+/// <summary>Translates FUSE requests into filesystem operations and builds the replies. It makes no system
+/// calls.</summary>
 /// <remarks>
-/// <para>Nodes are inode numbers. The kernel knows an inode from the reply that names it until it forgets it, and that
-/// long the inode is in use in the engine, open or not. So files need no opening: where the kernel can do without, OPEN
-/// is answered with "not implemented" once, and files cost no request to open and close again.</para>
+/// <para>Node IDs are inode numbers. The engine keeps an inode open from the reply that introduces it until the
+/// kernel's FORGET, whether or not a process has it open. OPEN is therefore unnecessary: if the kernel supports that,
+/// the first one fails with ENOSYS, and open and close cost no further requests.</para>
 /// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
-/// <para>What the kernel caches stays valid for as long as this mount is the only one to change the volume. Of a volume
-/// that other nodes change as well it keeps attributes and mapped pages alone, and those until we tell it
-/// (<see cref="AttributeInvalidator"/>, <see cref="PageCacheCoherence"/>).</para>
-/// <para>Any number of requests may be handled at a time. A request that finds everything in memory completes at once.
-/// </para>
+/// <para>In standalone mode the kernel's caches stay valid, because all changes go through this mount. In cluster mode
+/// the kernel caches only attributes and mapped pages, until they are invalidated (<see cref="AttributeInvalidator"/>,
+/// <see cref="PageCacheCoherence"/>).</para>
+/// <para>Any number of requests may run concurrently. A request that finds everything in memory completes
+/// synchronously.</para>
 /// </remarks>
 internal sealed partial class FuseOperations
 {
@@ -43,9 +44,9 @@ internal sealed partial class FuseOperations
 
     /// <summary>Creates the operations of a mount.</summary>
     /// <param name="fs">The filesystem.</param>
-    /// <param name="options">How it is mounted.</param>
-    /// <param name="notifier">Way to the kernel.</param>
-    /// <param name="device">Device number of the mount, "0:57"; empty: there is no mount.</param>
+    /// <param name="options">The mount options.</param>
+    /// <param name="notifier">Sends notifications to the kernel.</param>
+    /// <param name="device">Device number of the mount, such as "0:57"; empty if there is no mount.</param>
     public FuseOperations(FileSystem fs, FuseOptions options, FuseNotifier notifier, string device)
     {
         _fs = fs;
@@ -53,7 +54,7 @@ internal sealed partial class FuseOperations
         _syncsNames = options.SyncsNames;
         _recalls = options.Recalls;
 
-        // Where names and attributes change through this mount alone, the kernel sees it.
+        // In standalone mode the kernel sees every change of names and attributes, so it may cache them.
         _entryValidSec = options.IsShared ? 0UL : 3600;
         _attributesValidSec = _entryValidSec;
         _callerFiles = new CallerFiles(device);
@@ -80,54 +81,53 @@ internal sealed partial class FuseOperations
         };
     }
 
-    /// <summary>Called with inode, range and reason when changes of a mapped file could not be kept after the kernel
-    /// had handed them over.</summary>
+    /// <summary>Called with the inode, range and error when mmap writeback is lost after it was acknowledged.</summary>
     public Action<ulong, ulong, int, FsError> ChangesLost { get; set; } = static (_, _, _, _) => { };
 
-    /// <summary>Called with the inode when contents are not brought for a program.</summary>
+    /// <summary>Called with the inode when a process is denied a recall.</summary>
     public Action<ulong> RecallRefused { get; set; } = static _ => { };
 
-    /// <summary>Who brings contents from the archive. Whoever waits already goes on.</summary>
+    /// <summary>Which processes may trigger a recall. A change does not affect requests that already wait.</summary>
     public RecallRules Recalls
     {
         get => _recalls;
         set => _recalls = value;
     }
 
-    /// <summary>What the kernel holds of files.</summary>
+    /// <summary>Controls the page cache.</summary>
     public IPageCacheControl Caches => _caches;
 
-    /// <summary>Changes of mapped files that wait for the archive.</summary>
+    /// <summary>mmap writeback that waits for a recall.</summary>
     public DeferredWriteback Parked => _parked;
 
-    /// <summary>How long requests may take; after INIT.</summary>
+    /// <summary>The kernel's request timeout; valid after INIT.</summary>
     public RequestDeadline Deadline { get; } = new();
 
-    /// <summary>Files whose reads the kernel answers alone.</summary>
+    /// <summary>Refreshes the atime of files that are read only from the page cache.</summary>
     public AtimeRefresher AtimeRefresher { get; }
 
-    /// <summary>What kernel and front end agreed on; after INIT.</summary>
+    /// <summary>The features negotiated with the kernel; valid after INIT.</summary>
     public FuseFlags Flags => _flags;
 
-    /// <summary>Sums since the mount.</summary>
+    /// <summary>Totals since the mount.</summary>
     public FuseCounts Counts => new(
         Volatile.Read(ref _operations), Volatile.Read(ref _readBytes), Volatile.Read(ref _writtenBytes));
 
-    /// <summary>Called with the number of a request whose caller got a signal; set by the connection.</summary>
+    /// <summary>Called with the unique ID of a request whose caller received a signal; set by the connection.</summary>
     public Action<ulong> Interrupted { get; set; } = _ => { };
 
-    /// <summary>Told when requests come; null: nobody wants to know. Set by the connection.</summary>
+    /// <summary>Notified of the request rate; null if PM QoS is not used. Set by the connection.</summary>
     public CpuLatencyRequest? Processors { get; set; }
 
-    /// <summary>There are rings for all processors; set before INIT.</summary>
+    /// <summary>True if every CPU has an io_uring queue; set before INIT.</summary>
     public bool OffersIoUring { get; set; }
 
-    /// <summary>Handles a request; its reply is in it afterwards.</summary>
+    /// <summary>Handles a request and stores the reply in it.</summary>
     public ValueTask HandleAsync(FuseRequest request) => _syncsNames && MustSync(request.Header.Opcode)
         ? HandleDurablyAsync(request)
         : HandleOnceAsync(request);
 
-    // The kernel leaves this to filesystems.
+    // The kernel leaves the mount options sync and dirsync to the filesystem.
     private bool MustSync(FuseOpcode opcode) => opcode switch
     {
         FuseOpcode.Create or FuseOpcode.MkNod or FuseOpcode.MkDir or FuseOpcode.Symlink or FuseOpcode.Link
@@ -143,7 +143,7 @@ internal sealed partial class FuseOperations
         if (request.Errno != 0)
             return;
 
-        // What was done stays done: a caller who is being killed need not wait.
+        // The operation has taken effect, so a caller that is being killed need not wait for the commit.
         var error = await _fs.SyncFileAsync(request.Interrupted);
         if (error is not (FsError.None or FsError.Cancelled))
             request.Reply(error);
@@ -231,13 +231,13 @@ internal sealed partial class FuseOperations
                 Init(request);
                 return default;
             default:
-                // FLUSH among them: the kernel never asks again.
+                // This includes FLUSH. After ENOSYS the kernel does not send it again.
                 request.Fail(ErrnoMap.NotImplemented);
                 return default;
         }
     }
 
-    /// <summary>A reply was not taken, because its caller is gone: what it made known is not in use.</summary>
+    /// <summary>Drops the inode references of a reply that the kernel did not accept.</summary>
     public void OnUndelivered(FuseRequest request)
     {
         if (request.EntryNode != 0)
@@ -246,11 +246,10 @@ internal sealed partial class FuseOperations
             CloseListed(request.RoomFor(request.ReplyBytes).Span[..request.ReplyBytes]);
     }
 
-    /// <summary>Handling a request threw: something in the engine is broken, so nothing more may be written
-    /// (engine §11.7).</summary>
+    /// <summary>Isolates the mount after an internal error in the engine, so that nothing more is written.</summary>
     public void OnBroken(FuseRequest request, Exception failure)
     {
-        _fs.Isolate($"A request of the kernel met a broken invariant: {failure.Message}");
+        _fs.Isolate($"Internal error in a FUSE request: {failure.Message}");
         request.Reply(FsError.Isolated);
     }
 
@@ -259,13 +258,13 @@ internal sealed partial class FuseOperations
         var offer = request.Arguments<FuseInitIn>();
         if (offer.Major != FuseWire.Major)
         {
-            // The kernel asks again with a version that it shares.
+            // The kernel repeats INIT with a version that both sides support.
             request.Reply(new FuseInitOut { Major = FuseWire.Major, Minor = FuseWire.Minor });
             return;
         }
 
-        // Not AsyncDirectIo: the kernel would drop what it has cached of a direct write's range too early, and nobody
-        // could kill a program that waits.
+        // Not AsyncDirectIo: the kernel would invalidate the range of a direct write too early, and a waiting process
+        // could not be killed.
         var wanted = FuseFlags.AsyncRead | FuseFlags.ExportSupport | FuseFlags.BigWrites | FuseFlags.DontMask
             | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto | FuseFlags.NoOpenSupport
             | FuseFlags.ParallelDirOps | FuseFlags.MaxPages | FuseFlags.CacheSymlinks | FuseFlags.NoOpenDirSupport
@@ -274,11 +273,12 @@ internal sealed partial class FuseOperations
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
 
-        // Files are opened so that the kernel hears to keep nothing of them but what programs map.
+        // Cluster mode needs OPEN, whose reply tells the kernel to cache only mapped pages.
         if (_options.IsShared)
         {
-            // Older kernels take an answer for new although they have forgotten its inode meanwhile, and what they were
-            // told of it. Ten seconds, so that whatever goes wrong ends by itself.
+            // Older kernels accept a stale reply if the inode was invalidated and evicted while it was in flight, so
+            // they may not cache attributes. Others cache for 10 seconds, which bounds the effect of a missed
+            // invalidation.
             const uint countsEvictions = 44;
             const ulong sharedSec = 10;
             if (offer.Minor >= countsEvictions)
@@ -306,7 +306,7 @@ internal sealed partial class FuseOperations
             Flags = (uint)_flags,
             Flags2 = (uint)((ulong)_flags >> 32),
 
-            // Reads that wait for archived contents count, and must not keep others from being read.
+            // READs that wait for a recall count toward this limit, and must not block other reads.
             MaxBackground = ushort.MaxValue,
             CongestionThreshold = ushort.MaxValue,
             MaxWrite = FuseWire.MaxTransferBytes,
@@ -337,7 +337,7 @@ internal sealed partial class FuseOperations
             request.Reply(error);
     }
 
-    // Only what is open for both (O_RDWR) can be mapped for changing. Arguments of all that opens begin with the flags.
+    // Only an O_RDWR file can be mapped writable. The arguments of every opening request begin with the flags.
     private SharedAccess AccessOf(FuseRequest request) => (request.Arguments<uint>() & FuseCreateIn.AccessMode) switch
     {
         _ when _caches.IsOwn(request.Header.Pid) => SharedAccess.None,
@@ -346,8 +346,8 @@ internal sealed partial class FuseOperations
         _ => SharedAccess.Reads,
     };
 
-    // The kernel must not drop pages by itself: it would wait for those that wait for the archive, and keep whoever
-    // brings them from opening the file.
+    // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
+    // the file to stage it.
     private static FuseOpenOut SharedFile(SharedAccess access) =>
         new() { Handle = (ulong)access, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
 
@@ -366,7 +366,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        // Metadata shows as the number of files that there is room for.
+        // Report free metadata space as the number of inodes that would fit.
         const ulong bytesPerInode = 2048;
         ulong freeFiles = space.FreeMetaBlocks * (FormatConstants.LargeBlockBytes / bytesPerInode);
         request.Reply(new FuseStatFsOut

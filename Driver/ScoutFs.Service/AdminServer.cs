@@ -18,13 +18,13 @@ using ScoutFs.Service.Archive;
 
 namespace ScoutFs.Service;
 
-/// <summary>The node's ears: its socket with administration, health and metrics, and if wanted the last two on a
-/// loopback address.</summary>
+/// <summary>Serves the admin API, health and metrics on the node's socket or named pipe, and optionally health and
+/// metrics on a loopback address.</summary>
 internal sealed class AdminServer : IAsyncDisposable
 {
     private const UnixFileMode PrivateSocket = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-    // Watchers are told that the node has ended; who does not listen is not waited for.
+    // Time for status watchers to receive the final status. Clients that do not read it are disconnected.
     private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WebApplication _app;
@@ -38,15 +38,19 @@ internal sealed class AdminServer : IAsyncDisposable
         _socketPath = socketPath;
     }
 
-    /// <summary>Listens.</summary>
-    /// <param name="plan">Where.</param>
-    /// <param name="node">Who answers.</param>
+    /// <summary>Starts listening.</summary>
+    /// <param name="plan">The socket path and metrics address.</param>
+    /// <param name="node">The node that handles the requests.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="log">Receives what the web server has to say; stays the caller's.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="NodeException">That is not possible.</exception>
+    /// <param name="log">Receives the web server's log; owned by the caller.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="NodeException">An endpoint cannot be bound.</exception>
     public static async Task<AdminServer> StartAsync(
-        MountConfiguration plan, VolumeNode node, TimeProvider time, ILoggerProvider log, CancellationToken cancellationToken)
+        MountConfiguration plan,
+        VolumeNode node,
+        TimeProvider time,
+        ILoggerProvider log,
+        CancellationToken cancellationToken)
     {
         // Older clients know a privileged node by a pipe name that any user can take first. It is optional.
         if (OperatingSystem.IsWindows() && NodePipes.AliasOf(plan.SocketPath) is { } alias)
@@ -72,7 +76,7 @@ internal sealed class AdminServer : IAsyncDisposable
         ILoggerProvider log,
         CancellationToken cancellationToken)
     {
-        // Under another name until it listens: who finds a socket that refuses takes it for one left over.
+        // Bind to a temporary name until listening: clients treat a socket that refuses connections as stale.
         string boundPath = OperatingSystem.IsWindows() ? plan.SocketPath : $"{plan.SocketPath}.{Environment.ProcessId}";
         var host = new AdminServer(Build(plan, boundPath, alias, node, time, log), plan.SocketPath);
         try
@@ -111,7 +115,7 @@ internal sealed class AdminServer : IAsyncDisposable
         }
     }
 
-    /// <summary>Answers what is being answered, then stops listening.</summary>
+    /// <summary>Stops listening and completes the requests in flight.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isPublished && !OperatingSystem.IsWindows())
@@ -123,12 +127,17 @@ internal sealed class AdminServer : IAsyncDisposable
     }
 
     private static WebApplication Build(
-        MountConfiguration plan, string boundPath, string? alias, VolumeNode node, TimeProvider time, ILoggerProvider log)
+        MountConfiguration plan,
+        string boundPath,
+        string? alias,
+        VolumeNode node,
+        TimeProvider time,
+        ILoggerProvider log)
     {
         var builder = WebApplication.CreateEmptyBuilder(
             new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
 
-        // Requests one by one are nobody's interest.
+        // Do not log individual requests.
         builder.Logging.AddProvider(new SharedLoggerProvider(log)).SetMinimumLevel(LogLevel.Warning);
         builder.Services.AddRoutingCore();
         builder.Services.AddSingleton(node).AddSingleton(time).AddSingleton<NodeMetrics>();
@@ -171,7 +180,7 @@ internal sealed class AdminServer : IAsyncDisposable
         var app = builder.Build();
         app.UseRouting();
 
-        // Anybody on this machine can connect to a port.
+        // Any local user can connect to a TCP port, so only health and metrics are served there.
         app.Use(static (context, next) =>
         {
             bool isPublic = context.Request.Path.Value is "/healthz" or "/metrics";
@@ -205,7 +214,7 @@ internal sealed class AdminServer : IAsyncDisposable
         await context.Response.WriteAsync(text, context.RequestAborted);
     }
 
-    /// <summary>A log that outlives the web server, which would dispose of it.</summary>
+    /// <summary>Keeps the web server from disposing a logger provider that outlives it.</summary>
     private sealed class SharedLoggerProvider(ILoggerProvider shared) : ILoggerProvider
     {
         public ILogger CreateLogger(string categoryName) => shared.CreateLogger(categoryName);

@@ -6,17 +6,18 @@ using NLog.Targets.Wrappers;
 
 namespace ScoutFs.Service;
 
-/// <summary>Lets so many lines of a log wait to be written, and drops those that come behind them.</summary>
-/// <remarks>The first lines of an incident say what it was. How many are missing is told where they would be.</remarks>
+/// <summary>Bounds the queue of log lines and drops new lines when it is full.</summary>
+/// <remarks>The first lines of an incident are the most useful. A line with the number of dropped lines marks the
+/// gap.</remarks>
 internal sealed class BoundedLogTarget : WrapperTargetBase
 {
     private readonly int _maxWaiting;
     private int _waiting;
     private int _dropped;
 
-    /// <summary>Creates it in front of a target that writes in the background.</summary>
-    /// <param name="target">The target; it must take whatever it is given.</param>
-    /// <param name="maxWaiting">Lines that may wait.</param>
+    /// <summary>Wraps a target that writes in the background.</summary>
+    /// <param name="target">The target; it must not drop lines itself.</param>
+    /// <param name="maxWaiting">Maximum number of queued lines.</param>
     public BoundedLogTarget(Target target, int maxWaiting)
     {
         Name = target.Name + "-first";
@@ -40,7 +41,7 @@ internal sealed class BoundedLogTarget : WrapperTargetBase
                 LogLevel.Warn,
                 logEvent.LogEvent.LoggerName,
                 null,
-                $"{_dropped} lines are missing here: more came than could be written.");
+                $"{_dropped} lines are missing here: the log queue overflowed.");
             _dropped = 0;
             Pass(note, static _ => { });
         }

@@ -14,7 +14,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
 
-/// <summary>A volume on a directory of Linux.</summary>
+/// <summary>The Linux front end: mounts a volume on a directory through FUSE.</summary>
 [SupportedOSPlatform("linux")]
 internal sealed class FuseFrontEnd : IFrontEnd
 {
@@ -43,8 +43,8 @@ internal sealed class FuseFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public bool IsReadOnly { get; }
 
-    /// <summary>Mounts.</summary>
-    /// <exception cref="NodeException">The system refuses.</exception>
+    /// <summary>Mounts the filesystem.</summary>
+    /// <exception cref="NodeException">The kernel rejects the mount.</exception>
     public static FuseFrontEnd Start(FileSystem fs, MountConfiguration plan, ILogger log)
     {
         var options = new FuseOptions
@@ -116,7 +116,7 @@ internal sealed class FuseFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _mount.DisposeAsync();
 
-    // Programs of Windows are nobody here, and it costs time to ask who somebody is.
+    // The default list names only Windows programs. Dropping it saves looking up the caller's process name.
     private static RecallRules RulesOf(NodeOptions options)
     {
         var never = options.Windows.NeverRecallingPrograms;

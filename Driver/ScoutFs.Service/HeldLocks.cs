@@ -8,17 +8,17 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service;
 
-/// <summary>The locks of a mount, for people.</summary>
+/// <summary>Describes the cluster locks of a mount in human-readable form.</summary>
 internal static class HeldLocks
 {
-    /// <summary>Lists them in the order of what they cover.</summary>
-    /// <param name="mount">The mount; null: there is none yet.</param>
+    /// <summary>Lists the held locks in key order.</summary>
+    /// <param name="mount">The mount; null if it does not exist yet.</param>
     public static IEnumerable<HeldLock> List(Mount? mount)
     {
         if (mount is null)
             return [];
 
-        // The mount does nothing meanwhile: texts are made later.
+        // The mount-wide lock blocks all operations, so only copy here and format later.
         (LockRange Range, LockMode Mode, int Users, bool IsWanted)[] held;
         lock (mount.Gate)
         {
@@ -38,7 +38,7 @@ internal static class HeldLocks
         });
     }
 
-    /// <summary>What a lock covers.</summary>
+    /// <summary>Describes the key range that a lock covers.</summary>
     public static string Describe(in LockRange range)
     {
         var (start, end) = (range.Start, range.End);

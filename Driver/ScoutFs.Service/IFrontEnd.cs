@@ -8,55 +8,55 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
 
-/// <summary>What a front end has done since the mount.</summary>
-/// <param name="Operations">Requests of the system.</param>
-/// <param name="ReadBytes">Bytes of files read.</param>
-/// <param name="WrittenBytes">Bytes of files written.</param>
+/// <summary>Counters of a front end since the mount.</summary>
+/// <param name="Operations">Requests from the OS.</param>
+/// <param name="ReadBytes">Bytes of file data read.</param>
+/// <param name="WrittenBytes">Bytes of file data written.</param>
 internal readonly record struct FrontEndCounts(ulong Operations, ulong ReadBytes, ulong WrittenBytes);
 
-/// <summary>A mounted volume as the system sees it.</summary>
+/// <summary>Presents a mounted volume to the OS, through FUSE or WinFsp.</summary>
 internal interface IFrontEnd : IAsyncDisposable
 {
-    /// <summary>Where it is mounted.</summary>
+    /// <summary>The mount point.</summary>
     string MountPoint { get; }
 
-    /// <summary>How it talks to the system.</summary>
+    /// <summary>Name of the transport to the kernel.</summary>
     string Transport { get; }
 
-    /// <summary>Nobody can use it any more: it was unmounted, by whomever.</summary>
+    /// <summary>Completes when the filesystem has been unmounted, by any means, and can no longer be used.</summary>
     Task Completion { get; }
 
-    /// <summary>What the system holds of its files.</summary>
+    /// <summary>Controls the OS caches of its files.</summary>
     IPageCacheControl Caches { get; }
 
-    /// <summary>Nothing is changed through it.</summary>
+    /// <summary>True for a read-only mount.</summary>
     bool IsReadOnly { get; }
 
-    /// <summary>Finds an inode by its path from the root, with names as the system shows them and "/" between them;
-    /// symbolic links are not followed.</summary>
+    /// <summary>Resolves a path from the root without following symbolic links. Components are names as the OS shows
+    /// them, separated by "/".</summary>
     ValueTask<(FsError Error, ulong Ino)> FindAsync(ReadOnlyMemory<byte> path, CancellationToken cancellationToken);
 
-    /// <summary>Gives an inode another name, by a path like those of <see cref="FindAsync"/>.</summary>
-    /// <returns>None; Exists; NotPermitted for directories; Invalid for a name that the system does not have; NotFound
-    /// when there is no such directory…</returns>
+    /// <summary>Creates a hard link, at a path in the form that <see cref="FindAsync"/> accepts.</summary>
+    /// <returns>None, or an error such as Exists, NotPermitted for a directory, Invalid for a name that the OS does not
+    /// allow, or NotFound for a missing parent.</returns>
     ValueTask<FsError> LinkAsync(ulong ino, ReadOnlyMemory<byte> path, CancellationToken cancellationToken);
 
-    /// <summary>Lists what programs have asked of some files and wait for; those that wait for the archive at
-    /// least.</summary>
+    /// <summary>Lists pending application requests on the given files, including at least all that wait for offline
+    /// data.</summary>
     IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos);
 
-    /// <summary>Sums since the mount.</summary>
+    /// <summary>Returns the totals since the mount.</summary>
     FrontEndCounts ReadCounts();
 
-    /// <summary>Takes those of its options that may change while it is mounted
+    /// <summary>Applies the front-end options that can change while mounted
     /// (<see cref="NodeOption.IsOfFrontEnd"/>).</summary>
     void Apply(NodeOptions options);
 
-    /// <summary>Takes it off its mount point; <see cref="Completion"/> then completes.</summary>
-    /// <param name="isForced">Also while it is used: its users get errors.</param>
-    /// <exception cref="NodeException">It is in use, and by whom.</exception>
+    /// <summary>Detaches the mount point; <see cref="Completion"/> completes afterward.</summary>
+    /// <param name="isForced">Detach even if the mount is busy; its users then get errors.</param>
+    /// <exception cref="NodeException">The mount is busy; the message names its users.</exception>
     void Unmount(bool isForced);
 
-    /// <summary>Says in a sentence what keeps it from completing after it was taken off.</summary>
+    /// <summary>Explains what still uses the mount after it was detached.</summary>
     string ExplainRemaining();
 }

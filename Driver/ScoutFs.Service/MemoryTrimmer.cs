@@ -3,16 +3,16 @@ using System.Threading;
 
 namespace ScoutFs.Service;
 
-/// <summary>Keeps the program within the memory it was given. Caches are bounded by themselves; this returns to the
-/// system what the runtime holds ready after a burst, when it comes near the limit, and when nobody works.</summary>
+/// <summary>Keeps the daemon within its memory limit. The caches bound themselves; this class returns the runtime's
+/// unused heap to the OS when the process nears the limit or is idle.</summary>
 internal sealed class MemoryTrimmer : IDisposable
 {
     private const long MinSlackBytes = 48 << 20;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    // A collection stops requests for some tenths of a second: seldom enough to go unnoticed.
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(20);
+    // A compacting collection pauses requests for a few hundred milliseconds, so it must be rare.
+    private static readonly TimeSpan MinCollectionInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(30);
 
     private readonly long _limitBytes;
@@ -23,9 +23,9 @@ internal sealed class MemoryTrimmer : IDisposable
     private long _lastWork;
     private long _lastCollection;
 
-    /// <summary>Looks after the program until it is disposed.</summary>
-    /// <param name="limitBytes">What it may take.</param>
-    /// <param name="countOperations">Requests so far; the program is idle while that stays the same.</param>
+    /// <summary>Monitors the process until disposed.</summary>
+    /// <param name="limitBytes">The memory limit.</param>
+    /// <param name="countOperations">Returns the request count; the daemon is idle while it does not change.</param>
     /// <param name="time">Clock.</param>
     public MemoryTrimmer(long limitBytes, Func<ulong> countOperations, TimeProvider time)
     {
@@ -33,10 +33,10 @@ internal sealed class MemoryTrimmer : IDisposable
         _countOperations = countOperations;
         _time = time;
         _lastWork = _lastCollection = time.GetTimestamp();
-        _timer = time.CreateTimer(_ => Look(), null, Interval, Interval);
+        _timer = time.CreateTimer(_ => Poll(), null, Interval, Interval);
     }
 
-    /// <summary>Memory that the runtime holds and nothing lives in.</summary>
+    /// <summary>Heap memory that is committed but unused.</summary>
     public static long SlackBytes => Math.Max(
         0, GC.GetGCMemoryInfo(GCKind.Any).TotalCommittedBytes - GC.GetTotalMemory(forceFullCollection: false));
 
@@ -44,14 +44,14 @@ internal sealed class MemoryTrimmer : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Whether it is time to return memory.</summary>
-    /// <param name="residentBytes">What the program takes now.</param>
-    /// <param name="limitBytes">What it may take.</param>
-    /// <param name="slackBytes">What the runtime could return.</param>
-    /// <param name="isIdle">Nobody works.</param>
+    /// <param name="residentBytes">The current resident set size.</param>
+    /// <param name="limitBytes">The memory limit.</param>
+    /// <param name="slackBytes">Memory that the runtime could return.</param>
+    /// <param name="isIdle">True if there were no recent requests.</param>
     internal static bool IsDue(long residentBytes, long limitBytes, long slackBytes, bool isIdle) =>
         slackBytes >= MinSlackBytes && (isIdle || residentBytes >= limitBytes / 8 * 7);
 
-    private void Look()
+    private void Poll()
     {
         ulong operations = _countOperations();
         if (operations != _operations)
@@ -61,7 +61,7 @@ internal sealed class MemoryTrimmer : IDisposable
         }
 
         bool isIdle = _time.GetElapsedTime(_lastWork) >= Idle;
-        if (_time.GetElapsedTime(_lastCollection) < Pause
+        if (_time.GetElapsedTime(_lastCollection) < MinCollectionInterval
             || !IsDue(Environment.WorkingSet, _limitBytes, SlackBytes, isIdle))
             return;
         _lastCollection = _time.GetTimestamp();

@@ -4,10 +4,10 @@ using System.Net;
 
 namespace ScoutFs.Service;
 
-/// <summary>What one node is to do: the command line and the configuration together, paths absolute.</summary>
+/// <summary>The resolved settings of one mount, from command line and configuration. Paths are absolute.</summary>
 internal sealed record MountConfiguration
 {
-    /// <summary>Name of socket and log.</summary>
+    /// <summary>Base name of the socket and the log file.</summary>
     public required string Name { get; init; }
 
     /// <summary>Metadata device.</summary>
@@ -22,24 +22,24 @@ internal sealed record MountConfiguration
     /// <summary>Mount options.</summary>
     public required NodeOptions Options { get; init; }
 
-    /// <summary>The same as they were given, each a list separated by commas.</summary>
+    /// <summary>The mount options as given, each entry a comma-separated list.</summary>
     public IReadOnlyList<string> OptionLists { get; init; } = [];
 
     /// <summary>The host's configuration. The default certificates and fence program are beside it.</summary>
     public string ConfigurationFile { get; init; } = SettingsFiles.MachineFile;
 
-    /// <summary>Whoever held the volume is known to be dead.</summary>
+    /// <summary>The administrator asserts that all previous holders of the volume are dead.</summary>
     public bool IsTakeOver { get; init; }
 
-    /// <summary>Where to listen for administration.</summary>
+    /// <summary>Socket or pipe of the admin API.</summary>
     public required string SocketPath { get; init; }
 
-    /// <summary>Where to listen for readers of metrics, besides; or null.</summary>
+    /// <summary>Additional TCP endpoint for health and metrics, or null.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
 
     /// <summary>Configuration file of the archiver that runs while the volume is mounted; empty: none.</summary>
     public string Archiver { get; init; } = "";
 
-    /// <summary>How long the last users may take after the program was told to end.</summary>
+    /// <summary>How long a shutdown waits for a busy mount before it forces the unmount.</summary>
     public TimeSpan UnmountTimeout { get; init; }
 }

@@ -9,7 +9,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service;
 
-/// <summary>Answers whoever administers this machine: admin.proto.</summary>
+/// <summary>Implements admin.proto, the local admin API.</summary>
 internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : NodeAdmin.NodeAdminBase
 {
     /// <inheritdoc/>
@@ -90,8 +90,8 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
     public override async Task ListLocks(
         LocksRequest request, IServerStreamWriter<LocksPiece> responseStream, ServerCallContext context)
     {
-        const int most = 1000;
-        foreach (var piece in HeldLocks.List(node.Mount).Chunk(most))
+        const int maxPerMessage = 1000;
+        foreach (var piece in HeldLocks.List(node.Mount).Chunk(maxPerMessage))
             await responseStream.WriteAsync(new LocksPiece { Locks = { piece } }, context.CancellationToken);
     }
 
@@ -106,7 +106,7 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         return RunAsync(() => node.MoveLeaderAsync(slot, context.CancellationToken));
     }
 
-    // What the node refuses ends the call with its reason: a wrong request, or one that is not possible now.
+    // Maps a NodeException to InvalidArgument for a bad request, or FailedPrecondition for one that cannot run now.
     private static async Task<T> RunAsync<T>(Func<Task<T>> run)
     {
         try

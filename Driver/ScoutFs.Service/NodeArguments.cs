@@ -10,12 +10,12 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Service;
 
-/// <summary>The command line.</summary>
+/// <summary>Defines and parses the command line of the daemon.</summary>
 internal sealed class NodeArguments
 {
     private readonly Option<string?> _volume = new("--volume")
     {
-        Description = "A volume of the machine's configuration; other options have precedence over it.",
+        Description = "Mounts this volume of the host's configuration. Other options override its settings.",
         HelpName = "NAME",
     };
 
@@ -45,41 +45,44 @@ internal sealed class NodeArguments
 
     private readonly Option<bool> _takeOver = new("--take-over")
     {
-        Description = "Says that whoever holds the volume is dead and stays so; recovers the volume first.",
+        Description = "Confirms that all previous holders of the volume are down, and recovers it. Taking over from "
+            + "a running holder corrupts the volume.",
     };
 
     private readonly Option<string?> _socket = new("--socket")
     {
-        Description = "Where to listen for administration, instead of the usual place.",
+        Description = "Socket or pipe of the admin API. Default: derived from the volume name or the mount point.",
         HelpName = "PATH",
     };
 
     private readonly Option<string?> _metrics = new("--metrics-address")
     {
-        Description = "Loopback address for /healthz and /metrics, besides the socket: 127.0.0.1:9117.",
+        Description = "Also serves /healthz and /metrics on this loopback address, such as 127.0.0.1:9117. "
+            + "Default: only on the socket.",
         HelpName = "ADDRESS:PORT",
     };
 
     private readonly Option<string?> _config = new("--config")
     {
-        Description = $"Configuration of the machine, instead of {SettingsFiles.MachineFile}.",
+        Description = $"Configuration file of the host. Default: {SettingsFiles.MachineFile}.",
         HelpName = "PATH",
     };
 
     private readonly Option<bool> _service = new("--service")
     {
-        Description = "Keeps all volumes of the configuration mounted, each by a program of its own.",
+        Description = "Keeps all configured volumes mounted, each in its own process.",
     };
 
     private readonly Option<int?> _readyFd = new("--ready-fd")
     {
-        Description = "Writes one line of JSON to this descriptor when mounted or failed, then leaves the terminal.",
+        Description = "Writes the result of the mount to this file descriptor as one line of JSON, then detaches "
+            + "from the terminal.",
         HelpName = "N",
     };
 
     private readonly Option<bool> _untilEof = new("--until-eof")
     {
-        Description = "Unmounts and ends when standard input ends.",
+        Description = "Unmounts and exits when standard input is closed.",
     };
 
     private readonly Option<bool> _check = new("--check")
@@ -90,14 +93,13 @@ internal sealed class NodeArguments
     private readonly RootCommand _root;
     private readonly Option[] _alone;
 
-    /// <summary>Describes the command line.</summary>
+    /// <summary>Defines the options.</summary>
     public NodeArguments()
     {
-        var lines = NodeOptionTable.All.Select(option =>
-            $"  {option.Name}{(option.Range.Length > 0 ? "=" + option.Range : "")}: {option.Meaning}");
+        var lines = NodeOptionTable.All.Select(NodeOptionTable.HelpOf);
         _root = new RootCommand(
-            "Hosts one mounted scoutfs volume; \"scoutfs mount\" starts it.\n\nMount options, besides those of "
-            + "mount(8) for any filesystem:\n" + string.Join('\n', lines));
+            "Serves one mounted scoutfs volume. \"scoutfs mount\" starts this daemon.\n\nMount options, in addition "
+            + "to the generic ones of mount(8):\n" + string.Join('\n', lines));
         _root.HelpName = "scoutfsd";
         Option[] all =
         [
@@ -109,15 +111,15 @@ internal sealed class NodeArguments
         _alone = [.. all.Except([_service, _config])];
     }
 
-    /// <summary>Descriptor that waits for the report of the start, or null.</summary>
+    /// <summary>File descriptor for the start report, or null.</summary>
     public int? ReadyFd { get; private set; }
 
-    /// <summary>End with standard input.</summary>
+    /// <summary>Exit when standard input is closed.</summary>
     public bool IsUntilEof { get; private set; }
 
-    /// <summary>Reads a command line.</summary>
-    /// <returns>Null when it asked for help or the version, which was answered.</returns>
-    /// <exception cref="NodeException">It is wrong.</exception>
+    /// <summary>Parses a command line.</summary>
+    /// <returns>Null if it requested help or the version, which has been printed.</returns>
+    /// <exception cref="NodeException">The command line is invalid.</exception>
     public ParseResult? Parse(string[] args)
     {
         args = ProgramArguments.Restore(args);
@@ -128,16 +130,16 @@ internal sealed class NodeArguments
             return null;
         }
 
-        // Before anything can fail: somebody may wait there.
+        // Read this first, so that a waiting parent also receives usage errors.
         if (parse.GetResult(_readyFd) is { Errors: var errors } && !errors.Any())
             ReadyFd = parse.GetValue(_readyFd);
         if (OperatingSystem.IsWindows() && ReadyFd is not (null or 1))
-            throw Refusal("--ready-fd can be 1 only on Windows: standard output.");
+            throw Refusal("On Windows, --ready-fd must be 1 (standard output).");
         if (args.FirstOrDefault(arg => NameText.HasOtherBytes(arg)) is { } other)
         {
             throw Refusal(
-                $"'{NameText.Readable(other)}' is no UTF-8, which this program needs. Rename it, or name a symbolic "
-                + "link to it.");
+                $"'{NameText.Readable(other)}' is not valid UTF-8, which scoutfsd requires. Rename it, or use a "
+                + "symbolic link to it.");
         }
 
         if (parse.Errors.Count > 0)
@@ -150,28 +152,28 @@ internal sealed class NodeArguments
         if (parse.GetValue(_service) && _alone.FirstOrDefault(option => parse.GetResult(option) is { Implicit: false })
             is { } single)
         {
-            throw Refusal($"{single.Name} is for one volume, --service for all of the configuration. Leave one out.");
+            throw Refusal($"{single.Name} is for one volume and cannot be combined with --service. Remove one.");
         }
 
         return parse;
     }
 
-    /// <summary>The program is to keep all volumes of the configuration mounted.</summary>
+    /// <summary>True if the daemon is to keep all configured volumes mounted.</summary>
     public bool IsService(ParseResult parse) => parse.GetValue(_service);
 
-    /// <summary>The program is only to validate its command line and the configuration.</summary>
+    /// <summary>True if the daemon is only to validate its command line and the configuration.</summary>
     public bool IsCheck(ParseResult parse) => parse.GetValue(_check);
 
-    /// <summary>The file of the configuration, if it is not the machine's.</summary>
+    /// <summary>The configuration file given with --config, or null.</summary>
     public string? ConfigurationFile(ParseResult parse) =>
         parse.GetValue(_config) is { } file ? Path.GetFullPath(file) : null;
 
-    /// <summary>The machine's configuration.</summary>
-    /// <exception cref="NodeException">Something in it is not possible.</exception>
+    /// <summary>Reads the host's configuration.</summary>
+    /// <exception cref="NodeException">The configuration is invalid.</exception>
     public ServiceSettings ReadSettings(ParseResult parse) => SettingsFiles.Read(parse.GetValue(_config));
 
-    /// <summary>Puts command line and configuration together.</summary>
-    /// <exception cref="NodeException">Something is missing or not possible.</exception>
+    /// <summary>Merges the command line and the configuration.</summary>
+    /// <exception cref="NodeException">A setting is missing or invalid.</exception>
     public MountConfiguration Plan(ParseResult parse, ServiceSettings settings)
     {
         string? name = parse.GetValue(_volume);
@@ -192,7 +194,7 @@ internal sealed class NodeArguments
         if (metrics.Length > 0 && address is null)
         {
             throw Refusal(
-                $"--metrics-address must be a loopback address with a port, as 127.0.0.1:9117, not {metrics}.");
+                $"--metrics-address must be a loopback address with a port, such as 127.0.0.1:9117, not {metrics}.");
         }
 
         return new MountConfiguration
@@ -221,7 +223,7 @@ internal sealed class NodeArguments
         }
     }
 
-    // Absolute, since the program leaves its directory.
+    // The path must be absolute, because the daemon changes its working directory.
     private static string DevicePath(string path) => BlockDevices.FullNameOf(path);
 
     private static NodeException Refusal(string message) => new(message, ExitCodes.Usage);

@@ -3,8 +3,7 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service;
 
-/// <summary>Counters of the engine by the names of the reference (engine §13.2): for the administration and for
-/// metrics.</summary>
+/// <summary>Reads the engine's counters, under their Linux scoutfs names, for the admin API and metrics.</summary>
 internal static class NodeCounters
 {
     /// <summary>All counters; none before the volume is mounted.</summary>

@@ -17,15 +17,16 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 
 namespace ScoutFs.Service;
 
-/// <summary>The log of the program: a rolling file, and the terminal while there is one.</summary>
-/// <remarks>Lines are written by a thread of their own. When it cannot keep up, new ones are dropped: a filesystem
-/// never waits for its log. Full files go to a directory of their node, where no other's are taken for them.</remarks>
+/// <summary>The daemon's log: a rolling file, and the terminal while one is attached.</summary>
+/// <remarks>A background thread writes the lines. If it falls behind, new lines are dropped, because the filesystem
+/// must never wait for its log. Rotated files go to a directory per node, so that one node's rotation cannot match
+/// another's files.</remarks>
 internal sealed class NodeLog : IDisposable
 {
     private const int QueuedLines = 10_000;
     private const string Role = "log directory";
 
-    // The volume's id is known when it is mounted; before, the name says which it is.
+    // Lines carry the node's name until the volume is mounted, and its ID afterward.
     private const string Layout =
         "${longdate} ${pad:padding=-5:inner=${level:uppercase=true}} ${gdc:item=scoutfs-volume} ${escaped-message}"
         + "${onexception:${newline}${exception:format=tostring}}";
@@ -34,9 +35,9 @@ internal sealed class NodeLog : IDisposable
     private readonly ILoggerFactory _loggers;
 
     /// <summary>Opens the log.</summary>
-    /// <param name="name">The node's; names the file.</param>
-    /// <param name="settings">Valid settings.</param>
-    /// <param name="hasConsole">Also to standard error.</param>
+    /// <param name="name">The node's name, which is the base name of the file.</param>
+    /// <param name="settings">Validated settings.</param>
+    /// <param name="hasConsole">Also log to standard error.</param>
     /// <exception cref="NodeException">The directory cannot be written.</exception>
     /// <exception cref="UntrustedPathException">Unprivileged accounts can change the directory.</exception>
     public NodeLog(string name, LogSettings settings, bool hasConsole)
@@ -97,16 +98,16 @@ internal sealed class NodeLog : IDisposable
         });
     }
 
-    /// <summary>The file.</summary>
+    /// <summary>Path of the log file.</summary>
     public string FilePath { get; }
 
-    /// <summary>Where the hosts' loggers come from.</summary>
+    /// <summary>The logger provider for .NET hosts.</summary>
     public ILoggerProvider Provider { get; }
 
-    /// <summary>The program's own logger: also to the events of Windows.</summary>
+    /// <summary>Creates the daemon's own logger, which also writes to the Windows event log.</summary>
     public ILogger CreateLogger() => _loggers.CreateLogger("scoutfs");
 
-    /// <summary>From now on lines name the volume and its mount.</summary>
+    /// <summary>Tags all further lines with the volume and mount ID.</summary>
     /// <param name="id">From <see cref="VolumeNode.Id"/>.</param>
     public static void SetVolume(string id) => GlobalDiagnosticsContext.Set("scoutfs-volume", id);
 
@@ -115,7 +116,7 @@ internal sealed class NodeLog : IDisposable
     {
         _loggers.Dispose();
 
-        // Writes what is queued.
+        // Flushes the queue.
         _factory.Shutdown();
         _factory.Dispose();
     }

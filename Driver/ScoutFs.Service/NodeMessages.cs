@@ -3,23 +3,22 @@ using Microsoft.Extensions.Logging;
 
 namespace ScoutFs.Service;
 
-/// <summary>What the node logs. Severity as engine §13.4 has it: lost access is an error, what is retried a
-/// warning.</summary>
-/// <remarks>Numbers are those of events in Windows, where administrators watch for them: they stay, and none is used
-/// again. 2000: mounts, 3000: files, 4000: room and contents.</remarks>
+/// <summary>Log messages of the node. Lost access is an error; a failure that is retried is a warning.</summary>
+/// <remarks>The numbers are Windows event IDs, which administrators monitor: never change or reuse one. The ranges are
+/// 2000 for mounts, 3000 for files, and 4000 for space and file data.</remarks>
 internal static partial class NodeMessages
 {
     [LoggerMessage(1001, LogLevel.Error, "The service cannot start. {Reason} Then start it again")]
     public static partial void NotConfigured(this ILogger log, string reason);
 
-    [LoggerMessage(2000, LogLevel.Information, "scoutfsd {Version} starts: {Meta} and {Data} on {MountPoint}")]
+    [LoggerMessage(2000, LogLevel.Information, "Starting scoutfsd {Version}: {Meta} and {Data} on {MountPoint}")]
     public static partial void Starting(
         this ILogger log, string version, string meta, string data, string mountPoint);
 
     [LoggerMessage(2100, LogLevel.Error, "Not mounted: {Reason}")]
     public static partial void NotMounted(this ILogger log, string reason);
 
-    [LoggerMessage(2120, LogLevel.Warning, "Mount {Rid:x16} at {Address} must be cut off from the volume: {Reason}")]
+    [LoggerMessage(2120, LogLevel.Warning, "Mount {Rid:x16} at {Address} must be fenced: {Reason}")]
     public static partial void Fencing(this ILogger log, ulong rid, string address, string reason);
 
     [LoggerMessage(2130, LogLevel.Warning,
@@ -41,12 +40,12 @@ internal static partial class NodeMessages
     public static partial void Fenced(this ILogger log, ulong rid, string proof);
 
     [LoggerMessage(2121, LogLevel.Error,
-        "Mount {Rid:x16} at {Address} is gone, and nobody has confirmed that it is dead. Until then the volume waits. "
-        + "When its machine is certainly off: \"scoutfs fence MOUNTPOINT {Rid:x16}\"")]
+        "Mount {Rid:x16} at {Address} is unresponsive, and the volume is blocked until it is fenced. Make sure that "
+        + "its host is off, then run \"scoutfs fence MOUNTPOINT {Rid:x16}\"")]
     public static partial void NotFenced(this ILogger log, ulong rid, string address);
 
     [LoggerMessage(2122, LogLevel.Warning,
-        "Mount {Rid:x16} at {Address} could not be cut off with fence={Agent}; trying again. {Result}")]
+        "Mount {Rid:x16} at {Address} could not be fenced with fence={Agent}; retrying. {Result}")]
     public static partial void FenceFailed(
         this ILogger log, ulong rid, string address, string agent, string result);
 
@@ -100,34 +99,34 @@ internal static partial class NodeMessages
     public static partial void Mounted(
         this ILogger log, string meta, string mountPoint, string transport, string role, ulong term, string options);
 
-    [LoggerMessage(2103, LogLevel.Error, "Cut off from the volume, every call fails until it is unmounted: {Reason}")]
+    [LoggerMessage(2103, LogLevel.Error, "The mount is isolated; all operations fail until it is unmounted: {Reason}")]
     public static partial void Isolated(this ILogger log, string reason);
 
-    [LoggerMessage(4105, LogLevel.Warning, "A transaction could not be committed ({Reason}); trying again")]
+    [LoggerMessage(4105, LogLevel.Warning, "A transaction could not be committed ({Reason}); retrying")]
     public static partial void CommitFailed(this ILogger log, string reason);
 
-    [LoggerMessage(4106, LogLevel.Warning, "The transaction that could not be committed was committed now")]
+    [LoggerMessage(4106, LogLevel.Warning, "The failed transaction has now been committed")]
     public static partial void CommitRecovered(this ILogger log);
 
-    [LoggerMessage(2010, LogLevel.Information, "Told to end; unmounting {MountPoint}")]
+    [LoggerMessage(2010, LogLevel.Information, "Shutdown requested; unmounting {MountPoint}")]
     public static partial void ToldToEnd(this ILogger log, string mountPoint);
 
-    [LoggerMessage(2112, LogLevel.Warning, "{Busy} Waiting up to {Timeout} for that")]
+    [LoggerMessage(2112, LogLevel.Warning, "{Busy} Waiting up to {Timeout} before forcing the unmount")]
     public static partial void WaitingForUsers(this ILogger log, string busy, TimeSpan timeout);
 
-    [LoggerMessage(2113, LogLevel.Warning, "{MountPoint} was unmounted here, but has not ended. {Reason}")]
+    [LoggerMessage(2113, LogLevel.Warning, "{MountPoint} was detached, but is still in use. {Reason}")]
     public static partial void StillUsed(this ILogger log, string mountPoint, string reason);
 
-    [LoggerMessage(2107, LogLevel.Warning, "Forced unmount of {MountPoint}: whoever still uses it gets errors")]
+    [LoggerMessage(2107, LogLevel.Warning, "Forced unmount of {MountPoint}: processes that still use it get errors")]
     public static partial void Forcing(this ILogger log, string mountPoint);
 
-    [LoggerMessage(2011, LogLevel.Information, "Unmounted {MountPoint}; committing and leaving the volume")]
+    [LoggerMessage(2011, LogLevel.Information, "Detached {MountPoint}; committing and releasing the volume")]
     public static partial void Leaving(this ILogger log, string mountPoint);
 
-    [LoggerMessage(2114, LogLevel.Warning, "Still leaving the volume. {Step}")]
+    [LoggerMessage(2114, LogLevel.Warning, "Still unmounting. {Step}")]
     public static partial void StillLeaving(this ILogger log, string step);
 
-    [LoggerMessage(2002, LogLevel.Information, "Left the volume cleanly")]
+    [LoggerMessage(2002, LogLevel.Information, "Unmounted cleanly")]
     public static partial void Left(this ILogger log);
 
     [LoggerMessage(2115, LogLevel.Error, "{Reason}")]
@@ -136,28 +135,28 @@ internal static partial class NodeMessages
     [LoggerMessage(3904, LogLevel.Error, "The front end failed")]
     public static partial void FrontEndFailed(this ILogger log, Exception exception);
 
-    [LoggerMessage(2012, LogLevel.Information, "Mount option {Name} is {Value} now")]
+    [LoggerMessage(2012, LogLevel.Information, "Mount option {Name} changed to {Value}")]
     public static partial void OptionChanged(this ILogger log, string name, string value);
 
     [LoggerMessage(
         2104,
         LogLevel.Information,
-        "Another node leads now, as an administrator wanted: that of quorum slot {Slot} at {Address}, in term {Term}")]
+        "An administrator transferred leadership to quorum slot {Slot} at {Address}, in term {Term}")]
     public static partial void LeaderMoved(this ILogger log, uint slot, string address, ulong term);
 
     [LoggerMessage(2013, LogLevel.Information, "Listening at {Path} and {MetricsAddress}")]
     public static partial void Listening(this ILogger log, string path, string metricsAddress);
 
-    [LoggerMessage(3900, LogLevel.Critical, "The program met a fault of its own")]
+    [LoggerMessage(3900, LogLevel.Critical, "Internal error")]
     public static partial void Fault(this ILogger log, Exception exception);
 
     [LoggerMessage(
         4104,
         LogLevel.Warning,
-        "{Device} is nearly full: {Free} of {Total} are free. Let the archive take contents over, delete files, or "
-        + "make the device larger")]
+        "{Device} is nearly full: {Free} of {Total} are free. Release archived files, delete files, or enlarge the "
+        + "device")]
     public static partial void SpaceLow(this ILogger log, string device, string free, string total);
 
-    [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: nothing can be created in this volume")]
+    [LoggerMessage(4109, LogLevel.Warning, "{Device} is too small: no files can be created on this volume")]
     public static partial void TooSmall(this ILogger log, string device);
 }

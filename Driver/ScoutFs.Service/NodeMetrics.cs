@@ -10,8 +10,8 @@ using ScoutFs.Hosting;
 
 namespace ScoutFs.Service;
 
-/// <summary>What the node measures: instruments of <see cref="System.Diagnostics.Metrics"/>, which any collector in the
-/// process can read, and the same as text for Prometheus.</summary>
+/// <summary>The node's metrics, as <see cref="System.Diagnostics.Metrics"/> instruments for any in-process collector
+/// and as text for Prometheus.</summary>
 internal sealed class NodeMetrics : IDisposable
 {
     /// <summary>Name of the meter.</summary>
@@ -21,48 +21,48 @@ internal sealed class NodeMetrics : IDisposable
     private readonly Meter _meter = new(MeterName);
     private Space _space = new();
 
-    /// <summary>Makes the instruments of a node.</summary>
+    /// <summary>Creates the instruments of a node.</summary>
     public NodeMetrics(VolumeNode node, TimeProvider time)
     {
         _node = node;
         _ = _meter.CreateObservableGauge(
             "state", ReadStates, description: "1 for the state that the node is in.");
-        Count("operations", "Requests of the system.", () => _node.Counts.Operations);
-        Count("read_bytes", "Bytes of files read.", () => _node.Counts.ReadBytes);
-        Count("written_bytes", "Bytes of files written.", () => _node.Counts.WrittenBytes);
+        Count("operations", "Filesystem requests from the OS.", () => _node.Counts.Operations);
+        Count("read_bytes", "Bytes of file data read.", () => _node.Counts.ReadBytes);
+        Count("written_bytes", "Bytes of file data written.", () => _node.Counts.WrittenBytes);
         Count("commits", "Transactions committed.", () => _node.CountCommits);
         _ = _meter.CreateObservableGauge(
             "waiting_for_data",
             () => (long)_node.WaitingCount,
-            description: "Operations that wait for archived contents.");
+            description: "Operations that are blocked on offline data.");
         OfCluster("term", "Term of the leader.", static cluster => (long)cluster.Term);
-        OfCluster("leading", "1 on the node that leads.", static cluster => cluster.IsLeading ? 1 : 0);
+        OfCluster("leading", "1 if this node is the leader.", static cluster => cluster.IsLeading ? 1 : 0);
         OfCluster("connected", "1 while the node has a leader.", static cluster => cluster.Leader.Length > 0 ? 1 : 0);
-        OfCluster("locks", "Locks that the mount has.", static cluster => (long)cluster.Locks);
+        OfCluster("locks", "Cluster locks that the mount holds.", static cluster => (long)cluster.Locks);
         OfCluster("lock_waits", "Operations that wait for a lock.", static cluster => (long)cluster.LockWaits);
         _ = _meter.CreateObservableGauge(
             "cluster_session_seconds", ReadSessions, description: "Age of each mount's session, on the leader's node.");
-        Count("fences", "Mounts of other nodes cut off.", () => (ulong)(_node.Fences?.FencedCount ?? 0));
+        Count("fences", "Mounts that this node has fenced.", () => (ulong)(_node.Fences?.FencedCount ?? 0));
         _ = _meter.CreateObservableGauge(
             "fence_wait_seconds",
             () => ReadFences(wait => (long)(time.GetUtcNow() - wait.Since).TotalSeconds),
-            description: "How long a mount is gone that must be cut off; \"scoutfs status\" says what to do.");
+            description: "Time that a mount has waited to be fenced; \"scoutfs status\" shows the next step.");
         _ = _meter.CreateObservableGauge(
             "fence_tries",
             () => ReadFences(static wait => wait.TryCount),
-            description: "How often it was tried to cut it off.");
+            description: "Attempts to fence a mount.");
         Gauge("meta_total_bytes", "Size of the metadata device.", space => space.TotalMetaBytes);
         Gauge("meta_free_bytes", "Free space of the metadata device.", space => space.FreeMetaBytes);
         Gauge("data_total_bytes", "Size of the data device.", space => space.TotalDataBytes);
         Gauge("data_free_bytes", "Free space of the data device.", space => space.FreeDataBytes);
-        Gauge("inodes", "Files, directories and others that exist.", space => space.Inodes);
+        Gauge("inodes", "Inodes in use.", space => space.Inodes);
         _ = _meter.CreateObservableGauge(
-            "memory_bytes", ReadMemory, description: "Memory of the program, and of its parts.");
+            "memory_bytes", ReadMemory, description: "Memory use of the daemon, by component.");
         _ = _meter.CreateObservableCounter(
-            "events", ReadEvents, description: "Counters of the engine by their names.");
+            "events", ReadEvents, description: "Engine counters, by name.");
     }
 
-    /// <summary>All of them as Prometheus reads them.</summary>
+    /// <summary>Returns all metrics in the Prometheus text format.</summary>
     public async Task<string> ToTextAsync(CancellationToken cancellationToken)
     {
         Volatile.Write(ref _space, await _node.GetSpaceAsync(cancellationToken));

@@ -3,11 +3,11 @@ using System.Globalization;
 
 namespace ScoutFs.Service;
 
-/// <summary>One mount option: its name, what it may be, and where it goes.</summary>
-/// <param name="Name">As in engine §11.1.</param>
-/// <param name="Range">Valid values for people: "1..1024"; empty for a flag.</param>
-/// <param name="With">Sets it; null when the value is not valid.</param>
-/// <param name="TextOf">Its value; null when there is nothing to show.</param>
+/// <summary>Defines one mount option: its name, its valid values and the setting that it changes.</summary>
+/// <param name="Name">The documented name.</param>
+/// <param name="Range">Human-readable valid values, such as "1..1024"; empty for a flag.</param>
+/// <param name="With">Applies a value; returns null if it is invalid.</param>
+/// <param name="TextOf">Formats the current value; returns null if there is nothing to show.</param>
 internal sealed record NodeOption(
     string Name,
     string Range,
@@ -17,16 +17,22 @@ internal sealed record NodeOption(
     /// <summary>May change while mounted.</summary>
     public bool IsChangeable { get; init; }
 
-    /// <summary>A matter of the front end, not of the volume.</summary>
+    /// <summary>Applied by the front end, not by the engine.</summary>
     public bool IsOfFrontEnd { get; init; }
 
-    /// <summary>May be given once only (engine §11.1).</summary>
+    /// <summary>May be given only once, as in Linux scoutfs.</summary>
     public bool IsSingle { get; init; }
 
-    /// <summary>What it does, for the help.</summary>
+    /// <summary>The description in the help.</summary>
     public string Meaning { get; init; } = "";
 
-    /// <summary>An option that is there or not.</summary>
+    /// <summary>The name in earlier releases, or null. It is still accepted, and status reports use it.</summary>
+    public string? OldName { get; init; }
+
+    /// <summary>The default as the help shows it; null if <see cref="TextOf"/> provides it.</summary>
+    public string? Default { get; init; }
+
+    /// <summary>An option without a value.</summary>
     public static NodeOption Flag(
         string name, Func<NodeOptions, NodeOptions> with, Func<NodeOptions, bool> isSet, string meaning) =>
         new(name, "", (options, _) => with(options), options => isSet(options) ? "" : null) { Meaning = meaning };

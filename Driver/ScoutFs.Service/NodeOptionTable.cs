@@ -13,74 +13,82 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Service;
 
-/// <summary>All mount options: those of the volume (engine §11.1), ours, and the system's for any mount.</summary>
+/// <summary>All mount options: those of Linux scoutfs, our own, and the generic ones of mount(8).</summary>
 internal static class NodeOptionTable
 {
     private const long Mebibyte = 1 << 20;
 
-    /// <summary>Options with a meaning for us, in the order of help.</summary>
+    /// <summary>The options that the daemon interprets, in help order.</summary>
     public static ImmutableArray<NodeOption> All { get; } =
     [
         NodeOption.Flag(
-            "acl", options => options with { HasAcl = true }, options => options.HasAcl, "POSIX ACLs; the default"),
+            "acl", options => options with { HasAcl = true }, options => options.HasAcl, "enables POSIX ACLs"),
         NodeOption.Flag(
-            "noacl", options => options with { HasAcl = false }, options => !options.HasAcl, "no POSIX ACLs"),
+            "noacl", options => options with { HasAcl = false }, options => !options.HasAcl, "disables POSIX ACLs"),
         NodeOption.Flag(
             "cluster", options => options with { IsCluster = true }, options => options.IsCluster,
-            "other nodes may have the volume mounted at the same time; all of them need this option"),
+            "cluster mode: other nodes may mount the volume at the same time; every node needs this option"),
         new(
-            "cluster_authority", "a path",
+            "cluster_ca", "a path",
             (options, text) => text.Length > 0 ? options with { AuthorityPath = text } : null,
             options => options.AuthorityPath)
-        { Meaning = "CA certificate; by default the one that \"scoutfs cluster init\" or \"join\" installed" },
+        {
+            Meaning = "certificate of the cluster's certificate authority (CA)",
+            Default = "the one that \"scoutfs cluster init\" or \"join\" installed",
+            OldName = "cluster_authority",
+        },
         new(
             "cluster_certificate", "a path",
             (options, text) => text.Length > 0 ? options with { CertificatePath = text } : null,
             options => options.CertificatePath)
-        { Meaning = "certificate of this node" },
+        {
+            Meaning = "TLS certificate of this node",
+            Default = "the one that \"scoutfs cluster init\" or \"join\" installed",
+        },
         new(
             "cluster_key", "a path",
             (options, text) => text.Length > 0 ? options with { KeyPath = text } : null,
             options => options.KeyPath)
-        { Meaning = "key of this node; by default in the certificate's file, or beside it as NAME.key" },
+        { Meaning = "private key of this node", Default = "in the certificate's file, or beside it as NAME.key" },
         NodeOption.Number(
             "data_prealloc_blocks", 1, (1UL << 52) - 1,
             (options, value) => options.WithEngine(engine => engine with { DataPreallocBlocks = value }),
             options => options.Engine.DataPreallocBlocks,
-            "blocks of 4 KiB allocated ahead of a file at most") with { IsChangeable = true },
+            "maximum preallocation for a file, in 4 KiB blocks") with { IsChangeable = true },
         NodeOption.Number(
             "data_prealloc_contig_only", 0, 1,
             (options, value) => options.WithEngine(engine => engine with { DataPreallocContigOnly = value == 1 }),
             options => options.Engine.DataPreallocContigOnly ? 1UL : 0,
-            "1: only files that grow at their end get blocks ahead") with { IsChangeable = true },
+            "1: preallocates only for writes that extend a file contiguously") with { IsChangeable = true },
         new(
             "fence", "confirm, scsi, program or none",
             (options, text) => Enum.TryParse<FenceKind>(text, ignoreCase: true, out var fence)
                 && NameOf(fence) == text ? options with { Fence = fence } : null,
             options => options.IsCluster ? NameOf(options.Fence) : null)
         {
-            Meaning = "what cuts off nodes that are gone, the same on all nodes: an administrator who confirms that "
-                + "they are dead, the disks by persistent reservations, a program, or nothing, for trials",
+            Meaning = "how unresponsive nodes are fenced, the same on all nodes: by an administrator's confirmation, "
+                + "by SCSI persistent reservations, by a program, or not at all (tests only)",
+            Default = "the value stored in the volume, otherwise confirm",
         },
         new(
             "fence_program", "an absolute path",
             (options, text) => Path.IsPathFullyQualified(text) ? options with { FenceProgram = text } : null,
-            options => options.FenceProgram) { Meaning = "program of fence=program" },
+            options => options.FenceProgram) { Meaning = "the program that fence=program runs" },
         NodeOption.Number(
             "fence_timeout_s", 1, 600,
             (options, value) => options with { FenceTimeoutSec = (int)value },
             options => options.Fence == FenceKind.Program ? (ulong)options.FenceTimeoutSec : null,
-            "seconds that a run of the program may take"),
+            "timeout for one run of the fence program, in seconds"),
         NodeOption.Number(
             "fence_boot_wait_s", 0, 3600,
             (options, value) => options with { FenceBootWaitSec = (int)value },
             options => options.Fence == FenceKind.Program ? (ulong)options.FenceBootWaitSec : null,
-            "seconds that hosts get to boot after a restart of the cluster"),
+            "seconds that the fence program spares hosts that may still be booting after a cluster restart"),
         NodeOption.Number(
             "ino_alloc_per_lock", 1, 1024,
             (options, value) => options.WithEngine(engine => engine with { InoAllocPerLock = value }),
             options => options.Engine.InoAllocPerLock,
-            "inode numbers used of each group of 1024") with { IsChangeable = true },
+            "inode numbers to use in each lock group of 1024") with { IsChangeable = true },
         NodeOption.Number(
             "lock_idle_count", 32, 100_000,
             (options, value) => options.WithEngine(engine => engine with { LockIdleCount = (int)value }),
@@ -95,123 +103,150 @@ internal static class NodeOptionTable
         new(
             "metadev_path", "a path",
             (options, text) => text.Length > 0 ? options with { MetaPath = text } : null,
-            options => options.MetaPath) { Meaning = "metadata device, as --meta" },
+            options => options.MetaPath) { Meaning = "metadata device; the same as --meta" },
         NodeOption.Number(
             "orphan_scan_delay_ms", 100, 60_000,
             (options, value) => options.WithEngine(
                 engine => engine with { OrphanScanDelay = TimeSpan.FromMilliseconds(value) }),
             options => (ulong)options.Engine.OrphanScanDelay.TotalMilliseconds,
-            "time between scans for deleted files that crashed mounts have left")
+            "interval between scans for orphaned inodes of crashed mounts")
             with { IsChangeable = true, IsSingle = true },
         NodeOption.Number(
             "quorum_heartbeat_timeout_ms", 2000, 60_000,
             (options, value) => options with { HeartbeatTimeoutMs = (int)value },
             options => (ulong)options.HeartbeatTimeoutMs,
-            "milliseconds after which a silent leader counts as lost, with cluster"),
+            "time without a heartbeat from the leader before an election starts, in cluster mode"),
         NodeOption.Number(
             "quorum_slot_nr", 0, 14,
             (options, value) => options with { QuorumSlot = (int)value },
             options => (ulong?)options.QuorumSlot,
-            "quorum slot to take; without it the first that is configured, with cluster the one of this machine's "
-            + "address") with { IsSingle = true },
+            "quorum slot of this node") with
+        {
+            IsSingle = true,
+            Default = "the first configured slot; in cluster mode, the one with this host's address",
+        },
         NodeOption.Number(
             "srch_compact_delay_ms", 1000, 60_000,
             (options, value) => options.WithEngine(
                 engine => engine with { SrchCompactDelay = TimeSpan.FromMilliseconds(value) }),
             options => (ulong)options.Engine.SrchCompactDelay.TotalMilliseconds,
-            "time between questions for work on search logs when there was none") with { IsChangeable = true },
+            "poll interval for srch compaction work while there is none") with { IsChangeable = true },
         NodeOption.Number(
             "tcp_keepalive_timeout_ms", 3001, int.MaxValue,
             (options, value) => options with { KeepaliveTimeoutMs = (int)value },
             options => (ulong)options.KeepaliveTimeoutMs,
-            "accepted, without effect"),
+            "accepted for compatibility with Linux scoutfs; has no effect"),
         NodeOption.Number(
             "memory_mib", 640, 1 << 20,
             (options, value) => options.WithMemory((int)value),
             options => (ulong)options.MemoryMib,
-            "memory that the program takes at most; sets the next four, which may be given after it"),
+            "memory limit of the daemon; also sets the next four options, which override it if given later"),
         NodeOption.Number(
             "item_cache_mib", 1, 1 << 20,
             (options, value) => options.WithEngine(engine => engine with { ItemCacheBytes = (long)value * Mebibyte }),
             options => (ulong)(options.Engine.ItemCacheBytes / Mebibyte),
-            "memory for metadata items that are in use"),
+            "size of the metadata item cache"),
         NodeOption.Number(
             "block_cache_mib", 4, 1 << 20,
             (options, value) => options.WithEngine(engine => engine with { BlockCacheBytes = (long)value * Mebibyte }),
             options => (ulong)(options.Engine.BlockCacheBytes / Mebibyte),
-            "memory for metadata blocks"),
+            "size of the metadata block cache"),
         NodeOption.Number(
             "data_buffer_mib", 4, 1 << 20,
             (options, value) => options.WithEngine(engine => engine with { DataBufferBytes = (long)value * Mebibyte }),
             options => (ulong)(options.Engine.DataBufferBytes / Mebibyte),
-            "memory for file contents on their way to the device"),
+            "size of the write buffers for file data"),
         NodeOption.Number(
             "file_cache_mib", 0, 1 << 20,
             (options, value) => options with { FileCacheBytes = (long)value * Mebibyte },
             options => (ulong)(options.FileCacheBytes / Mebibyte),
-            "memory for file contents that were read, with cluster; the system keeps them otherwise"),
+            "size of the read cache for file data in cluster mode; standalone mounts use the OS cache"),
         NodeOption.Number(
             "request_timeout_s", 0, 65_535,
             (options, value) => options with { RequestTimeoutSec = (int)value },
             options => (ulong)options.RequestTimeoutSec,
-            "seconds without an answer after which the kernel ends the mount; 0: as fs.fuse.max_request_timeout says"),
+            "FUSE request timeout, after which the kernel aborts the mount; 0: use fs.fuse.max_request_timeout"),
         NodeOption.Number(
-            "unseen_reads_s", 1, 86_400,
+            "atime_refresh_s", 1, 86_400,
             (options, value) => options with { UnseenReadsSec = (int)value },
             options => (ulong)options.UnseenReadsSec,
-            "seconds between looks for files that are read from the kernel's cache alone, whose times of access "
-            + "would grow old"),
+            "interval at which cached pages are dropped, so that files that are read only from the page cache "
+            + "still get atime updates") with { OldName = "unseen_reads_s" },
         NodeOption.Number(
             "workers", 0, 64,
             (options, value) => options with { Workers = (int)value },
             options => (ulong)options.Workers,
-            "threads that serve requests; 0: chosen for the machine"),
+            "number of request threads; 0: automatic"),
         NodeOption.Number(
             "shared_mappings", 0, 1,
             (options, value) => options with { HasSharedMappings = value == 1 },
             options => options.IsCluster ? (options.HasSharedMappings ? 1UL : 0) : null,
-            "1 or 0: whether files may have shared mappings on Linux, with cluster"),
+            "1: allows shared mmap in cluster mode on Linux"),
         NodeOption.Number(
-            "keep_awake", 0, 1,
+            "cpu_latency_qos", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },
             options => options.KeepsProcessorsAwake ? 1UL : 0,
-            "1 or 0: whether idle processors stay awake while many requests come; only root can"),
+            "1: keeps CPUs out of deep idle states under load; requires root") with { OldName = "keep_awake" },
         NodeOption.Number(
             "io_uring", 0, 1,
             (options, value) => options with { UsesIoUring = value == 1 },
             options => options.UsesIoUring switch { true => 1, false => 0, null => null },
-            "1 or 0: talk to the kernel by io_uring or not; when the kernel offers it without this option"),
+            "1: uses FUSE over io_uring; 0: uses /dev/fuse") with { Default = "1 if the kernel offers it" },
         NodeOption.Flag(
             "discard", options => options with { Discards = true }, options => options.Discards == true,
-            "blocks that stay free are discarded; the default for image files, which get holes"),
+            "discards blocks that stay free, which punches holes in image files")
+            with { Default = "on for image files" },
         NodeOption.Flag(
             "nodiscard", options => options with { Discards = false }, options => options.Discards == false,
-            "free blocks keep their room; the default for disks, and all there is with ro and cluster"),
+            "does not discard free blocks; implied by ro and cluster") with { Default = "on for disks" },
         NodeOption.Flag(
             "allow_other", options => options with { AllowsOthers = true }, options => options.AllowsOthers,
-            "other users may use the mount, too"),
+            "allows other users to access the mount"),
         NodeOption.Flag(
             "_netdev", options => options with { NeedsNetwork = true }, options => options.NeedsNetwork,
-            "the system unmounts the volume before it ends the network, as with any filesystem"),
+            "marks the mount as network-dependent, so that it is unmounted before the network stops"),
         .. DriveOptions.All,
     ];
 
-    // Of mount(8), for any filesystem.
+    // The filesystem-independent options of mount(8).
     private static readonly FrozenSet<string> General = FrozenSet.Create(
         StringComparer.Ordinal,
         "ro", "rw", "suid", "nosuid", "dev", "nodev", "exec", "noexec", "sync", "async", "dirsync", "atime", "noatime",
         "diratime", "nodiratime", "relatime", "strictatime", "lazytime");
 
-    // For whoever reads /etc/fstab, not for filesystems.
+    // Meant for the programs that read /etc/fstab, not for the filesystem.
     private static readonly FrozenSet<string> Ignored = FrozenSet.Create(
         StringComparer.Ordinal, "defaults", "auto", "noauto", "nofail", "user", "nouser", "users", "owner");
 
-    private static readonly FrozenDictionary<string, NodeOption> ByName =
-        All.ToFrozenDictionary(option => option.Name, StringComparer.Ordinal);
+    private static readonly FrozenDictionary<string, NodeOption> ByName = All
+        .Select(static option => KeyValuePair.Create(option.Name, option))
+        .Concat(All.Where(static option => option.OldName is not null)
+            .Select(static option => KeyValuePair.Create(option.OldName!, option)))
+        .ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Reads a list of options, as <c>-o</c> takes it.</summary>
-    /// <param name="lists">"NAME,NAME=VALUE" each; later ones win.</param>
-    /// <exception cref="NodeException">One is unknown, out of its range or given twice.</exception>
+    /// <summary>Returns the default of an option as the help shows it.</summary>
+    public static string DefaultOf(NodeOption option)
+    {
+        if (option.Default is { } text)
+            return text;
+        if (option.Range.Length == 0)
+            return option.TextOf(new NodeOptions()) is null ? "off" : "on";
+
+        // Some options report their value only when they are in effect.
+        return option.TextOf(new NodeOptions { IsCluster = true, Fence = FenceKind.Program }) ?? "none";
+    }
+
+    /// <summary>Returns the line of an option in <c>scoutfsd --help</c>.</summary>
+    public static string HelpOf(NodeOption option)
+    {
+        string range = option.Range.Length > 0 ? "=" + option.Range : "";
+        string alias = option.OldName is null ? "" : $"; alias: {option.OldName}";
+        return $"  {option.Name}{range} (default: {DefaultOf(option)}{alias}): {option.Meaning}";
+    }
+
+    /// <summary>Parses option lists in the syntax of <c>-o</c>.</summary>
+    /// <param name="lists">Each is "NAME,NAME=VALUE"; later options override earlier ones.</param>
+    /// <exception cref="NodeException">An option is unknown, out of range or repeated.</exception>
     public static NodeOptions Parse(IEnumerable<string> lists)
     {
         var options = new NodeOptions();
@@ -226,7 +261,7 @@ internal static class NodeOptionTable
             {
                 if (isRepeated && option.IsSingle)
                     throw Refusal($"Mount option {name} is given twice; give it once.");
-                options = Set(options, option, value);
+                options = Set(options, option, name, value);
             }
             else if (value is null && General.Contains(name))
             {
@@ -240,19 +275,19 @@ internal static class NodeOptionTable
 
         RequireWholeFence(options);
 
-        // Windows would write out what others have changed since.
+        // Windows would write back stale pages over other nodes' changes.
         if (options is { IsCluster: true, Windows.IsCached: true })
         {
             throw Refusal(
-                "With the mount option cluster other nodes change files, too, and Windows must keep none of them in "
-                + "memory: leave out kernel_cache=1.");
+                "The mount option cluster lets other nodes change files, so Windows must not cache them: leave out "
+                + "kernel_cache=1.");
         }
 
-        // Who rescues files mounts read-only: what such a volume takes for free may be in use after all.
+        // A read-only mount may be a rescue of a corrupt volume, where blocks that are marked free can still be in use.
         if (options.IsCluster || IsReadOnly(options.General))
         {
             if (options is { IsCluster: true, Discards: true })
-                throw Refusal("With the mount option cluster nothing is discarded yet; leave out discard.");
+                throw Refusal("Cluster mode does not support discards; leave out discard.");
             options = options with { Discards = false };
         }
 
@@ -264,8 +299,8 @@ internal static class NodeOptionTable
         });
     }
 
-    /// <summary>Changes an option of a mount that runs.</summary>
-    /// <exception cref="NodeException">It is unknown, out of its range, or cannot change while mounted.</exception>
+    /// <summary>Changes an option of a running mount.</summary>
+    /// <exception cref="NodeException">The option is unknown, out of range, or fixed while mounted.</exception>
     public static NodeOptions Change(NodeOptions options, string name, string value)
     {
         if (!ByName.TryGetValue(name, out var option))
@@ -274,23 +309,24 @@ internal static class NodeOptionTable
         {
             string changeable = string.Join(", ", All.Where(other => other.IsChangeable).Select(other => other.Name));
             throw Refusal(
-                $"{name} cannot change while the volume is mounted; unmount, and mount with it. These can: "
-                + $"{changeable}.");
+                $"{name} cannot change while the volume is mounted; unmount and mount again to set it. These can "
+                + $"change: {changeable}.");
         }
 
-        return Set(options, option, value);
+        return Set(options, option, name, value);
     }
 
-    /// <summary>Whether an option is a matter of the front end, not of the volume.</summary>
+    /// <summary>Whether the front end applies an option, rather than the engine.</summary>
     public static bool IsOfFrontEnd(string name) => ByName[name].IsOfFrontEnd;
 
-    /// <summary>All options as they are in force, by name; flags have an empty value.</summary>
+    /// <summary>Lists the effective options. Flags have an empty value, and renamed options keep their old name, which
+    /// scripts expect.</summary>
     public static IEnumerable<KeyValuePair<string, string>> List(NodeOptions options)
     {
         foreach (var option in All)
         {
             if (option.TextOf(options) is { } text)
-                yield return new(option.Name, text);
+                yield return new(option.OldName ?? option.Name, text);
         }
 
         foreach (string name in options.General.Distinct(StringComparer.Ordinal))
@@ -299,24 +335,24 @@ internal static class NodeOptionTable
 
     private static string NameOf(FenceKind fence) => fence.ToString().ToLowerInvariant();
 
-    // Whoever believes in a fence that is not there loses a volume.
+    // An administrator who relies on fencing that is not in effect can lose the volume.
     private static void RequireWholeFence(NodeOptions options)
     {
         if (options.Fence != FenceKind.Confirm && !options.IsCluster)
         {
             throw Refusal(
-                $"fence={NameOf(options.Fence)} is for volumes that several nodes mount: give cluster, too, or leave "
-                + "it out.");
+                $"fence={NameOf(options.Fence)} requires cluster mode: give cluster, too, or remove the fence "
+                + "option.");
         }
 
         if ((options.Fence == FenceKind.Program) != (options.FenceProgram is not null))
-            throw Refusal("fence=program and fence_program=PATH need each other: give both, or none.");
+            throw Refusal("fence=program and fence_program=PATH need each other: give both or neither.");
     }
 
     private static bool IsReadOnly(ImmutableArray<string> general) =>
         general.LastOrDefault(static name => name is "ro" or "rw") == "ro";
 
-    // The kernel leaves times of access to filesystems on FUSE.
+    // The kernel leaves atime updates to FUSE filesystems.
     private static AccessTimeRule AccessTimesOf(ImmutableArray<string> general)
     {
         if (IsReadOnly(general))
@@ -329,24 +365,24 @@ internal static class NodeOptionTable
         };
     }
 
-    private static NodeOptions Set(NodeOptions options, NodeOption option, string? value)
+    private static NodeOptions Set(NodeOptions options, NodeOption option, string name, string? value)
     {
         if (option.Range.Length == 0)
         {
             return value is null
                 ? option.With(options, "")!
-                : throw Refusal($"Mount option {option.Name} takes no value; it was given \"{value}\".");
+                : throw Refusal($"Mount option {name} takes no value; it was given \"{value}\".");
         }
 
         return option.With(options, value ?? "")
-            ?? throw Refusal($"Mount option {option.Name} must be {option.Range}; it was given \"{value}\".");
+            ?? throw Refusal($"Mount option {name} must be {option.Range}; it was given \"{value}\".");
     }
 
     private static NodeOptions WithEngine(this NodeOptions options, Func<MountOptions, MountOptions> change) =>
         options with { Engine = change(options.Engine) };
 
-    // The program itself, what is being written, and requests need the same whatever the caches have; what these have
-    // the runtime takes almost twice.
+    // The runtime, dirty data and requests need a fixed amount of memory. The caches cost almost twice their nominal
+    // size on the managed heap.
     private static NodeOptions WithMemory(this NodeOptions options, int mebibytes)
     {
         long bytes = (mebibytes - 448) * Mebibyte / 9;
@@ -364,8 +400,8 @@ internal static class NodeOptionTable
             ? $" Did you mean {near}?"
             : "";
         return Refusal(
-            $"There is no mount option \"{item}\".{meant} \"scoutfs mount --help\" says how to list those that there "
-            + "are.");
+            $"There is no mount option \"{item}\".{meant} \"scoutfs mount --help\" explains how to list the valid "
+            + "options.");
     }
 
     private static NodeException Refusal(string message) => new(message, ExitCodes.Usage);

@@ -20,20 +20,20 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service;
 
-/// <summary>The program <c>scoutfsd</c>: one mount of one volume.</summary>
+/// <summary>The daemon <c>scoutfsd</c>, which serves one mount of one volume.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
         using var encoding = Utf8Console.Enter();
 
-        // The first signal ends it cleanly, the second without regard to who still uses the mount.
+        // The first signal requests a clean unmount, and the second forces it.
         using var stop = new CancellationTokenSource();
         using var force = new CancellationTokenSource();
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
 
-        // The terminal that it runs in is closed; in a session of its own there is none.
+        // SIGHUP means that the controlling terminal was closed. A detached daemon has none.
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, Stop);
         using var sessionEnd = SessionEnd.Listen(() => Force(stop, force));
         var reporter = new StartReporter();
@@ -58,12 +58,12 @@ internal static class Program
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            return Refuse("Told to end before the volume was mounted; nothing has changed.", ExitCodes.Failed);
+            return Refuse("Shutdown requested before the volume was mounted; nothing has changed.", ExitCodes.Failed);
         }
 
         int Refuse(string message, int exitCode)
         {
-            // A service has nobody who reads what it prints.
+            // A Windows service has no console, so report to the event log.
             if (OperatingSystem.IsWindows() && exitCode == ExitCodes.Usage && WindowsServiceHelpers.IsWindowsService())
             {
                 using var events = EventSource.Find();
@@ -120,7 +120,7 @@ internal static class Program
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
             logger.Fault(exception);
-            reporter.Fail($"scoutfsd met a fault of its own: {exception.Message} {log.FilePath} has the details.");
+            reporter.Fail($"Internal error in scoutfsd: {exception.Message} See {log.FilePath} for details.");
             return ExitCodes.Failed;
         }
     }
@@ -147,7 +147,7 @@ internal static class Program
         if (arguments.IsUntilEof && OperatingSystem.IsWindows())
             StopAtEof(stop, force);
 
-        // So that no directory of somebody else's is in use for as long as the volume is mounted.
+        // Otherwise the daemon would keep the caller's working directory busy while the volume is mounted.
         Environment.CurrentDirectory = Path.GetPathRoot(AppContext.BaseDirectory)!;
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
@@ -166,7 +166,7 @@ internal static class Program
         StartReporter.NotifySystemd("STOPPING=1");
         if (node.IsStuck)
         {
-            // After the last answers; whatever hangs must not keep the devices.
+            // Send the last responses, then exit: a hung task must not keep the devices open.
             await host.DisposeAsync();
             log.Dispose();
             Environment.Exit(exitCode);
@@ -182,7 +182,8 @@ internal static class Program
         if (plan.Archiver.Length == 0)
             return await node.ServeAsync(stop, force);
         using var unmounted = new CancellationTokenSource();
-        var archiver = new ArchiverSupervisor(ArchiverSupervisor.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
+        var archiver = new ArchiverSupervisor(
+                ArchiverSupervisor.InstalledProgram, plan.Archiver, TimeProvider.System, logger)
             .RunAsync(unmounted.Token);
         try
         {
@@ -203,12 +204,12 @@ internal static class Program
         if (OperatingSystem.IsWindows())
             return WinFspFrontEnd.StartAsync(fs, plan, logger, cancellationToken);
         throw new NodeException(
-            "Volumes can be mounted on Linux and Windows. Here, \"scoutfs volume\" reads and changes them without a "
-            + "mount.");
+            "Volumes can be mounted only on Linux and Windows. Use \"scoutfs volume\" to read and change them without "
+            + "mounting.");
     }
 
-    // Exclusively, against tools that would write beside the mount, unless another node of this machine may do so. To a
-    // disk that keeps registrations two nodes of one machine would be one.
+    // Opens exclusively, to keep other tools from writing, unless other nodes on this host may share the device. With
+    // fence=scsi they cannot, because the disk sees all nodes of a host as one initiator.
     private static RawBlockDevice Open(string path, NodeOptions options)
     {
         bool isShared = options is { IsCluster: true, Fence: not FenceKind.Scsi };
@@ -238,7 +239,7 @@ internal static class Program
         }
         catch (ObjectDisposedException)
         {
-            // The program is already exiting.
+            // The daemon is already exiting.
         }
     })
     { IsBackground = true, Name = "until-eof" }.Start();
@@ -257,7 +258,7 @@ internal static class Program
         }
         catch (IOException)
         {
-            // As good as its end.
+            // Treat it as EOF.
             return false;
         }
     }

@@ -11,17 +11,17 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service;
 
-/// <summary>The configuration: what is shipped beside the program, and above it what the machine's file says.</summary>
+/// <summary>Reads the configuration: the shipped appsettings.json, overridden by the host's file.</summary>
 internal static class SettingsFiles
 {
-    /// <summary>The machine's file.</summary>
+    /// <summary>Path of the host's configuration file.</summary>
     public static string MachineFile => StateDirectory.ConfigurationFile;
 
     /// <summary>Reads and validates both.</summary>
     /// <param name="machineFile">Given by the user, so it must exist; null: <see cref="MachineFile"/>, if there is
     /// one.</param>
-    /// <exception cref="NodeException">Something in them is not possible.</exception>
-    /// <exception cref="UntrustedPathException">Unprivileged accounts can change the machine's file.</exception>
+    /// <exception cref="NodeException">The configuration is invalid.</exception>
+    /// <exception cref="UntrustedPathException">Unprivileged accounts can change the host's file.</exception>
     public static ServiceSettings Read(string? machineFile)
     {
         var files = new List<string> { Path.Combine(AppContext.BaseDirectory, "appsettings.json") };
@@ -38,7 +38,7 @@ internal static class SettingsFiles
         return Read(new SettingsReader(files));
     }
 
-    /// <summary>Takes all settings from a reader.</summary>
+    /// <summary>Reads all settings from a reader.</summary>
     public static ServiceSettings Read(SettingsReader reader)
     {
         var settings = new ServiceSettings
@@ -54,7 +54,8 @@ internal static class SettingsFiles
                 AbsoluteOrEmpty(reader, "logging:directory"),
                 reader.Number("logging:maxFileMib", 1, 1024),
                 reader.Number("logging:maxFiles", 1, 1000)),
-            UnmountTimeout = TimeSpan.FromSeconds(reader.Number("unmount:patienceSeconds", 0, 86_400)),
+            UnmountTimeout = TimeSpan.FromSeconds(
+                reader.Number(reader.ChooseKey("unmount:timeoutSeconds", "unmount:patienceSeconds"), 0, 86_400)),
             Volumes = reader.Groups("volumes").ToDictionary(
                 name => name, name => ReadVolume(reader, name), StringComparer.Ordinal),
         };
@@ -62,8 +63,8 @@ internal static class SettingsFiles
         return settings;
     }
 
-    /// <summary>Reads the address for health and metrics.</summary>
-    /// <returns>Null when it is none, or not on this machine alone.</returns>
+    /// <summary>Parses the address for health and metrics.</summary>
+    /// <returns>Null unless it is a loopback address with a port.</returns>
     public static IPEndPoint? ParseMetricsAddress(string text) =>
         IPEndPoint.TryParse(text, out var address) && IPAddress.IsLoopback(address.Address) && address.Port > 0
             ? address
@@ -76,7 +77,7 @@ internal static class SettingsFiles
         if (!isPlain || name.StartsWith('.'))
         {
             throw reader.Refusal(
-                key, "a volume's name has letters, digits, -, _ and . only, and does not begin with .");
+                key, "a volume name may contain only letters, digits, -, _ and ., and must not begin with a dot");
         }
 
         var volume = new VolumeSettings(
@@ -91,14 +92,14 @@ internal static class SettingsFiles
         bool isDrive = OperatingSystem.IsWindows() && MountPointPath.DriveOf(volume.MountPoint) is not null;
         if (!isDrive && !Path.IsPathFullyQualified(volume.MountPoint))
         {
-            string drive = OperatingSystem.IsWindows() ? ", or a drive as X:" : "";
+            string drive = OperatingSystem.IsWindows() ? ", or a drive such as X:" : "";
             throw reader.Refusal(key + ":mountPoint", $"it must be an absolute path{drive}");
         }
 
         if (volume.MetricsAddress.Length > 0 && ParseMetricsAddress(volume.MetricsAddress) is null)
         {
             throw reader.Refusal(
-                key + ":metricsAddress", "it must be an address of this machine alone with a port, as 127.0.0.1:9117");
+                key + ":metricsAddress", "it must be a loopback address with a port, such as 127.0.0.1:9117");
         }
 
         try

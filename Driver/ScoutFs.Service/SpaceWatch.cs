@@ -9,11 +9,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service;
 
-/// <summary>Warns when a volume gets full, before programs hear of it: once for each device, until it has room
-/// again.</summary>
-/// <param name="meta">Metadata device, as people know it.</param>
+/// <summary>Warns that a device is nearly full before applications get ENOSPC. It warns once per device, and again only
+/// after free space has recovered.</summary>
+/// <param name="meta">Display name of the metadata device.</param>
 /// <param name="data">Data device.</param>
-/// <param name="log">Where to warn.</param>
+/// <param name="log">Receives the warnings.</param>
 internal sealed class SpaceWatch(string meta, string data, ILogger log)
 {
     private const ulong LowPercent = 5;
@@ -24,17 +24,17 @@ internal sealed class SpaceWatch(string meta, string data, ILogger log)
     private bool _isMetaLow;
     private bool _isDataLow;
 
-    /// <summary>Looks again and again.</summary>
+    /// <summary>Polls the free space until canceled.</summary>
     /// <param name="fs">The volume.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Stops polling.</param>
     public async Task RunAsync(FileSystem fs, TimeProvider time, CancellationToken cancellationToken)
     {
         try
         {
             while (true)
             {
-                // Without a leader that answers nothing is known, and nobody can write.
+                // This fails while the leader is unreachable, but then no node can write either.
                 var (error, space) = await fs.GetSpaceAsync(cancellationToken);
                 if (error == FsError.None)
                     Look(space);
@@ -47,7 +47,7 @@ internal sealed class SpaceWatch(string meta, string data, ILogger log)
         }
     }
 
-    /// <summary>Looks at what there is.</summary>
+    /// <summary>Checks one sample of the free space.</summary>
     public void Look(in VolumeSpace space)
     {
         Look(

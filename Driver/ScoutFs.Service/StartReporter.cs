@@ -6,20 +6,20 @@ using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service;
 
-/// <summary>Tells whoever started the program how the start went, and leaves their terminal.</summary>
+/// <summary>Reports the result of the start to the parent process, and detaches from its terminal.</summary>
 internal sealed class StartReporter
 {
     private const int OpenReadWrite = 2;
 
     private int? _descriptor;
 
-    /// <summary>Reports to a descriptor; null: nobody waits.</summary>
+    /// <summary>Sets the file descriptor for the report; null if no process waits for it.</summary>
     public void Attach(int? descriptor) => _descriptor = descriptor;
 
-    /// <summary>Somebody waits for the report, and the program then runs in the background.</summary>
+    /// <summary>True if a parent waits for the report. The daemon then runs in the background.</summary>
     public bool IsAwaited => _descriptor is not null;
 
-    /// <summary>The volume is mounted: says so, once, and goes on in a session of its own.</summary>
+    /// <summary>Reports a successful mount and continues in a new session. Call it once.</summary>
     /// <param name="plan">What is mounted.</param>
     /// <param name="keepsInput">Standard input stays open.</param>
     public void Succeed(MountConfiguration plan, bool keepsInput)
@@ -36,7 +36,7 @@ internal sealed class StartReporter
         if (OperatingSystem.IsWindows())
             return;
 
-        // Fails for the leader of a process group, which a shell has made one; it then ends with its terminal.
+        // setsid fails if a shell made this process a group leader. The daemon then exits with its terminal.
         _ = NewSession();
         int nowhere = OpenNative("/dev/null", OpenReadWrite);
         for (int descriptor = keepsInput ? 1 : 0; descriptor <= 2; descriptor++)
@@ -47,7 +47,7 @@ internal sealed class StartReporter
         _descriptor = null;
     }
 
-    /// <summary>The volume is not mounted: says why. Only the first report counts.</summary>
+    /// <summary>Reports a failed mount. Only the first report is sent.</summary>
     public void Fail(string message)
     {
         if (_descriptor is null)
@@ -56,7 +56,7 @@ internal sealed class StartReporter
         _descriptor = null;
     }
 
-    /// <summary>Tells systemd, where it has started the program as a service that notifies.</summary>
+    /// <summary>Sends a state to systemd, if it started the daemon as a Type=notify service.</summary>
     public static void NotifySystemd(string state)
     {
         string? path = Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
@@ -70,7 +70,7 @@ internal sealed class StartReporter
         }
         catch (SocketException)
         {
-            // Then systemd judges by its own timeouts.
+            // systemd then falls back on its own timeouts.
         }
     }
 
@@ -79,13 +79,13 @@ internal sealed class StartReporter
         byte[] line = Encoding.UTF8.GetBytes(report.ToLine() + "\n");
         if (OperatingSystem.IsWindows())
         {
-            // Descriptors are known by number within a program only; the command line allows no other.
+            // Windows does not inherit numbered descriptors, so the command line allows only standard output.
             using var output = Console.OpenStandardOutput();
             output.Write(line);
             return;
         }
 
-        // Not by a stream, which would write over the beginning of a file.
+        // Use write(2), because a FileStream would overwrite the start of a regular file.
         _ = WriteNative(_descriptor!.Value, line, line.Length);
     }
 

@@ -71,7 +71,8 @@ internal sealed partial class VolumeNode
         _forceLeaving.Cancel();
     }
 
-    private async Task ClaimUnlessRemovedAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    private async Task ClaimUnlessRemovedAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _forceLeaving.Token);
         try

@@ -1,17 +1,17 @@
 namespace ScoutFs.Hosting;
 
-/// <summary>How the program ends.</summary>
+/// <summary>Exit codes of the daemon.</summary>
 public static class ExitCodes
 {
-    /// <summary>The volume was left cleanly.</summary>
+    /// <summary>The volume was unmounted cleanly.</summary>
     public const int Success = 0;
 
     /// <summary>The volume was not mounted; nothing has changed.</summary>
     public const int Failed = 1;
 
-    /// <summary>The volume was mounted, but could not be left cleanly: its last committed state stands.</summary>
+    /// <summary>The volume was mounted but not unmounted cleanly; its last commit is intact.</summary>
     public const int NotClean = 2;
 
-    /// <summary>Wrong command line or configuration, as sysexits have it.</summary>
+    /// <summary>Invalid command line or configuration (EX_USAGE in sysexits.h).</summary>
     public const int Usage = 64;
 }

@@ -7,7 +7,7 @@ using System.Text;
 namespace ScoutFs.Hosting;
 
 /// <summary>Writes the observable instruments of a meter in Prometheus' text format, version 0.0.4.</summary>
-/// <remarks>Names are the meter's and the instrument's, counters end in <c>_total</c>.</remarks>
+/// <remarks>A metric name joins the meter and instrument names. Counters end in <c>_total</c>.</remarks>
 public static class MetricsText
 {
     /// <summary>Reads the instruments now.</summary>
@@ -56,7 +56,7 @@ public static class MetricsText
         _ = lines.Append(NameOf(instrument));
         for (int i = 0; i < tags.Length; i++)
         {
-            // Values are names of ours, in which nothing needs escaping.
+            // Label values are our own constants and need no escaping.
             _ = lines.Append(i == 0 ? '{' : ',').Append(tags[i].Key).Append("=\"").Append(tags[i].Value).Append('"');
         }
 

@@ -2,13 +2,13 @@ using System;
 
 namespace ScoutFs.Hosting;
 
-/// <summary>Something the user must know and can do something about; the message is a full sentence.</summary>
+/// <summary>An error that the user can act on. The message is a full sentence.</summary>
 public sealed class NodeException : Exception
 {
-    /// <summary>Made where the sentence can be written.</summary>
+    /// <summary>Creates the exception with its final message.</summary>
     public NodeException(string message, int exitCode = ExitCodes.Failed, Exception? inner = null)
         : base(message, inner) => ExitCode = exitCode;
 
-    /// <summary>How the program ends.</summary>
+    /// <summary>The exit code of the daemon.</summary>
     public int ExitCode { get; }
 }

@@ -10,16 +10,15 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Hosting;
 
-/// <summary>Reads values of the configuration files one by one; what nobody has asked for in the end is
-/// unknown.</summary>
-/// <remarks>Failures name file, key, value and what is possible.</remarks>
+/// <summary>Reads configuration values by key, and finally rejects every key that was never read.</summary>
+/// <remarks>Errors name the file, the key, the value and the valid values.</remarks>
 public sealed class SettingsReader
 {
     private readonly IConfigurationRoot _configuration;
     private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Reads files; later ones win.</summary>
-    /// <exception cref="NodeException">One cannot be read, or is not JSON.</exception>
+    /// <summary>Loads the files; later ones override earlier ones.</summary>
+    /// <exception cref="NodeException">A file cannot be read or is not valid JSON.</exception>
     public SettingsReader(params IEnumerable<string> files)
     {
         var builder = new ConfigurationBuilder();
@@ -40,7 +39,7 @@ public sealed class SettingsReader
         catch (Exception exception) when (exception is InvalidDataException or IOException
             or UnauthorizedAccessException or FormatException)
         {
-            // The first names the file, the last the place in it.
+            // The outer exception names the file, and the innermost one the position.
             string place = exception.InnerException is null ? "" : " " + Describe(exception.GetBaseException());
             throw new NodeException(exception.Message + place, ExitCodes.Usage, exception);
         }
@@ -49,12 +48,23 @@ public sealed class SettingsReader
     /// <summary>Whether the last file has a key.</summary>
     public bool IsInLastFile(string key) => _configuration.Providers.Last().TryGet(key, out _);
 
-    /// <summary>A text; the fallback when the key is missing.</summary>
+    /// <summary>Chooses which name of a renamed key to read.</summary>
+    /// <returns>The old name if a file uses it and the last file does not use the new one; otherwise the new name.
+    /// </returns>
+    public string ChooseKey(string key, string oldKey)
+    {
+        if (!_configuration.Providers.Any(provider => provider.TryGet(oldKey, out _)))
+            return key;
+        _known.UnionWith([key, oldKey]);
+        return IsInLastFile(key) ? key : oldKey;
+    }
+
+    /// <summary>Reads a string, or returns the fallback if the key is missing.</summary>
     public string Text(string key, string? fallback = null)
     {
         _ = _known.Add(key);
         if (_configuration.GetSection(key).GetChildren().Any())
-            throw Refusal(key, "it must be a text, not a group");
+            throw Refusal(key, "it must be a string, not a group");
         return _configuration[key] ?? fallback ?? throw Missing(key);
     }
 
@@ -63,7 +73,7 @@ public sealed class SettingsReader
         ? string.Create(CultureInfo.InvariantCulture, $"Line {line + 1}: {fault.Message.Split(" LineNumber:")[0]}")
         : fault.Message;
 
-    // It may be there under a name that was mistyped.
+    // The key may be present under a misspelled name.
     private NodeException Missing(string key)
     {
         if (IsInLastFile(key))
@@ -78,14 +88,14 @@ public sealed class SettingsReader
             : new NodeException($"The configuration lacks {Readable(key)}.", ExitCodes.Usage);
     }
 
-    /// <summary>A whole number in a range.</summary>
+    /// <summary>Reads an integer within a range.</summary>
     public int Number(string key, int min, int max) =>
         int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number >= min && number <= max
             ? number
             : throw Refusal(key, FormattableString.Invariant($"it must be a whole number, {min}..{max}"));
 
-    /// <summary>One of several words.</summary>
+    /// <summary>Reads one of several keywords.</summary>
     public T Choice<T>(string key, params ReadOnlySpan<(string Word, T Value)> choices)
     {
         string text = Text(key);
@@ -100,7 +110,7 @@ public sealed class SettingsReader
         throw Refusal(key, $"it must be one of {string.Join(", ", words)}");
     }
 
-    /// <summary>The texts of a list, or a single one.</summary>
+    /// <summary>Reads a list of strings, or a single string.</summary>
     public IReadOnlyList<string> Texts(string key)
     {
         _ = _known.Add(key);
@@ -111,14 +121,14 @@ public sealed class SettingsReader
         foreach (var child in section.GetChildren())
         {
             if (!int.TryParse(child.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-                throw Refusal(key, "it must be a list of texts");
+                throw Refusal(key, "it must be a list of strings");
             texts.Add(Text(child.Path));
         }
 
         return texts;
     }
 
-    /// <summary>Names of the groups in a group.</summary>
+    /// <summary>Lists the names of a group's subgroups.</summary>
     public IReadOnlyList<string> Groups(string key)
     {
         _ = _known.Add(key);
@@ -134,14 +144,14 @@ public sealed class SettingsReader
         return [.. section.GetChildren().Select(child => child.Key)];
     }
 
-    /// <summary>The exception for a value that is not possible.</summary>
+    /// <summary>Creates the exception for an invalid value.</summary>
     public NodeException Refusal(string key, string rule)
     {
         string value = _configuration[key] is { } text ? $" is \"{text}\"" : "";
         return new NodeException($"{FileOf(key)}: {Readable(key)}{value}; {rule}.", ExitCodes.Usage);
     }
 
-    /// <summary>Refuses keys that nobody has read: they are misspelt, or mean something elsewhere.</summary>
+    /// <summary>Rejects keys that were never read, which are misspelled or misplaced.</summary>
     public void RequireNoOthers()
     {
         foreach (var (key, value) in _configuration.AsEnumerable())
@@ -158,7 +168,7 @@ public sealed class SettingsReader
         }
     }
 
-    // Names the first word on the way to it that does not exist.
+    // Reports the first component of the key that does not exist.
     private NodeException Unknown(string key, IEnumerable<string> known)
     {
         string[] words = key.Split(':');
@@ -177,11 +187,11 @@ public sealed class SettingsReader
 
             string meant = NearestName.Find(word, here) is { } near ? $" Did you mean {near}?" : "";
             return new NodeException(
-                $"{FileOf(key)}: there is no setting {Readable(path)}.{meant} Here can be: {string.Join(", ", here)}.",
+                $"{FileOf(key)}: there is no setting {Readable(path)}.{meant} Valid keys: {string.Join(", ", here)}.",
                 ExitCodes.Usage);
         }
 
-        return Refusal(key, "it must be a text, not a group");
+        return Refusal(key, "it must be a string, not a group");
     }
 
     private static bool IsBelow(string key, string group) =>

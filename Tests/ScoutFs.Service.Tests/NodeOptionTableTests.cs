@@ -1,6 +1,8 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using NUnit.Framework;
+using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
 using ScoutFs.Volume.Transactions;
 
@@ -86,6 +88,37 @@ public sealed class NodeOptionTableTests
         foreach (var (name, value) in options.Engine.List())
             Assert.That(NodeOptionTable.Change(options, name, value).Engine, Is.EqualTo(options.Engine), name);
     }
+
+    [TestCase("atime_refresh_s", "unseen_reads_s", "7")]
+    [TestCase("cpu_latency_qos", "keep_awake", "0")]
+    [TestCase("cluster_ca", "cluster_authority", "ca.crt")]
+    public void Parse_RenamedOption_AcceptsBothNamesAndReportsTheOldOne(string name, string oldName, string value)
+    {
+        string[] lists = [$"{name}={value}", $"{oldName}={value}", $"{oldName}=1,{name}={value}"];
+        foreach (string list in lists)
+        {
+            var reported = NodeOptionTable.List(NodeOptionTable.Parse([list])).ToDictionary();
+            Assert.That(reported[oldName], Is.EqualTo(value), list);
+            Assert.That(reported, Does.Not.ContainKey(name), list);
+        }
+    }
+
+    // The command line reads and rejects the CA option itself, without this table.
+    [Test]
+    public void ValueOf_ClusterCa_IsFoundUnderTheOldName() => Assert.That(
+        ClusterSettings.ValueOf(["cluster_authority=old.crt", "cluster_ca=new.crt"], "cluster_authority"),
+        Is.EqualTo("new.crt"));
+
+    [TestCase("acl", "  acl (default: on): ")]
+    [TestCase("cluster", "  cluster (default: off): ")]
+    [TestCase("fence_program", "  fence_program=an absolute path (default: none): ")]
+    [TestCase("fence_timeout_s", "  fence_timeout_s=1..600 (default: 30): ")]
+    [TestCase("shared_mappings", "  shared_mappings=0..1 (default: 1): ")]
+    [TestCase("sector_bytes", "  sector_bytes=512 or 4096 (default: 4096): ")]
+    [TestCase("share_name", "  share_name=a name (default: none): ")]
+    [TestCase("atime_refresh_s", "  atime_refresh_s=1..86400 (default: 21600; alias: unseen_reads_s): ")]
+    public void HelpOf_Option_ShowsItsDefault(string name, string expected) => Assert.That(
+        NodeOptionTable.HelpOf(NodeOptionTable.All.Single(option => option.Name == name)), Does.StartWith(expected));
 
     [Test]
     public void List_Parsed_GivesSameOptions()

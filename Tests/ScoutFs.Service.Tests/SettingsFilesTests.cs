@@ -78,6 +78,12 @@ public sealed class SettingsFilesTests
             Assert.That(failure.Message, Does.Contain(_file), "The file is not named.");
     }
 
+    [TestCase("\"timeoutSeconds\": 7")]
+    [TestCase("\"patienceSeconds\": 7")]
+    [TestCase("\"timeoutSeconds\": 7, \"patienceSeconds\": 9")]
+    public void Read_UnmountTimeoutUnderEitherName_OverridesTheDefault(string keys) => Assert.That(
+        Read("{ \"unmount\": { " + keys + " } }").UnmountTimeout, Is.EqualTo(TimeSpan.FromSeconds(7)));
+
     [Test]
     public void Read_GivenFileMissing_IsRefused() => Assert.That(
         () => SettingsFiles.Read("/no/such/scoutfs.json"),

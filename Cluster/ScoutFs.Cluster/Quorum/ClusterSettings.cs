@@ -45,7 +45,12 @@ public sealed class ClusterSettings
         [.. lists.SelectMany(static list => list.Split(',', StringSplitOptions.RemoveEmptyEntries))];
 
     /// <summary>The name of a single mount option.</summary>
-    public static string NameOf(string option) => option.Split('=', 2)[0];
+    /// <remarks><c>cluster_ca</c> is returned as <c>cluster_authority</c>, the name that nodes report.</remarks>
+    public static string NameOf(string option)
+    {
+        string name = option.Split('=', 2)[0];
+        return name == "cluster_ca" ? "cluster_authority" : name;
+    }
 
     /// <summary>The last value that single mount options give to a name; null if they give none.</summary>
     public static string? ValueOf(IEnumerable<string> options, string name) =>

@@ -5,23 +5,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>How calls of archive.proto fail.</summary>
+/// <summary>Maps errors to the gRPC failures of archive.proto.</summary>
 internal static class ArchiveFailure
 {
     private const string ErrnoTrailer = "scoutfs-errno";
 
-    /// <summary>Ends a call unless all went well.</summary>
-    /// <exception cref="RpcException">It did not.</exception>
+    /// <summary>Fails the call if there is an error.</summary>
+    /// <exception cref="RpcException">There is an error.</exception>
     public static void Require(FsError error)
     {
         if (error != FsError.None)
-            throw Of(error, SentenceOf(error));
+            throw Of(error, MessageOf(error));
     }
 
-    /// <summary>Ends a call unless all went well, with the call's own words for what makes no sense.</summary>
-    /// <param name="error">What happened.</param>
-    /// <param name="invalid">What the call can do and what not, for <see cref="FsError.Invalid"/>.</param>
-    /// <exception cref="RpcException">It did not.</exception>
+    /// <summary>Fails the call if there is an error, with a call-specific message for invalid arguments.</summary>
+    /// <param name="error">The result of the operation.</param>
+    /// <param name="invalid">The message for <see cref="FsError.Invalid"/>.</param>
+    /// <exception cref="RpcException">There is an error.</exception>
     public static void Require(FsError error, string invalid)
     {
         if (error == FsError.Invalid)
@@ -29,17 +29,17 @@ internal static class ArchiveFailure
         Require(error);
     }
 
-    /// <summary>What a call ends with.</summary>
-    /// <param name="error">What happened.</param>
-    /// <param name="sentence">The same for people.</param>
-    /// <param name="number">Its number on Linux, where this call has one of its own.</param>
+    /// <summary>Creates the exception that fails a call.</summary>
+    /// <param name="error">The error.</param>
+    /// <param name="sentence">The error message.</param>
+    /// <param name="number">The Linux errno, if this call does not use the default mapping.</param>
     public static RpcException Of(FsError error, string sentence, int? number = null)
     {
         string errno = (number ?? ErrnoMap.Of(error)).ToString(CultureInfo.InvariantCulture);
         return new RpcException(new Status(CodeOf(error), sentence), new Metadata { { ErrnoTrailer, errno } });
     }
 
-    /// <summary>The number on Linux of what a call would end with.</summary>
+    /// <summary>Returns the Linux errno in the trailers of a failure, or 0.</summary>
     public static uint ErrnoOf(RpcException exception) => uint.TryParse(
         exception.Trailers.GetValue(ErrnoTrailer), NumberStyles.None, CultureInfo.InvariantCulture, out uint errno)
         ? errno
@@ -59,21 +59,21 @@ internal static class ArchiveFailure
         _ => StatusCode.InvalidArgument,
     };
 
-    private static string SentenceOf(FsError error) => error switch
+    private static string MessageOf(FsError error) => error switch
     {
-        FsError.NotFound => "There is no such file, or nothing of that name.",
+        FsError.NotFound => "There is no such file or directory.",
         FsError.NoXattr => "The file has no such xattr.",
-        FsError.Stale => "The file has another data_version: its contents have changed.",
-        FsError.Offline => "Contents that this needs are in the archive alone.",
+        FsError.Stale => "The file's data_version does not match: its data has changed.",
+        FsError.Offline => "The operation needs file data that is offline.",
         FsError.NotPermitted => "The file is under retention.",
         FsError.ReadOnly => "The volume is mounted read-only.",
-        FsError.Unsupported => "The format version of the volume is too old for that.",
-        FsError.WouldBlock => "Changes of the file wait for the archive; try again when they are in it.",
-        FsError.Isolated => "The volume is cut off from its devices; \"scoutfs status\" says why.",
+        FsError.Unsupported => "The format version of the volume is too old for this operation.",
+        FsError.WouldBlock => "Writes to the file are waiting for offline data; try again when they have completed.",
+        FsError.Isolated => "The mount is isolated from its devices. Run \"scoutfs status\" for the reason.",
         > FsError.AgentError => string.Create(
             CultureInfo.InvariantCulture,
-            $"Somebody has ended the wait for the archive with error {error - FsError.AgentError}."),
+            $"An archive agent or administrator failed the recall with errno {error - FsError.AgentError}."),
         _ => string.Create(
-            CultureInfo.InvariantCulture, $"That cannot be done: {FsErrorTable.TextOf(error)}."),
+            CultureInfo.InvariantCulture, $"The operation failed: {FsErrorTable.TextOf(error)}."),
     };
 }

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <content>Many files in one call: each call costs more than most of them do.</content>
+/// <content>Batched calls. For most files the overhead of a call exceeds the work itself.</content>
 internal sealed partial class ArchiveService
 {
     private const int DescriptionsBytes = 1 << 18;
@@ -35,7 +35,7 @@ internal sealed partial class ArchiveService
                 }
                 catch (RpcException exception) when (exception.StatusCode == StatusCode.NotFound)
                 {
-                    // It is gone.
+                    // The file was deleted.
                 }
 
                 if (bytes < DescriptionsBytes)
@@ -68,7 +68,7 @@ internal sealed partial class ArchiveService
                 }
                 catch (RpcException exception) when (exception.StatusCode != StatusCode.Cancelled)
                 {
-                    // ReadContents tells the caller why.
+                    // Omit the file. The caller gets the error from ReadContents.
                 }
 
                 if (bytes < DescriptionsBytes)
@@ -124,7 +124,7 @@ internal sealed partial class ArchiveService
         {
             (error, byte[] value) = await volume.Fs.GetXattrAsync(ino, name.Name, volume.Cancelled);
 
-            // Removed since.
+            // Removed since it was listed.
             if (error == FsError.NoXattr)
                 continue;
             ArchiveFailure.Require(error);
@@ -134,7 +134,7 @@ internal sealed partial class ArchiveService
         return file;
     }
 
-    // After the first claim each write changes data and version in one step, so the second one finds it.
+    // After the first pin, every write changes data and data_version atomically, so the second pin detects it.
     private static async Task<int> ReadSmallFileAsync(
         MountedVolume volume, VersionedFile file, bool isWrittenBack, Memory<byte> buffer)
     {
@@ -157,7 +157,7 @@ internal sealed partial class ArchiveService
         FileChange.ChangeOneofCase.RemoveXattr => change.RemoveXattr.Ino,
         FileChange.ChangeOneofCase.Release => change.Release.Ino,
         FileChange.ChangeOneofCase.Stage => change.Stage.Ino,
-        _ => throw ArchiveFailure.Of(FsError.Invalid, "This node does not know such a change."),
+        _ => throw ArchiveFailure.Of(FsError.Invalid, "This node does not support this type of change."),
     };
 
     private static async Task<bool> ApplyAsync(MountedVolume volume, FileChange change)
@@ -180,7 +180,7 @@ internal sealed partial class ArchiveService
                 if (staged < stage.Contents.Length)
                 {
                     throw ArchiveFailure.Of(FsError.NoSpace, string.Create(
-                        CultureInfo.InvariantCulture, $"Only {staged} bytes could be brought back."));
+                        CultureInfo.InvariantCulture, $"Only {staged} bytes could be staged."));
                 }
 
                 break;

@@ -12,7 +12,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <content>Contents of files on their way to the archive, and xattrs.</content>
+/// <content>Reads of file data for archiving, and xattr calls.</content>
 internal sealed partial class ArchiveService
 {
     private const int ContentsPieceBytes = 1 << 20;
@@ -27,7 +27,7 @@ internal sealed partial class ArchiveService
         ReadRequest request, IServerStreamWriter<ContentsPiece> responseStream, ServerCallContext context) =>
         ListAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
         {
-            // Writers are waited for once, at the end. What they write from now on has another version.
+            // Wait for writers only once, at the end. Any write from now on changes data_version.
             var before = await volume.Fs.PinVersionAsync(request.Ino, volume.Cancelled);
             ulong size = RequireVersion(before.Error, before.Item, request);
             ulong at = Math.Min(request.Offset, size);
@@ -35,17 +35,17 @@ internal sealed partial class ArchiveService
             var buffer = BufferFor(end - at);
             while (at < end)
             {
-                // All but the first begin where a piece does, so that devices read straight into the buffer.
+                // Every read but the first starts at a chunk boundary, so the device reads directly into the buffer.
                 int wanted = (int)Math.Min(end - at, ContentsPieceBytes - (at % ContentsPieceBytes));
                 var (error, read) = await volume.Fs.ReadAsync(
                     request.Ino, at, buffer[..wanted], waitsForStaging: false, volume.Cancelled);
                 ArchiveFailure.Require(error);
 
-                // Somebody has made it shorter.
+                // The file was truncated.
                 if (read == 0)
                     break;
 
-                // The buffer is free again when the piece is written.
+                // The buffer can be reused once the message is written.
                 for (int sent = 0; sent < read; sent += MessageBytes)
                 {
                     var bytes = buffer[sent..Math.Min(read, sent + MessageBytes)];
@@ -57,8 +57,8 @@ internal sealed partial class ArchiveService
                 at += (ulong)read;
             }
 
-            // Data that was read during a write may be of neither version. Looking for changes in mappings takes time
-            // in proportion to the whole file, so it is left to the read that reaches the end.
+            // Data read during a write may belong to neither version. Checking for mmap changes takes time proportional
+            // to the file size, so only the read that reaches EOF does it.
             var after = await volume.Files.PinVersionAsync(request.Ino, skipsHold: end < size, volume.Cancelled);
             return RequireVersion(after.Error, after.Item, request);
         }));
@@ -105,7 +105,7 @@ internal sealed partial class ArchiveService
         return AlignedBuffer.Create((int)(blocks * block));
     }
 
-    // Size of a file that has the contents that are asked for.
+    // Returns the file size, or fails the call unless the file has the requested data_version.
     private static ulong RequireVersion(FsError error, in InodeItem item, ReadRequest request)
     {
         ArchiveFailure.Require(error);
@@ -129,7 +129,7 @@ internal sealed partial class ArchiveService
     {
         var error = await volume.Fs.SetXattrAsync(ino, name.Memory, value, XattrMode.Any, volume.Cancelled);
         if (error == FsError.FileTooLarge)
-            throw ArchiveFailure.Of(error, "The value of an xattr has up to 65535 bytes.", ErrnoMap.TooBig);
+            throw ArchiveFailure.Of(error, "An xattr value is limited to 65535 bytes.", ErrnoMap.TooBig);
         if (error == FsError.NoXattr && mayMiss)
             return;
         ArchiveFailure.Require(error);

@@ -11,7 +11,7 @@ namespace ScoutFs.Service.Archive;
 /// <content>Restoring inodes by number, in the same way on Linux and Windows.</content>
 internal sealed partial class ArchiveService
 {
-    private const string ValidName = "A name is not empty, \".\" or \"..\", and has no \"/\" or NUL.";
+    private const string ValidName = "A name must not be empty, \".\" or \"..\", or contain \"/\" or NUL.";
     private const int MinorBits = 20;
     private const uint MinorMask = (1 << MinorBits) - 1;
 
@@ -24,7 +24,7 @@ internal sealed partial class ArchiveService
                 or FileMode.Socket or FileMode.CharDevice or FileMode.BlockDevice))
                 throw ArchiveFailure.Of(FsError.Invalid, "The mode has no valid file type.");
 
-            // The engine takes an empty name for a temporary file.
+            // The engine would treat an empty name as a request for a temporary file.
             if (request.Name.IsEmpty)
                 throw ArchiveFailure.Of(FsError.Invalid, ValidName);
             var (error, ino, _, _) = await volume.Fs.CreateInUseAsync(
@@ -111,17 +111,17 @@ internal sealed partial class ArchiveService
             && special.Target == request.Target && special.Device == request.Device;
         return isSame
             ? ino
-            : throw ArchiveFailure.Of(FsError.Exists, "Something of another type or target has that name.");
+            : throw ArchiveFailure.Of(FsError.Exists, "The name exists with a different file type or target.");
     }
 
     private static Task DropNameAsync(MountedVolume volume, ulong directory, ByteString name) =>
         volume.FrontEnd.Caches.DropNameAsync(directory, name.ToByteArray()).WaitAsync(volume.Cancelled);
 
-    // The volume stores 12 bits of major above 20 of minor; makedev(3) puts the major inside the minor.
+    // The volume stores a 12-bit major above a 20-bit minor; makedev(3) puts the major between the minor's bits.
     private static ulong ToLinuxDevice(uint stored) =>
         (stored & 0xff) | (stored >> MinorBits << 8) | ((stored & MinorMask & ~0xffU) << 12);
 
     private static uint ToStoredDevice(ulong device) => device <= uint.MaxValue
         ? (uint)((device & 0xff) | ((device & 0xfff00) << 12) | ((device >> 12) & 0xfff00))
-        : throw ArchiveFailure.Of(FsError.Invalid, "A device has a major of up to 12 bits and a minor of up to 20.");
+        : throw ArchiveFailure.Of(FsError.Invalid, "A device's major must fit in 12 bits and its minor in 20.");
 }

@@ -17,17 +17,17 @@ using InodeIndex = ScoutFs.AdminApi.Archive.InodeIndex;
 
 namespace ScoutFs.Service.Archive;
 
-/// <content>State of the volume, and lists.</content>
+/// <content>Volume state and listing calls.</content>
 internal sealed partial class ArchiveService
 {
     private const int PieceEntries = 4096;
     private const int PieceLinks = 64;
     private const int MaxPathBytes = 1 << 16;
 
-    // A search looks through the same files again for each portion.
+    // Large, because each batch of a search scans the same srch files again.
     private const int PortionInos = 1 << 18;
 
-    // Those who follow the change feed hear of news so soon.
+    // Poll interval for clients that follow the change feed.
     private static readonly TimeSpan FeedInterval = TimeSpan.FromMilliseconds(500);
 
     /// <inheritdoc/>
@@ -98,7 +98,7 @@ internal sealed partial class ArchiveService
                 piece.Extents[^1].IsLast = isLast;
                 await responseStream.WriteAsync(piece, volume.Cancelled);
 
-                // The last block of all ends where offsets do.
+                // The end offset of the highest block would overflow.
                 if (extents[^1].End > DataExtent.MaxBlock)
                     break;
             }
@@ -113,7 +113,7 @@ internal sealed partial class ArchiveService
         {
             InodeIndex.MetaSeq => EngineIndex.MetaSeq,
             InodeIndex.DataSeq => EngineIndex.DataSeq,
-            _ => throw ArchiveFailure.Of(FsError.Invalid, "An index is META_SEQ or DATA_SEQ."),
+            _ => throw ArchiveFailure.Of(FsError.Invalid, "The index must be META_SEQ or DATA_SEQ."),
         };
         var last = request.Last is { } given
             ? new IndexedInode(given.Seq, given.Ino)
@@ -147,7 +147,7 @@ internal sealed partial class ArchiveService
                     ArchiveFailure.Require(await volume.Fs.WalkInodesAsync(
                         index, at, end, entries, PieceEntries, volume.Cancelled));
 
-                    // Less than wanted may also come before an error, which is told when it goes on.
+                    // A short batch does not imply the end: it can precede an error that the next call reports.
                     at = entries.Count > 0 ? After(entries[^1]) : new IndexedInode(end.Seq + 1, 0);
                     isNews = entries.Count > 0 && at.Seq <= end.Seq;
                     var piece = new InodesPiece { Next = ToPlace(at) };
@@ -214,7 +214,7 @@ internal sealed partial class ArchiveService
                         (var error, _, path) = await volume.Fs.FindPathAsync(
                             request.Ino, link.Directory, link.Pos, MaxPathBytes, volume.Cancelled);
 
-                        // It has been removed since.
+                        // The link was removed since it was listed.
                         if (error == FsError.NotFound)
                             continue;
                         ArchiveFailure.Require(error);
@@ -241,7 +241,7 @@ internal sealed partial class ArchiveService
                 (var error, isEnd) = await volume.Fs.SearchXattrsAsync(
                     name, at, last, inos, PortionInos, volume.Cancelled);
                 ArchiveFailure.Require(
-                    error, "Only names that are tagged \"srch\" can be searched for, as scoutfs.srch.NAME.");
+                    error, "Only xattrs with the \"srch\" tag are searchable, such as scoutfs.srch.NAME.");
                 foreach (ulong[] some in inos.Chunk(PieceEntries))
                     await responseStream.WriteAsync(new FoundPiece { Inos = { some } }, volume.Cancelled);
                 if (inos.Count == 0 || inos[^1] == ulong.MaxValue)
@@ -317,7 +317,7 @@ internal sealed partial class ArchiveService
             {
                 ArchiveFailure.Require(
                     await volume.Fs.ListXattrIndexAsync(at, last, places, PieceEntries, volume.Cancelled),
-                    "The first place comes after the last.");
+                    "The first index key is greater than the last.");
                 if (places.Count == 0)
                     break;
                 var piece = new XattrIndexPiece();
@@ -391,7 +391,7 @@ internal sealed partial class ArchiveService
             return true;
         });
 
-    // Takes the request of the program that waits out of those for its file: several may wait for the same.
+    // Removes the matching request from the file's list, because several processes may wait for the same block.
     private Waiting ToWaiting(DataWait wait, List<ProgramRequest> requests)
     {
         int index = requests.FindIndex(request => request.MayBe(wait));
@@ -420,9 +420,9 @@ internal sealed partial class ArchiveService
 
     private static IndexedXattr ToIndexed(XattrIndexPlace place) => place.Major <= byte.MaxValue
         ? new IndexedXattr((byte)place.Major, place.Minor, place.Ino)
-        : throw ArchiveFailure.Of(FsError.Invalid, "The first number of a place is 0 to 255.");
+        : throw ArchiveFailure.Of(FsError.Invalid, "The major of an index key must be 0 to 255.");
 
-    // In portions, at least one; the list is the same for all.
+    // Yields at least one batch, and reuses one list for all of them.
     private static async IAsyncEnumerable<List<InodeLink>> ListLinksAsync(MountedVolume volume, ulong ino)
     {
         var links = new List<InodeLink>();
@@ -448,7 +448,7 @@ internal sealed partial class ArchiveService
         Path = ToBytes(path),
     };
 
-    // Places are numbers of several parts.
+    // Increments a two-part position, with carry.
     private static (ulong High, ulong Low) Next(ulong high, ulong low) =>
         low == ulong.MaxValue ? (high + 1, 0) : (high, low + 1);
 

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <content>Names that files get without the system.</content>
+/// <content>Hard links created without going through the OS.</content>
 internal sealed partial class ArchiveService
 {
     /// <inheritdoc/>
@@ -15,9 +15,9 @@ internal sealed partial class ArchiveService
             var error = await volume.FrontEnd.LinkAsync(request.Ino, request.Path.Memory, volume.Cancelled);
             string? sentence = error switch
             {
-                FsError.Exists => "There is something of that name.",
-                FsError.NotFound => "There is no such directory for the new name.",
-                FsError.NotPermitted => "Only files can have several names, and none that is under retention.",
+                FsError.Exists => "The new name already exists.",
+                FsError.NotFound => "The parent directory of the new name does not exist.",
+                FsError.NotPermitted => "Directories and files under retention cannot be hard-linked.",
                 _ => null,
             };
             if (sentence is not null)

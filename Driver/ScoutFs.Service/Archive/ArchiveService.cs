@@ -14,13 +14,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>Answers archive agents that make no ioctls: archive.proto, which has the contract.</summary>
-/// <remarks>Calls about one file, and changes of the volume. The socket lets nobody in who may not do all of
-/// it.</remarks>
+/// <summary>Implements archive.proto, the gRPC alternative to the ioctls for archive agents.</summary>
+/// <remarks>This part has the calls on a single file and those that change the volume. There are no per-call permission
+/// checks: only fully privileged users can open the socket.</remarks>
 internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time) : VolumeArchive.VolumeArchiveBase
 {
     private const string WholeBlocks =
-        "Places and lengths are multiples of 4096 bytes, but for a length that ends with the file.";
+        "Offsets and lengths must be multiples of 4096 bytes, unless the range ends at EOF.";
 
     /// <inheritdoc/>
     public override Task<FindFileReply> FindFile(FindFileRequest request, ServerCallContext context) =>
@@ -57,8 +57,8 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
                 var error = isTooNew
                     ? FsError.Unsupported
                     : await volume.Files.RestoreAsync(request.Ino, changes, volume.Cancelled);
-                ArchiveFailure.Require(error, "Version, size and offline contents are set together, and only of a file "
-                    + "that has never had contents; retention only of files.");
+                ArchiveFailure.Require(error, "data_version, size and the offline flag must be set together, on a file "
+                    + "that has never had data. Retention applies only to regular files.");
                 return new SetFileReply();
             }));
     }
@@ -79,7 +79,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         async volume =>
         {
             if (!await requestStream.MoveNext(volume.Cancelled))
-                throw ArchiveFailure.Of(FsError.Invalid, "There is no piece that says which file to stage.");
+                throw ArchiveFailure.Of(FsError.Invalid, "The stream is empty; its first message must name the file.");
             var first = requestStream.Current;
             return await volume.UseAsync(first.Ino, async _ =>
             {
@@ -115,7 +115,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             {
                 ArchiveFailure.Require(
                     await volume.Files.MoveBlocksAsync(move, volume.Cancelled),
-                    $"Blocks go from one file to another that has a hole there. {WholeBlocks}");
+                    $"Blocks can only be moved into a hole of another regular file. {WholeBlocks}");
                 return new MoveBlocksReply();
             })));
     }
@@ -128,7 +128,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             {
                 var error = await volume.Files.PunchOfflineAsync(
                     request.Ino, request.Offset, request.Length, request.DataVersion, volume.Cancelled);
-                ArchiveFailure.Require(error, $"Only files have archived blocks. {WholeBlocks}");
+                ArchiveFailure.Require(error, $"Only regular files have offline blocks. {WholeBlocks}");
                 return new PunchOfflineReply();
             }));
 
@@ -150,8 +150,8 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         {
             var error = await volume.Fs.ResizeAsync(
                 request.TotalMetaBlocks, request.TotalDataBlocks, volume.Cancelled);
-            ArchiveFailure.Require(error, "A volume only becomes larger, up to the size of its devices: make those "
-                + "larger before.");
+            ArchiveFailure.Require(error, "A volume can only grow, up to the size of its devices. Enlarge the devices "
+                + "first.");
             return new ResizeReply();
         });
 
@@ -179,7 +179,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         {
             const uint greatestErrno = 4095;
             if (request.Errno is 0 or > greatestErrno)
-                throw ArchiveFailure.Of(FsError.Invalid, "An error of Linux has a number from 1 to 4095.");
+                throw ArchiveFailure.Of(FsError.Invalid, "The errno must be 1 to 4095.");
             var ops = request.Operations.Aggregate(DataWaitOp.None, (all, one) => all | (DataWaitOp)one);
             if (ops == DataWaitOp.None)
                 ops = DataWaitOp.Read | DataWaitOp.Write | DataWaitOp.ChangeSize;
@@ -222,10 +222,10 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
     private static void RequireContents(in InodeItem item)
     {
         if (!InodeAccess.IsRegular(item))
-            throw ArchiveFailure.Of(FsError.Invalid, "Only regular files have contents.");
+            throw ArchiveFailure.Of(FsError.Invalid, "Only regular files have data.");
     }
 
-    // Length 0 is up to the end.
+    // Length 0 means up to EOF.
     private static ulong EndOf(ulong offset, ulong length) =>
         length == 0 || length > ulong.MaxValue - offset ? ulong.MaxValue : offset + length;
 
@@ -233,16 +233,16 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
     {
         var error = await volume.Files.ReleaseAsync(
             request.Ino, request.Offset, request.Length, request.DataVersion, volume.Cancelled);
-        ArchiveFailure.Require(error, $"Only files have contents to free. {WholeBlocks}");
+        ArchiveFailure.Require(error, $"Only regular files can be released. {WholeBlocks}");
     }
 
-    // How many bytes there was room for.
+    // Returns the number of bytes staged, which is short if the volume runs out of space.
     private static async Task<int> StageAsync(
         MountedVolume volume, StagePiece first, ulong offset, ReadOnlyMemory<byte> contents)
     {
         var (error, staged) = await volume.Files.StageAsync(
             first.Ino, offset, contents, first.DataVersion, volume.Cancelled);
-        ArchiveFailure.Require(error, $"Contents are brought back to a file, and not behind its end. {WholeBlocks}");
+        ArchiveFailure.Require(error, $"Data can only be staged into a regular file, and not past EOF. {WholeBlocks}");
         return staged;
     }
 
@@ -251,9 +251,9 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         {
             var error = await volume.Fs.ChangeQuotaRuleAsync(QuotaRuleForm.Parse(rule), isAdded, volume.Cancelled);
             if (error is FsError.Exists or FsError.NotFound)
-                throw ArchiveFailure.Of(error, isAdded ? "There is such a rule." : "There is no such rule.");
-            ArchiveFailure.Require(error, "The parts of the rule do not fit together: a name that selects has the "
-                + "project, user or group as its source, and each of them one value.");
+                throw ArchiveFailure.Of(error, isAdded ? "The rule already exists." : "There is no such rule.");
+            ArchiveFailure.Require(error, "The rule is inconsistent: a selecting name must have the project, user or "
+                + "group as its source, and each source can have only one value.");
             return new QuotaRuleReply();
         });
 
@@ -288,17 +288,17 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         }
     }
 
-    // Numbers of inodes and versions mean other files on another volume.
+    // Inode numbers and data versions are meaningful only on the volume that they came from.
     private void RequireVolume(FileSystem fs, ServerCallContext context)
     {
         if (IsOther("scoutfs-fsid", fs.Fsid))
         {
             throw ArchiveFailure.Of(
-                FsError.Isolated, $"Another volume is mounted at {node.MountPoint} than the one this call is for.");
+                FsError.Isolated, $"A different volume is mounted at {node.MountPoint} than the one this call is for.");
         }
 
         if (IsOther("scoutfs-rid", fs.Rid))
-            throw ArchiveFailure.Of(FsError.Isolated, $"{node.MountPoint} was mounted anew.");
+            throw ArchiveFailure.Of(FsError.Isolated, $"{node.MountPoint} was remounted.");
 
         bool IsOther(string header, ulong number) => context.RequestHeaders.GetValue(header) is { Length: > 0 } wanted
             && wanted != number.ToString(CultureInfo.InvariantCulture);

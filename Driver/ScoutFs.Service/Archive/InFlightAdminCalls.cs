@@ -4,49 +4,49 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>Calls of administrators at work on a mounted volume. They end before the volume is left: nobody could write
-/// to it afterwards. Any thread.</summary>
+/// <summary>Tracks in-flight admin calls on a mounted volume. They are drained before the unmount, after which nothing
+/// may write to the volume. Thread-safe.</summary>
 internal sealed class InFlightAdminCalls : IDisposable
 {
     private readonly Lock _latch = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private int _countAtWork;
+    private int _inFlightCount;
     private bool _isClosed;
 
-    /// <summary>No call is at work.</summary>
+    /// <summary>Creates a tracker with no calls in flight.</summary>
     public InFlightAdminCalls() => Ending = _ending.Token;
 
-    /// <summary>Cancelled when calls have to end.</summary>
+    /// <summary>Canceled when in-flight calls must stop.</summary>
     public CancellationToken Ending { get; }
 
-    /// <summary>Begins a call; false when the volume is being left.</summary>
+    /// <summary>Registers a call; returns false if the volume is being unmounted.</summary>
     public bool TryBegin()
     {
         lock (_latch)
         {
             if (!_isClosed)
-                _countAtWork++;
+                _inFlightCount++;
             return !_isClosed;
         }
     }
 
-    /// <summary>Ends a call that has begun.</summary>
+    /// <summary>Unregisters a call.</summary>
     public void End()
     {
         lock (_latch)
         {
-            if (--_countAtWork == 0 && _isClosed)
+            if (--_inFlightCount == 0 && _isClosed)
                 _ended.SetResult();
         }
     }
 
-    /// <summary>Lets no call begin any more, and ends those at work.</summary>
+    /// <summary>Rejects new calls, cancels those in flight and waits for them.</summary>
     public async Task CloseAsync()
     {
         lock (_latch)
         {
-            if (!_isClosed && _countAtWork == 0)
+            if (!_isClosed && _inFlightCount == 0)
                 _ended.SetResult();
             _isClosed = true;
         }

@@ -7,18 +7,18 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>A mounted volume as one call uses it.</summary>
-/// <param name="Fs">The volume.</param>
-/// <param name="FrontEnd">How programs see it.</param>
-/// <param name="Cancelled">The caller does not wait any more, or the volume is being left.</param>
+/// <summary>The mounted volume, as seen by one call.</summary>
+/// <param name="Fs">The filesystem.</param>
+/// <param name="FrontEnd">Its front end.</param>
+/// <param name="Cancelled">Canceled when the client cancels the call or the volume is being unmounted.</param>
 internal sealed record MountedVolume(FileSystem Fs, IFrontEnd FrontEnd, CancellationToken Cancelled)
 {
-    /// <summary>Its files.</summary>
+    /// <summary>Archive operations on its files.</summary>
     public ArchiveFiles Files { get; } = new(Fs, FrontEnd.Caches);
 
-    /// <summary>Runs a step while an inode is in use, so that nobody deletes it.</summary>
+    /// <summary>Runs a step while holding an inode open, which prevents its deletion.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="step">What to do.</param>
+    /// <param name="step">The step to run.</param>
     /// <exception cref="Grpc.Core.RpcException">There is no such inode.</exception>
     public async Task<T> UseAsync<T>(ulong ino, Func<InodeItem, Task<T>> step)
     {

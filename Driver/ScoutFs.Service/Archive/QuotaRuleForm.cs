@@ -4,20 +4,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>Quota rules as volumes and as callers have them.</summary>
+/// <summary>Converts quota rules between their on-disk and protobuf forms.</summary>
 internal static class QuotaRuleForm
 {
     private const int Names = 3;
     private const byte Selected = 1;
     private const byte OfCount = 1;
 
-    /// <summary>The stored form of a rule.</summary>
-    /// <exception cref="Grpc.Core.RpcException">It cannot be one; whether its parts fit together, the volume
-    /// says.</exception>
+    /// <summary>Converts a rule to its on-disk form.</summary>
+    /// <exception cref="Grpc.Core.RpcException">The rule is malformed. The engine checks its consistency.</exception>
     public static QuotaRuleItem Parse(QuotaRule rule)
     {
         if (rule.Names.Count != Names || rule.Priority > byte.MaxValue || rule.Operation > byte.MaxValue)
-            throw ArchiveFailure.Of(FsError.Invalid, "A rule has three names, and a priority from 0 to 255.");
+            throw ArchiveFailure.Of(FsError.Invalid, "A rule needs three names and a priority from 0 to 255.");
         var item = new QuotaRuleItem
         {
             Limit = rule.Limit,
@@ -36,7 +35,7 @@ internal static class QuotaRuleForm
         return item;
     }
 
-    /// <summary>A stored rule for callers.</summary>
+    /// <summary>Converts a stored rule to its protobuf form.</summary>
     public static QuotaRule Format(in QuotaRuleItem item)
     {
         var rule = new QuotaRule

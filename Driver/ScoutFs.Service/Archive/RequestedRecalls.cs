@@ -11,10 +11,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>Contents that somebody has asked the archive for before a program needs them. Any thread.</summary>
-/// <remarks>Each is a reader without a process, who wants one offline block after the other; it takes no thread while
-/// it waits.</remarks>
-/// <param name="calls">Keep the volume mounted while there is such a reader, and end him.</param>
+/// <summary>Recalls that were requested before any application needs the data. Thread-safe.</summary>
+/// <remarks>Each recall acts as a reader without a process that waits for one offline block after another. It occupies
+/// no thread while it waits.</remarks>
+/// <param name="calls">Keeps the volume mounted while a recall runs, and cancels the recall at unmount.</param>
 internal sealed class RequestedRecalls(InFlightAdminCalls calls)
 {
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
@@ -25,12 +25,12 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
     // Guarded by _latch.
     private readonly Dictionary<(ulong Ino, ulong Offset, ulong End), Task<FsError>> _running = [];
 
-    /// <summary>Asks for a range, unless somebody has.</summary>
+    /// <summary>Starts a recall of a range, or joins the one in progress for the same range.</summary>
     /// <param name="fs">The volume.</param>
     /// <param name="ino">The file.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="end">Byte behind the last.</param>
-    /// <returns>Completes with None when all of it is there; else with what has ended the wait.</returns>
+    /// <param name="end">End offset, exclusive.</param>
+    /// <returns>None once the whole range is online; otherwise the error that ended the wait.</returns>
     public Task<FsError> RequestAsync(FileSystem fs, ulong ino, ulong offset, ulong end)
     {
         var range = (ino, offset, end);
@@ -77,7 +77,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
                 offset = Math.Max(offset, offline.Start * BlockBytes);
                 (error, int read) = await fs.ReadStagedAsync(ino, offset, block, cancellationToken);
 
-                // What lies behind the end of the file are nobody's contents.
+                // Offline blocks past EOF hold no file data.
                 if (error != FsError.None || read == 0)
                     return error;
             }
@@ -88,7 +88,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
         }
     }
 
-    // The first extent that is offline; one without blocks: there is none.
+    // Returns the first offline extent, or an empty extent if there is none.
     private static async Task<(FsError Error, DataExtent Extent)> FindOfflineAsync(
         FileSystem fs, ulong ino, ulong offset, ulong end, CancellationToken cancellationToken)
     {

@@ -8,13 +8,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>Paths of a volume whose names are shown as they are stored.</summary>
+/// <summary>Resolves paths for a front end that shows names exactly as they are stored.</summary>
 internal static class VolumePath
 {
-    /// <summary>Follows a path from the root; symbolic links are not followed.</summary>
+    /// <summary>Resolves a path from the root without following symbolic links.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="path">Names with "/" between them.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="path">Components separated by "/".</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None and the inode number; NotFound, NotDirectory, NameTooLong, Corrupt, Io.</returns>
     public static async ValueTask<(FsError Error, ulong Ino)> FindAsync(
         FileSystem fs, ReadOnlyMemory<byte> path, CancellationToken cancellationToken)
@@ -35,15 +35,19 @@ internal static class VolumePath
         return (FsError.None, ino);
     }
 
-    /// <summary>Gives an inode another name.</summary>
+    /// <summary>Creates a hard link.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="caches">What the system holds of its files.</param>
+    /// <param name="caches">The OS caches to invalidate.</param>
     /// <param name="ino">The inode.</param>
-    /// <param name="path">The new path, as above.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None; as for any new name.</returns>
+    /// <param name="path">The new path from the root.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, or an error of link(2).</returns>
     public static async ValueTask<FsError> LinkAsync(
-        FileSystem fs, IPageCacheControl caches, ulong ino, ReadOnlyMemory<byte> path, CancellationToken cancellationToken)
+        FileSystem fs,
+        IPageCacheControl caches,
+        ulong ino,
+        ReadOnlyMemory<byte> path,
+        CancellationToken cancellationToken)
     {
         int end = path.Span.LastIndexOf((byte)'/');
         var name = path[(end + 1)..];

@@ -4,12 +4,12 @@ using System.Threading;
 
 namespace ScoutFs.Service.Archive;
 
-/// <summary>What archive agents have said about why recalls take long. Thread-safe.</summary>
+/// <summary>Reasons for slow recalls, as reported by archive agents. Thread-safe.</summary>
 /// <remarks>A reason expires, so that it does not outlive the agent that gave it.</remarks>
 /// <param name="time">Clock.</param>
 internal sealed class WaitReasons(TimeProvider time)
 {
-    /// <summary>Stands for all files that have no reason of their own.</summary>
+    /// <summary>Key of the reason for all files that have none of their own.</summary>
     public const ulong AllFiles = 0;
 
     private const int MaxLength = 1000;

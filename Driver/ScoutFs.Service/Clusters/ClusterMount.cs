@@ -16,7 +16,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Mounts a volume beside other nodes.</summary>
+/// <summary>Mounts a volume in cluster mode.</summary>
 internal static class ClusterMount
 {
     /// <summary>Creates the node's network, which listens at its quorum slot.</summary>
@@ -25,8 +25,8 @@ internal static class ClusterMount
     /// <param name="fence">The mount option <c>fence</c>.</param>
     /// <param name="log">Log.</param>
     /// <param name="cancellationToken">Cancels it.</param>
-    /// <returns>The network, and the number of the slot; null: none.</returns>
-    /// <exception cref="VolumeException">That is not possible.</exception>
+    /// <returns>The network and the slot number, or null for a node without a slot.</returns>
+    /// <exception cref="VolumeException">The superblock or certificates cannot be read, or listening fails.</exception>
     public static async Task<(GrpcNodeNetwork Network, int? Slot)> ListenAsync(
         MountConfiguration plan, IBlockDevice meta, string fence, ILogger log, CancellationToken cancellationToken)
     {
@@ -49,8 +49,8 @@ internal static class ClusterMount
         }
     }
 
-    /// <summary>Joins the cluster of a volume, or begins it. The network is the node's from now on.</summary>
-    /// <returns>None and the node; else the error and a sentence that says what is in the way.</returns>
+    /// <summary>Joins or starts the cluster of a volume. The node takes ownership of the network.</summary>
+    /// <returns>None and the node, or an error and its message.</returns>
     public static async Task<(FsError Error, ClusterNode? Node, string Message)> StartAsync(
         MountConfiguration plan,
         ulong rid,
@@ -88,16 +88,16 @@ internal static class ClusterMount
         return started.Node is null ? (FsError.Io, null, await refusal.Task) : started;
     }
 
-    /// <summary>All mounts of a volume that has members with the Linux module; else none.</summary>
+    /// <summary>Returns all mounts of the volume if it has kernel-module members, and otherwise none.</summary>
     public static async Task<IReadOnlyList<VolumeHolder>> FindLinuxClusterAsync(
         IBlockDevice meta, CancellationToken cancellationToken)
     {
-        // What is wrong with a volume that cannot be read, mounting says.
+        // If the volume is unreadable, the mount reports the reason later.
         var (_, use) = await StandaloneOwnership.InspectAsync(meta, cancellationToken);
         if (use is null || !use.Quorum.Slots.Any(static slot => QuorumSnapshot.HasLinux(slot.Block)))
             return [];
         return use.IsComplete ? use.Holders : throw new NodeException(
-            $"The mounts of the volume on {meta.Name} cannot be read. Try again; if it stays so, check the volume.");
+            $"The mounts of the volume on {meta.Name} cannot be read. If a retry fails too, run \"scoutfs check\".");
     }
 
     private static void Log(ILogger log, ClusterEvent change)
@@ -127,7 +127,7 @@ internal static class ClusterMount
             .WithDefaults(CertificateFolder.OfVolume(plan.ConfigurationFile, fsid))
             .Load(fsid);
 
-    // Several addresses of one machine are several nodes of a trial, who must say which slot they mean.
+    // If several slots match this host, as in a test setup, each node must specify its slot.
     private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots)
     {
         var own = MachineAddresses.All();

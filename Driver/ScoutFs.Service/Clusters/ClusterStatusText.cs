@@ -5,14 +5,14 @@ using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>What a node tells of its cluster.</summary>
+/// <summary>Builds the cluster section of a node's status.</summary>
 internal static class ClusterStatusText
 {
-    /// <summary>The node as it is now; null while it joins.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="fences">Cuts off others.</param>
+    /// <summary>Returns the node's current cluster status.</summary>
+    /// <param name="node">The node; null while it is joining.</param>
+    /// <param name="fences">The node's fence coordinator.</param>
     /// <param name="mountPoint">Where the volume is mounted.</param>
-    /// <param name="joining">The node while it joins, when it already votes.</param>
+    /// <param name="joining">The node while it is joining and already votes.</param>
     public static ClusterStatus Of(
         ClusterNode? node, FenceCoordinator fences, string mountPoint, ClusterNode? joining = null)
     {
@@ -58,19 +58,19 @@ internal static class ClusterStatusText
         return status;
     }
 
-    /// <summary>What does not work as usual under the node's leader, in sentences.</summary>
+    /// <summary>Describes the features that are limited under the current leader.</summary>
     public static IEnumerable<string> LimitsOf(ClusterNode node)
     {
         if (node.HasShareModes)
             yield break;
         bool isLinux = node.IsLedByLinux;
-        yield return "Share modes of Windows count on each node alone: the leader runs "
+        yield return "Windows share modes are enforced per node only: the leader runs "
             + (isLinux ? "the Linux module." : "an earlier release.");
         if (!isLinux)
             yield break;
         yield return "The session with the leader is neither encrypted nor authenticated.";
-        yield return "The leader fences by its own agents: nodes that are gone do not show here.";
-        yield return "The leader cannot be asked to hand over: it leads until it unmounts or fails.";
+        yield return "The leader fences with its own agents: unresponsive nodes are not listed here.";
+        yield return "Leadership cannot be transferred: the leader remains until it unmounts or fails.";
     }
 
     private static string AdviceOn(FenceWait wait, IReadOnlyList<FenceWait> all, string remedy, string mountPoint)
@@ -83,9 +83,9 @@ internal static class ClusterStatusText
         }
 
         string command = $"\"scoutfs fence {mountPoint} {wait.Request.Rid:x16}\"";
-        string other = wait.IsWanted ? "" : "This node does not lead now, and tries again when it does. ";
+        string other = wait.IsWanted ? "" : "This node is not the leader now, and retries when it is reelected. ";
         return other + (remedy.Length > 0
-            ? $"{remedy}. Or switch its machine off, and then say so: {command}."
-            : $"Make sure that its machine is off or has rebooted since, and then say so: {command}.");
+            ? $"{remedy}. Or power its host off, and then confirm that: {command}."
+            : $"Make sure that its host is off or has rebooted since, and then confirm that: {command}.");
     }
 }

@@ -8,20 +8,20 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>The whole cluster of a volume, as one of its nodes tells of it.</summary>
+/// <summary>Cluster-wide admin operations, run on one node.</summary>
 internal static class ClusterView
 {
-    /// <summary>All mounts of the volume.</summary>
+    /// <summary>Lists all mounts of the volume.</summary>
     /// <exception cref="NodeException">They cannot be read.</exception>
     public static async Task<SessionsReply> ListSessionsAsync(ClusterNode node, CancellationToken cancellationToken)
     {
         var members = await node.ListMembersAsync(cancellationToken) ?? throw new NodeException(
-            "The mounts of the volume cannot be read at the moment. Try again; \"scoutfs status\" says whether the "
-            + "node is well.");
+            "The mounts of the volume cannot be read at the moment. Try again, or check the node with "
+            + "\"scoutfs status\".");
         return new SessionsReply { Sessions = { members.Select(member => SessionOf(member, node)) } };
     }
 
-    /// <summary>A mount as a node tells of it.</summary>
+    /// <summary>Converts a cluster member to its admin API form.</summary>
     public static Session SessionOf(ClusterMember member, ClusterNode node)
     {
         var session = new Session
@@ -43,17 +43,22 @@ internal static class ClusterView
         return session;
     }
 
-    /// <summary>Takes an administrator's confirmation that a mount is dead, and passes it to the other nodes.</summary>
+    /// <summary>Records an administrator's confirmation that a mount is dead, and sends it to the other
+    /// nodes.</summary>
     /// <exception cref="NodeException">The mount is unknown or alive, or this node cannot tell.</exception>
     public static async Task ConfirmAsync(
-        ClusterNode node, FenceCoordinator fences, FenceExchange exchange, ulong rid, CancellationToken cancellationToken)
+        ClusterNode node,
+        FenceCoordinator fences,
+        FenceExchange exchange,
+        ulong rid,
+        CancellationToken cancellationToken)
     {
         // A former leader may have no mounted client item.
         bool isAwaited = fences.Waits.Concat(fences.Pending).Any(wait => wait.Request.Rid == rid);
         if (!isAwaited && (await ListSessionsAsync(node, cancellationToken)).Sessions.All(known => known.Rid != rid))
         {
             throw new NodeException(
-                $"The volume has no mount {rid:x16}: \"scoutfs status\" shows those that are waited for.");
+                $"The volume has no mount {rid:x16}. \"scoutfs status\" lists the mounts that wait to be fenced.");
         }
 
         var responders = await exchange.RefreshAsync(cancellationToken);
@@ -64,7 +69,7 @@ internal static class ClusterView
         {
             throw new NodeException(
                 $"Mount {rid:x16} is alive: it has just been in contact with this node or the leader. Unmount it on "
-                + "its host, or try again if you have just switched that off.");
+                + "its host, or try again if you have just powered that host off.");
         }
 
         if (node.FollowedSlot is { } leader && responders.All(reply => reply.Slot != leader))
@@ -79,17 +84,17 @@ internal static class ClusterView
         await exchange.AnnounceAsync(responders.Select(static reply => reply.Slot));
     }
 
-    /// <summary>Has another node lead, and waits until one does.</summary>
-    /// <exception cref="NodeException">It is not possible, with the reason.</exception>
+    /// <summary>Transfers leadership and waits for the new leader.</summary>
+    /// <exception cref="NodeException">The transfer is not possible; the message gives the reason.</exception>
     public static async Task<LeaderReply> MoveLeaderAsync(
         ClusterNode node, int? slot, CancellationToken cancellationToken)
     {
         if (!node.IsLeading)
         {
             throw new NodeException(await node.FindLeaderAsync(cancellationToken) is { } other
-                ? $"This node does not lead, but that of quorum slot {other.Slot.Nr} at {other.Slot.AddressText}: ask "
-                    + "there."
-                : "No node leads the volume at the moment.");
+                ? $"This node is not the leader. Run the command on the node of quorum slot {other.Slot.Nr} at "
+                    + $"{other.Slot.AddressText}."
+                : "The volume has no leader at the moment.");
         }
 
         var (leader, obstacle) = await node.HandOverAsync(slot, cancellationToken);

@@ -11,24 +11,25 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Cuts off mounts that are gone: those of this machine by ending their processes, all others by the
-/// <see cref="IFenceAgent"/> of the volume, or when an administrator confirms that they are dead.</summary>
+/// <summary>Fences unresponsive mounts: those on this host by killing their processes, and all others through the
+/// volume's <see cref="IFenceAgent"/> or an administrator's confirmation.</summary>
 /// <remarks>
-/// <para>Any thread. Who was cut off once stays so: a mount's number is never used again.</para>
+/// <para>Thread-safe. Fencing is permanent, because a rid is never reused.</para>
 /// <para>A confirmation or a vouch may be wrong, so it is kept apart from proofs, in the <see cref="Ledger"/>.</para>
-/// <para>A leader that cannot cut somebody off gives up after a while, and this node or another one leads next and asks
-/// again. So what is known of a mount outlives the question, and a try that has begun is not broken off.</para>
+/// <para>A leader that cannot fence a mount steps down after a timeout, and the next leader, on this node or another,
+/// repeats the request. The state of a mount therefore outlives the request, and an attempt in progress is never
+/// aborted.</para>
 /// </remarks>
 internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(2);
 
-    // A disk that does not answer must not keep anybody from what is known.
+    // An unresponsive disk must not hold up the result for a mount that is already known to be dead.
     private static readonly TimeSpan SafeFenceTimeout = TimeSpan.FromSeconds(5);
 
-    // Longer than it takes until somebody leads who asks again.
-    private static readonly TimeSpan Memory = TimeSpan.FromMinutes(1);
+    // Longer than it takes to elect a leader that repeats the request.
+    private static readonly TimeSpan Retention = TimeSpan.FromMinutes(1);
 
     // The log is written by a background thread.
     private static readonly TimeSpan LogFlushTime = TimeSpan.FromSeconds(1);
@@ -48,10 +49,10 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
 
     private volatile IReadOnlyList<VolumeHolder> _holders = [];
 
-    /// <summary>Creates it for a mount.</summary>
-    /// <param name="records">Mounts of this machine.</param>
-    /// <param name="areLocalImages">The volume is in image files that only this machine has.</param>
-    /// <param name="agent">Cuts off mounts of other machines; disposed of with this.</param>
+    /// <summary>Creates the coordinator of a mount.</summary>
+    /// <param name="records">Mounts of this host.</param>
+    /// <param name="areLocalImages">The volume is in image files that only this host can access.</param>
+    /// <param name="agent">Fences mounts of other hosts; the coordinator disposes it.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Log.</param>
     public FenceCoordinator(
@@ -65,7 +66,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         _log = log;
     }
 
-    /// <summary>Cuts off mounts of other machines.</summary>
+    /// <summary>Fences mounts of other hosts.</summary>
     public IFenceAgent Agent { get; }
 
     /// <summary>Confirmations, vouches and signs of life.</summary>
@@ -78,21 +79,21 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     /// <summary>False: this host does not vouch for mounts of earlier boots, because it may be a clone.</summary>
     public bool TrustsHostIdentity { get; set; } = true;
 
-    /// <summary>Mounts that were cut off so far.</summary>
+    /// <summary>Number of mounts fenced so far.</summary>
     public long FencedCount => Interlocked.Read(ref _countFenced);
 
-    /// <summary>Who is to be cut off and is not yet, longest first; also a while after the leader has given up.
-    /// </summary>
+    /// <summary>Mounts that are waiting to be fenced, oldest first. Entries remain for a while after the leader cancels
+    /// its request.</summary>
     public IReadOnlyList<FenceWait> Waits
     {
         get
         {
             lock (_latch)
             {
-                Forget(Memory);
+                Evict(Retention);
                 return
                 [
-                    .. _works.Values.Select(static work => work.Wait with { IsWanted = work.AskingCount > 0 })
+                    .. _works.Values.Select(static work => work.Wait with { IsWanted = work.RequestCount > 0 })
                         .OrderBy(static wait => wait.Since),
                 ];
             }
@@ -132,7 +133,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         }
     }
 
-    /// <summary>An administrator says that a mount can never write to the devices again.</summary>
+    /// <summary>Records an administrator's confirmation that a mount can never write to the devices again.</summary>
     /// <returns>False: refused, because its process is running on this host.</returns>
     public bool Confirm(ulong rid, DeathClaimKind kind = DeathClaimKind.Confirmation) =>
         !_records.IsRunning(rid) && Ledger.Claim(rid, kind);
@@ -144,7 +145,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
             _log.ConfirmationsExpired(count);
     }
 
-    /// <summary>Takes the other mounts that the volume records, and vouches for the dead ones of this host.</summary>
+    /// <summary>Updates the other mounts that the volume records, and vouches for the dead ones of this host.</summary>
     public void OnHolders(IReadOnlyList<VolumeHolder> holders)
     {
         _holders = holders;
@@ -157,7 +158,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         }
     }
 
-    /// <summary>Takes the <see cref="OwnPending"/> of another node.</summary>
+    /// <summary>Records the <see cref="OwnPending"/> of another node.</summary>
     public void OnReported(ulong source, IReadOnlyList<FenceWait> waits)
     {
         lock (_latch)
@@ -193,7 +194,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     public void OnFollowing()
     {
         lock (_latch)
-            Forget(TimeSpan.Zero);
+            Evict(TimeSpan.Zero);
         Ledger.OnQuorum();
         Expire(DeathClaimKind.TakeOver);
     }
@@ -218,13 +219,13 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         {
             lock (_latch)
             {
-                work.AskingCount--;
-                work.LastAsked = _time.GetTimestamp();
+                work.RequestCount--;
+                work.LastRequestAt = _time.GetTimestamp();
             }
         }
     }
 
-    /// <summary>Ends all tries.</summary>
+    /// <summary>Cancels all attempts.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -248,7 +249,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         Work? work;
         lock (_latch)
         {
-            Forget(Memory);
+            Evict(Retention);
             if (!_works.TryGetValue(request.Rid, out work))
             {
                 work = new Work(new FenceWait(request, _time.GetUtcNow(), 0, ""));
@@ -256,7 +257,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
                 _log.Fencing(request.Rid, work.Wait.Address, TextOf(request.Reason));
             }
 
-            work.AskingCount++;
+            work.RequestCount++;
             if (work.IsRunning)
                 return work;
             work.IsRunning = true;
@@ -266,17 +267,17 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         return work;
     }
 
-    // With the latch held.
-    private void Forget(TimeSpan age)
+    // The caller holds _latch.
+    private void Evict(TimeSpan age)
     {
         foreach (var (rid, work) in _works.ToArray())
         {
-            if (!work.IsRunning && _time.GetElapsedTime(work.LastAsked) >= age)
+            if (!work.IsRunning && _time.GetElapsedTime(work.LastRequestAt) >= age)
                 _ = _works.Remove(rid);
         }
     }
 
-    // Until the mount is dead, or nobody asks any more.
+    // Retries until the mount is dead or no request for it remains.
     private async Task RunAsync(Work work)
     {
         ulong rid = work.Wait.Request.Rid;
@@ -287,23 +288,23 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         while (!IsDead(rid) || (Agent.IsSafeForDeadMounts && work.Wait.TryCount == before
             && _time.GetElapsedTime(start) < SafeFenceTimeout))
         {
-            if (!GoesOn(work, attempt is not null))
+            if (!ShouldContinue(work, attempt is not null))
                 return;
             _records.EndProcess(rid, processId => AnnounceKill(work, processId));
-            bool isTime = work.Wait.TryCount == before || _time.GetElapsedTime(last) >= Pause;
+            bool isTime = work.Wait.TryCount == before || _time.GetElapsedTime(last) >= RetryInterval;
             if (attempt is null && isTime && MayTry(work))
                 attempt = TryAsync(work.Wait.Request);
-            var look = Task.Delay(PollInterval, _time, CancellationToken.None);
-            if (attempt is null || await Task.WhenAny(attempt, look) != attempt)
+            var poll = Task.Delay(PollInterval, _time, CancellationToken.None);
+            if (attempt is null || await Task.WhenAny(attempt, poll) != attempt)
             {
-                await look;
+                await poll;
                 continue;
             }
 
             var answer = await attempt;
             attempt = null;
             last = _time.GetTimestamp();
-            Note(work, answer);
+            RecordResult(work, answer);
         }
 
         lock (_latch)
@@ -363,16 +364,16 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         return false;
     }
 
-    private bool GoesOn(Work work, bool isTrying)
+    private bool ShouldContinue(Work work, bool isTrying)
     {
         lock (_latch)
         {
-            work.IsRunning = isTrying || (work.AskingCount > 0 && !_stop.IsCancellationRequested);
+            work.IsRunning = isTrying || (work.RequestCount > 0 && !_stop.IsCancellationRequested);
             return work.IsRunning;
         }
     }
 
-    private void Note(Work work, FenceResult answer)
+    private void RecordResult(Work work, FenceResult answer)
     {
         var wait = work.Wait;
         if (answer.IsFenced)
@@ -390,34 +391,34 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         }
         catch (Exception exception) when (exception is OperationCanceledException or ObjectDisposedException)
         {
-            return new FenceResult(false, "The node ends.");
+            return new FenceResult(false, "The node is shutting down.");
         }
         catch (Exception exception)
         {
             _log.Fault(exception);
-            return new FenceResult(false, $"The agent met a fault of its own: {exception.Message}");
+            return new FenceResult(false, $"Internal error in the fence agent: {exception.Message}");
         }
     }
 
-    /// <summary>What is known of one mount that must be cut off.</summary>
+    /// <summary>The state of one mount that must be fenced.</summary>
     private sealed class Work(FenceWait wait)
     {
-        /// <summary>Completes when it is.</summary>
+        /// <summary>Completes when the mount is fenced.</summary>
         public TaskCompletionSource Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        /// <summary>The same for people. Changed by whoever runs.</summary>
+        /// <summary>The state as shown in the status. Only the retry loop changes it.</summary>
         public FenceWait Wait { get; set; } = wait;
 
         /// <summary>When the kill of its process was logged; null: not yet.</summary>
         public long? KillAnnouncedAt { get; set; }
 
-        /// <summary>How many wait for it; guarded, as the next two.</summary>
-        public int AskingCount { get; set; }
+        /// <summary>Number of pending requests. This and the next two properties are guarded by the lock.</summary>
+        public int RequestCount { get; set; }
 
-        /// <summary>Somebody sees to it.</summary>
+        /// <summary>True while the retry loop runs.</summary>
         public bool IsRunning { get; set; }
 
-        /// <summary>When the last has given up.</summary>
-        public long LastAsked { get; set; }
+        /// <summary>Timestamp at which the last request ended.</summary>
+        public long LastRequestAt { get; set; }
     }
 }

@@ -14,12 +14,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Exchanges fence reports with the nodes of all quorum slots, with or without a leader: who is alive, who
-/// is claimed dead, and who waits to be fenced.</summary>
-/// <remarks>Thread-safe. It only reads the metadata device, and ends when the network is closed.</remarks>
+/// <summary>Exchanges fence reports with the nodes of all quorum slots, with or without a leader. A report lists the
+/// mounts that are alive, claimed dead, or waiting to be fenced.</summary>
+/// <remarks>Thread-safe. It only reads the metadata device, and stops when the network is closed.</remarks>
 internal sealed class FenceExchange : IAsyncDisposable
 {
-    // A live node must report more often than FenceLedger.RecentLife during an incident, and FenceLedger.Silence else.
+    // A live node must report within FenceLedger.RecentLife during an incident, and FenceLedger.Silence otherwise.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(2);
 
@@ -40,10 +40,11 @@ internal sealed class FenceExchange : IAsyncDisposable
     /// <summary>Starts to answer other nodes.</summary>
     /// <param name="rid">The mount of this node.</param>
     /// <param name="fences">Receives what other nodes report.</param>
-    /// <param name="network">Stays the caller's.</param>
-    /// <param name="meta">Metadata device; stays the caller's.</param>
+    /// <param name="network">The node's network; owned by the caller.</param>
+    /// <param name="meta">Metadata device; owned by the caller.</param>
     /// <param name="time">Clock.</param>
-    public FenceExchange(ulong rid, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, TimeProvider time)
+    public FenceExchange(
+        ulong rid, FenceCoordinator fences, GrpcNodeNetwork network, IBlockDevice meta, TimeProvider time)
     {
         _rid = rid;
         _fences = fences;
@@ -70,7 +71,7 @@ internal sealed class FenceExchange : IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps reporting until the node ends. Once.</summary>
+    /// <summary>Starts periodic reports, which continue until the node stops. Call it once.</summary>
     /// <param name="node">The node, which may not have mounted yet.</param>
     /// <param name="onFault">Receives an internal error, after which reporting continues.</param>
     public void Start(ClusterNode node, Action<Exception> onFault)

@@ -3,17 +3,17 @@ using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>A mount that must be cut off and is not yet.</summary>
-/// <param name="Request">Who, and why.</param>
-/// <param name="Since">When it was asked for first.</param>
-/// <param name="TryCount">How often the agent has tried.</param>
-/// <param name="Result">What became of its last try, as a sentence; empty: there was none.</param>
+/// <summary>A mount that is waiting to be fenced.</summary>
+/// <param name="Request">The mount and the reason.</param>
+/// <param name="Since">Time of the first request.</param>
+/// <param name="TryCount">Number of attempts by the agent.</param>
+/// <param name="Result">Message of the last attempt; empty if there was none.</param>
 internal sealed record FenceWait(FenceRequest Request, DateTimeOffset Since, int TryCount, string Result)
 {
-    /// <summary>A leader waits for it now. Otherwise this node has given up leading for it, and asks again when it
-    /// leads the next time.</summary>
+    /// <summary>True if a leader is waiting for the fence. Otherwise this node stepped down because fencing failed, and
+    /// repeats the request when it is reelected.</summary>
     public bool IsWanted { get; init; }
 
-    /// <summary>Where the mount was seen last.</summary>
+    /// <summary>The last known address of the mount.</summary>
     public string Address => Request.AddressText;
 }

@@ -8,54 +8,52 @@ using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>What became of one try to cut a mount off.</summary>
-/// <param name="IsFenced">The mount can certainly never write to either device again.</param>
-/// <param name="Text">A sentence that says why not, or how it is known.</param>
+/// <summary>The result of one fence attempt.</summary>
+/// <param name="IsFenced">The mount is guaranteed never to write to either device again.</param>
+/// <param name="Text">The reason for the failure, or the evidence of success.</param>
 internal readonly record struct FenceResult(bool IsFenced, string Text);
 
-/// <summary>A way to cut mounts off from the volume's devices, chosen by the mount option <c>fence</c> (cluster
-/// §11).</summary>
+/// <summary>A method of fencing mounts from the volume's devices, selected by the mount option <c>fence</c>.</summary>
 /// <remarks>
-/// <para>It is told the mount's number, where the mount was seen last, and why it must go. It answers yes when the
-/// mount can never write to either device again, whatever it does; every doubt is a no.</para>
-/// <para>It may be asked for the same mount again and again, by this node and by others at the same time: each new
-/// leader asks anew, and two may believe that they lead. Who is cut off stays so; a mount that comes back has another
-/// number. A machine may have other mounts, so that an address alone is not whom to cut off.</para>
-/// <para><see cref="FenceCoordinator"/> repeats tries, and knows who is dead in other ways. A try that began goes on when the
-/// leader that wanted it has given up: the next one gets its answer.</para>
+/// <para>The agent receives the mount's rid, its last known address and the reason. It reports success only if the
+/// mount can never write to either device again; any doubt is a failure.</para>
+/// <para>It may be called repeatedly for one mount, and concurrently on several nodes: every new leader repeats the
+/// request, and two nodes may both believe that they are the leader. Fencing is permanent; a mount that returns has a
+/// new rid. A host can have other mounts, so an address alone does not identify the target.</para>
+/// <para><see cref="FenceCoordinator"/> retries, and has other proofs that a mount is dead. An attempt continues after
+/// the requesting leader has stepped down, and the next leader gets its result.</para>
 /// </remarks>
 internal interface IFenceAgent : IAsyncDisposable
 {
-    /// <summary>Its name, as the mount option has it.</summary>
+    /// <summary>The value of the mount option that selects this agent.</summary>
     string Name { get; }
 
-    /// <summary>What an administrator can look at when it fails, as the beginning of a sentence; empty: nothing.
-    /// </summary>
+    /// <summary>Advice on what to check after a failure, as the start of a sentence; may be empty.</summary>
     string Remedy { get; }
 
-    /// <summary>False: only a person can say that a mount is dead, and nothing is tried.</summary>
+    /// <summary>False if only an administrator can confirm that a mount is dead; no attempts are made.</summary>
     bool IsAutomatic => true;
 
-    /// <summary>A try takes a moment and harms nobody else. So it is made for mounts, too, that are known to be dead
-    /// already: a person may be wrong.</summary>
+    /// <summary>True if an attempt is fast and affects no other mount. It is then also made for mounts that are already
+    /// considered dead, because a manual confirmation may be wrong.</summary>
     bool IsSafeForDeadMounts => false;
 
-    /// <summary>Prepares this node, so that others can cut it off. Before its first write.</summary>
-    /// <param name="others">Mounts that may know nothing of this agent, and must come to no harm.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="NodeException">That is not possible here.</exception>
+    /// <summary>Prepares this node so that others can fence it. Called before its first write.</summary>
+    /// <param name="others">Mounts that may not use this agent and must not lose access.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeException">The agent cannot work on this host.</exception>
     Task JoinAsync(IReadOnlyList<VolumeHolder> others, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Watches whether others have cut this node off, until it is cancelled.</summary>
-    /// <param name="isolate">Told once, with a sentence.</param>
-    /// <param name="cancellationToken">The node leaves.</param>
+    /// <summary>Monitors whether another node has fenced this one, until canceled.</summary>
+    /// <param name="isolate">Called once, with the reason.</param>
+    /// <param name="cancellationToken">Canceled at unmount.</param>
     Task WatchAsync(Action<string> isolate, CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>The node has left, and writes nothing any more.</summary>
+    /// <summary>Called after the node has unmounted and stopped writing.</summary>
     Task LeaveAsync() => Task.CompletedTask;
 
-    /// <summary>Tries once.</summary>
-    /// <param name="request">Whom, and why.</param>
-    /// <param name="cancellationToken">The node ends.</param>
+    /// <summary>Makes one fence attempt.</summary>
+    /// <param name="request">The mount and the reason.</param>
+    /// <param name="cancellationToken">Canceled when the node shuts down.</param>
     Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken);
 }

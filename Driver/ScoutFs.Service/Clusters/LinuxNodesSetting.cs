@@ -11,24 +11,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Changes which nodes with the Linux module may take part, on a volume that is mounted.</summary>
+/// <summary>Changes which kernel-module nodes may join a mounted volume.</summary>
 internal static class LinuxNodesSetting
 {
     private static readonly byte[] Name = Encoding.ASCII.GetBytes(LinuxNodes.XattrName);
 
-    /// <summary>Makes a change, which is durable then.</summary>
-    /// <param name="fs">The volume; null: it is not mounted yet.</param>
-    /// <param name="change">What is wanted; nothing: the setting is only read.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>The setting as it is then.</returns>
-    /// <exception cref="NodeException">Nothing was changed.</exception>
+    /// <summary>Applies a change and commits it.</summary>
+    /// <param name="fs">The volume; null if it is not mounted yet.</param>
+    /// <param name="change">The change; an empty one only reads the setting.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The resulting setting.</returns>
+    /// <exception cref="NodeException">The change failed.</exception>
     public static async Task<LinuxNodes> ChangeAsync(
         FileSystem? fs, LinuxNodesChange change, CancellationToken cancellationToken)
     {
         if (fs is null)
         {
             throw new NodeException(
-                "The volume is not mounted yet. While a Linux node leads it, set this there: "
+                "The volume is not mounted yet. If a Linux node is the leader, run this there: "
                 + $"setfattr -n {LinuxNodes.XattrName} -v \"allow ADDRESS...\" DIR && sync DIR. The command replaces "
                 + "the list, so name every Linux node of the volume.");
         }
@@ -37,21 +37,21 @@ internal static class LinuxNodesSetting
             || !LinuxNodes.TryParseAddresses(change.Refuse, out var refused))
         {
             throw new NodeException(
-                "Nodes with the Linux module are named by their IPv4 addresses, like 10.0.0.4. Nothing was changed.",
+                "Specify kernel-module nodes by their IPv4 addresses, such as 10.0.0.4. Nothing was changed.",
                 ExitCodes.Usage);
         }
 
         var (error, value) = await fs.GetXattrAsync(FormatConstants.RootIno, Name, cancellationToken);
         Require(error == FsError.NoXattr ? FsError.None : error, "read");
 
-        // What is damaged lets nobody in, and is written anew.
+        // A corrupt value allows no nodes, and is overwritten.
         _ = LinuxNodes.TryParse(error == FsError.NoXattr ? [] : value, out var old);
         var kept = change.IsRefusingAll ? old.Allowed.Clear() : old.Allowed.Except(refused.Allowed);
         var now = new LinuxNodes(kept.Union(allowed.Allowed));
         if (change.Allow.Count + change.Refuse.Count == 0 && !change.IsRefusingAll)
             return old;
         if (now.Allowed.Count > LinuxNodes.MaxAddresses)
-            throw new NodeException($"More than {LinuxNodes.MaxAddresses} addresses are not possible.");
+            throw new NodeException($"At most {LinuxNodes.MaxAddresses} addresses are allowed.");
         error = await fs.SetXattrAsync(
             FormatConstants.RootIno, Name, Encoding.ASCII.GetBytes(now.ToString()), XattrMode.Any, cancellationToken);
         Require(error, "set");

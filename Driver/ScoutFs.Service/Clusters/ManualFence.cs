@@ -4,7 +4,7 @@ using ScoutFs.Cluster.Nodes;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Nobody but an administrator can say that a mount is dead.</summary>
+/// <summary><c>fence=confirm</c>: only an administrator can confirm that a mount is dead.</summary>
 internal sealed class ManualFence : IFenceAgent
 {
     /// <inheritdoc/>
@@ -18,7 +18,7 @@ internal sealed class ManualFence : IFenceAgent
 
     /// <inheritdoc/>
     public Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken) =>
-        Task.FromResult(new FenceResult(false, "Nobody has confirmed it."));
+        Task.FromResult(new FenceResult(false, "It has not been confirmed."));
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

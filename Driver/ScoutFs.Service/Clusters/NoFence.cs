@@ -6,11 +6,11 @@ using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>Takes whoever is gone for dead. A mount that lives destroys the volume then, so this is for trials whose
-/// volumes nobody needs, and their environment must say so.</summary>
+/// <summary><c>fence=none</c>: presumes every unresponsive mount dead. One that is still running then corrupts the
+/// volume, so this is only for disposable test volumes and must be enabled in the environment.</summary>
 internal sealed class NoFence : IFenceAgent
 {
-    /// <summary>Must be 1 in the environment.</summary>
+    /// <summary>Environment variable that must be 1.</summary>
     public const string Permission = "SCOUTFS_ALLOW_NO_FENCING";
 
     private NoFence()
@@ -23,17 +23,17 @@ internal sealed class NoFence : IFenceAgent
     /// <inheritdoc/>
     public string Remedy => "";
 
-    /// <summary>Makes it where that is allowed.</summary>
-    /// <exception cref="NodeException">It is not.</exception>
+    /// <summary>Creates the agent if the environment allows it.</summary>
+    /// <exception cref="NodeException">The environment variable is not set.</exception>
     public static NoFence Create() => Environment.GetEnvironmentVariable(Permission) == "1"
         ? new NoFence()
         : throw new NodeException(
-            $"With fence=none a node that is gone but lives destroys the volume. Only trials may do that, with "
-            + $"{Permission}=1 in the environment. Choose another fence.", ExitCodes.Usage);
+            "With fence=none, an unresponsive node that is still running corrupts the volume. It is only for tests, "
+            + $"with {Permission}=1 in the environment. Choose another fence method.", ExitCodes.Usage);
 
     /// <inheritdoc/>
     public Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken) =>
-        Task.FromResult(new FenceResult(true, "It is taken for dead, as fence=none says."));
+        Task.FromResult(new FenceResult(true, "It is presumed dead because of fence=none."));
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

@@ -16,12 +16,13 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>A program of the administrator cuts mounts off: by a switched outlet, say, or by the storage.</summary>
-/// <remarks>It gets what it must know in its environment, and ends with 0 when the mount can certainly never write to
-/// either device again; everything else is a no.</remarks>
+/// <summary><c>fence=program</c>: runs the administrator's program, which fences through a PDU or the storage, for
+/// example.</summary>
+/// <remarks>The program gets its parameters in the environment. It exits with status 0 only if the mount can never
+/// write to either device again; any other result is a failure.</remarks>
 internal sealed class ProgramFence : IFenceAgent
 {
-    // Whoever prints more has gone wrong, and must not fill the log.
+    // Keeps a misbehaving program from flooding the log.
     private const int MaxLines = 100;
 
     private static readonly TimeSpan LastOutput = TimeSpan.FromSeconds(1);
@@ -31,11 +32,11 @@ internal sealed class ProgramFence : IFenceAgent
     private readonly TimeProvider _time;
     private readonly ILogger _log;
 
-    /// <summary>Creates it for a program.</summary>
+    /// <summary>Creates the agent.</summary>
     /// <param name="path">Absolute path.</param>
-    /// <param name="timeout">How long a run may take; then it is ended.</param>
+    /// <param name="timeout">Time after which a run is killed.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="log">Gets what the program prints.</param>
+    /// <param name="log">Receives the program's output.</param>
     public ProgramFence(string path, TimeSpan timeout, TimeProvider time, ILogger log)
     {
         _path = path;
@@ -48,18 +49,18 @@ internal sealed class ProgramFence : IFenceAgent
     public string Name => "program";
 
     /// <inheritdoc/>
-    public string Remedy => $"See to {_path}";
+    public string Remedy => $"Check {_path}";
 
     /// <inheritdoc/>
     public Task JoinAsync(IReadOnlyList<VolumeHolder> others, CancellationToken cancellationToken)
     {
         const UnixFileMode execute = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
         if (!File.Exists(_path))
-            throw new NodeException($"There is no program {_path}, which fence_program names.", ExitCodes.Usage);
+            throw new NodeException($"The fence_program {_path} does not exist.", ExitCodes.Usage);
         if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(_path) & execute) == 0)
         {
             throw new NodeException(
-                $"{_path}, which fence_program names, is no program: \"chmod +x {_path}\".", ExitCodes.Usage);
+                $"The fence_program {_path} is not executable. Run \"chmod +x {_path}\".", ExitCodes.Usage);
         }
 
         return (FindDistrust() ?? FenceScript.FindFault(_path)) is { } fault
@@ -70,12 +71,12 @@ internal sealed class ProgramFence : IFenceAgent
     /// <inheritdoc/>
     public Task<FenceResult> TryAsync(FenceRequest request, CancellationToken cancellationToken)
     {
-        // This machine would switch itself off, each time that it starts.
+        // Otherwise this host would power itself off after every boot.
         string address = request.AddressText;
         if (!MachineAddresses.Others().Contains(address))
             return RunAsync(request, cancellationToken);
         return Task.FromResult(
-            new FenceResult(false, $"{address} is this machine, and {_path} is not run against that."));
+            new FenceResult(false, $"{address} is this host, so {_path} is not run against it."));
     }
 
     /// <inheritdoc/>
@@ -111,18 +112,18 @@ internal sealed class ProgramFence : IFenceAgent
             Kill(process);
             return new FenceResult(
                 false,
-                string.Create(CultureInfo.InvariantCulture, $"{_path} did not end within {_timeout.TotalSeconds} s."));
+                string.Create(CultureInfo.InvariantCulture, $"{_path} timed out after {_timeout.TotalSeconds} s."));
         }
 
         if (process.ExitCode == 0)
             return new FenceResult(true, $"{_path} has confirmed it.");
 
-        // Something that it has started may go on, and keep its output open.
+        // A child process may still be running and holding the output pipes open.
         timeout.CancelAfter(LastOutput);
         string said = await errors is { Length: > 0 } error ? error : await output;
         return new FenceResult(
             false,
-            string.Create(CultureInfo.InvariantCulture, $"{_path} ended with {process.ExitCode}")
+            string.Create(CultureInfo.InvariantCulture, $"{_path} exited with status {process.ExitCode}")
             + (said.Length > 0 ? $": {said}" : "."));
     }
 
@@ -154,7 +155,7 @@ internal sealed class ProgramFence : IFenceAgent
         },
     };
 
-    // Returns the last line that says something.
+    // Returns the last nonempty line.
     private async Task<string> LogAsync(StreamReader output, CancellationToken cancellationToken)
     {
         string last = "";
@@ -172,13 +173,13 @@ internal sealed class ProgramFence : IFenceAgent
         catch (Exception exception) when (exception is OperationCanceledException or IOException
             or ObjectDisposedException)
         {
-            // What it has said until now will do.
+            // Use the output read so far.
         }
 
         return last;
     }
 
-    // With everything that it has started.
+    // Also kills the process's descendants.
     private static void Kill(Process process)
     {
         try
@@ -188,7 +189,7 @@ internal sealed class ProgramFence : IFenceAgent
         catch (Exception exception) when (exception is InvalidOperationException or Win32Exception
             or AggregateException)
         {
-            // It has just ended.
+            // The process has just exited.
         }
     }
 }

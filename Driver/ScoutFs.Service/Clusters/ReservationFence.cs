@@ -12,11 +12,11 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Clusters;
 
-/// <summary>The disks themselves refuse who was cut off: SCSI-3 persistent reservations on both devices (cluster
-/// §11.1).</summary>
+/// <summary><c>fence=scsi</c>: SCSI-3 persistent reservations make both devices reject a fenced node's
+/// writes.</summary>
 internal sealed class ReservationFence : IFenceAgent
 {
-    // A node that is cut off and only reads hears of it here.
+    // A fenced node that only reads gets no reservation conflict, so it detects the fence by polling.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(2);
 
     private readonly DiskReservation[] _disks;
@@ -24,14 +24,14 @@ internal sealed class ReservationFence : IFenceAgent
     private readonly ILogger _log;
     private volatile Action<string>? _isolate;
 
-    /// <summary>Creates it for a node.</summary>
-    /// <param name="meta">Metadata device; disposed of with this.</param>
-    /// <param name="data">Data device; disposed of with this.</param>
+    /// <summary>Creates the agent of a node.</summary>
+    /// <param name="meta">Metadata device; the agent disposes it.</param>
+    /// <param name="data">Data device; the agent disposes it.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Log.</param>
     public ReservationFence(DiskReservation meta, DiskReservation data, TimeProvider time, ILogger log)
     {
-        // Always in this order: of two nodes that cut each other off one is first on the first disk, and wins.
+        // Always in this order: when two nodes fence each other, the one that is first on the metadata disk wins.
         _disks = [meta, data];
         _time = time;
         _log = log;
@@ -41,13 +41,13 @@ internal sealed class ReservationFence : IFenceAgent
     public string Name => "scsi";
 
     /// <inheritdoc/>
-    public string Remedy => "See to the disks and the paths to them";
+    public string Remedy => "Check the disks and the paths to them";
 
     /// <inheritdoc/>
     public bool IsSafeForDeadMounts => true;
 
-    /// <summary>Opens the ways to both disks.</summary>
-    /// <exception cref="NodeException">A device is no disk.</exception>
+    /// <summary>Opens both disks for reservation commands.</summary>
+    /// <exception cref="NodeException">A device is not a disk.</exception>
     public static ReservationFence Open(
         IBlockDevice meta, IBlockDevice data, ulong rid, TimeProvider time, ILogger log)
     {
@@ -134,7 +134,7 @@ internal sealed class ReservationFence : IFenceAgent
         }
 
         await Task.Delay(_disks.Max(static disk => disk.LastWrites), _time, cancellationToken);
-        return new FenceResult(true, "Both disks refuse what it writes.");
+        return new FenceResult(true, "Both disks reject its writes.");
     }
 
     /// <inheritdoc/>
@@ -160,5 +160,5 @@ internal sealed class ReservationFence : IFenceAgent
         DiskReservation.Open(device, rid, out string refusal) ?? throw Impossible(refusal);
 
     private static NodeException Impossible(string reason) => new(
-        $"fence=scsi does not work here. {reason} Mount with fence=program or fence=confirm, on all nodes alike.");
+        $"fence=scsi does not work here. {reason} Mount all nodes with fence=program or fence=confirm instead.");
 }

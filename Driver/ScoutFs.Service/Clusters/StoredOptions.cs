@@ -15,7 +15,8 @@ internal static class StoredOptions
 {
     /// <summary>Reads them before the node opens its devices, because <c>fence</c> decides how it does that.</summary>
     /// <exception cref="NodeException">They cannot be read, or are invalid.</exception>
-    public static async Task<MountConfiguration> ApplyAsync(MountConfiguration plan, CancellationToken cancellationToken)
+    public static async Task<MountConfiguration> ApplyAsync(
+        MountConfiguration plan, CancellationToken cancellationToken)
     {
         if (!plan.Options.IsCluster)
             return plan;
@@ -35,8 +36,8 @@ internal static class StoredOptions
     }
 
     /// <summary>Combines both sets of options.</summary>
-    /// <param name="stored">The volume's.</param>
-    /// <param name="lists">The node's, valid by themselves.</param>
+    /// <param name="stored">The options stored in the volume.</param>
+    /// <param name="lists">The node's own options, which are already validated.</param>
     /// <param name="configurationFile">The default fence program is beside it.</param>
     /// <exception cref="NodeException">A stored value is invalid.</exception>
     public static NodeOptions Merge(ClusterSettings stored, IReadOnlyList<string> lists, string configurationFile)

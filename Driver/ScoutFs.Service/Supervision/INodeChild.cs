@@ -4,24 +4,24 @@ using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>A node program that was started for a volume.</summary>
+/// <summary>A daemon process that was started for a volume.</summary>
 internal interface INodeChild : IDisposable
 {
-    /// <summary>What it says when it has mounted the volume, or has given up; null: it ended without.</summary>
+    /// <summary>Its report of a successful or failed mount; null if it exited without one.</summary>
     Task<NodeStartReport?> Report { get; }
 
     /// <summary>Completes with its exit code.</summary>
     Task<int> Exit { get; }
 
-    /// <summary>What it printed last, for one that ended without a report.</summary>
+    /// <summary>Returns its last output, to explain an exit without a report.</summary>
     Task<string> GetLastWordsAsync();
 
-    /// <summary>Asks it to leave its volume cleanly and to end.</summary>
+    /// <summary>Asks it to unmount cleanly and exit.</summary>
     void Terminate();
 
     /// <summary>Asks it to unmount cleanly without waiting for applications that have files open.</summary>
     void Force();
 
-    /// <summary>Ends it at once; the next mount recovers the volume.</summary>
+    /// <summary>Kills it; the next mount recovers the volume.</summary>
     void Kill();
 }

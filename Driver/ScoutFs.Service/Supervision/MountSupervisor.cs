@@ -9,12 +9,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>Keeps one volume mounted: starts its node program, and again when that fails or dies.</summary>
-/// <remarks>A volume that somebody unmounts stays so, and one whose configuration is wrong is not tried again: either
-/// is for a person to change. Everything else may mend itself, a disk that comes late first of all.</remarks>
+/// <summary>Keeps one volume mounted by starting its daemon and restarting it after a failure or crash.</summary>
+/// <remarks>A deliberate unmount and an invalid configuration are not retried, because both need an administrator. Any
+/// other failure may be transient, most often a disk that appears late.</remarks>
 internal sealed class MountSupervisor
 {
-    // A node that is told to end forces itself after its patience, and then needs half a minute at most.
+    // A stopping node forces the unmount after its timeout, and then needs at most 30 seconds.
     private static readonly TimeSpan ForcedEnd = TimeSpan.FromSeconds(30);
 
     private readonly string _volume;
@@ -23,10 +23,10 @@ internal sealed class MountSupervisor
     private readonly TimeProvider _time;
     private readonly ILogger _log;
 
-    /// <summary>A keeper that has done nothing yet.</summary>
+    /// <summary>Creates a supervisor that has not started.</summary>
     /// <param name="volume">Name of the volume.</param>
-    /// <param name="start">Starts its node program.</param>
-    /// <param name="timeout">How long the last users may take when it is to end.</param>
+    /// <param name="start">Starts its daemon.</param>
+    /// <param name="timeout">How long a stopping node waits for a busy mount.</param>
     /// <param name="time">Clock.</param>
     /// <param name="log">Log.</param>
     public MountSupervisor(
@@ -39,15 +39,14 @@ internal sealed class MountSupervisor
         _log = log;
     }
 
-    /// <summary>Receives the result of the first attempt, which is not retried if it fails; null: nobody waits for it.
-    /// </summary>
+    /// <summary>Receives the result of the first attempt, which is then not retried if it fails; may be null.</summary>
     public TaskCompletionSource<ServiceReply>? FirstMount { get; init; }
 
-    /// <summary>How long the end of a volume can take.</summary>
-    /// <param name="timeout">How long its last users may take.</param>
+    /// <summary>The longest time that stopping a volume can take.</summary>
+    /// <param name="timeout">How long the node waits for a busy mount.</param>
     public static TimeSpan MaxShutdownTime(TimeSpan timeout) => timeout + ForcedEnd;
 
-    /// <summary>Keeps it mounted until it is to end; the volume was left then.</summary>
+    /// <summary>Keeps the volume mounted until stopped, and returns after it is unmounted.</summary>
     /// <param name="stop">Unmounts.</param>
     /// <param name="force">If cancelled before <paramref name="stop"/>, the unmount does not wait for applications.
     /// </param>
@@ -66,7 +65,7 @@ internal sealed class MountSupervisor
         }
     }
 
-    // Null: it is not to be tried again; else what happened.
+    // Returns the reason for a restart, or null if there is to be none.
     private async Task<string?> ServeAsync(CancellationToken stop, CancellationToken force)
     {
         INodeChild child;
@@ -76,7 +75,7 @@ internal sealed class MountSupervisor
         }
         catch (Win32Exception exception)
         {
-            return $"The node program cannot be started: {exception.Message}";
+            return $"scoutfsd cannot be started: {exception.Message}";
         }
 
         using (child)
@@ -105,7 +104,7 @@ internal sealed class MountSupervisor
             }
 
             if (report is null)
-                return $"The node program ended with code {code}. {await child.GetLastWordsAsync()}";
+                return $"scoutfsd exited with code {code}. {await child.GetLastWordsAsync()}";
             if (report.Error is not { } error)
                 return ExplainEnd(code);
             if (code != ExitCodes.Usage)
@@ -119,7 +118,7 @@ internal sealed class MountSupervisor
     private string? ExplainEnd(int code)
     {
         if (code == ExitCodes.NotClean)
-            return $"The node program ended with code {code}; its log says why.";
+            return $"scoutfsd exited with code {code}; see its log for the reason.";
         if (code != ExitCodes.Success)
         {
             return $"scoutfsd crashed or was killed (status {code}). Check its log. If another node on this host "
@@ -138,7 +137,7 @@ internal sealed class MountSupervisor
         }
         catch (OperationCanceledException)
         {
-            // It is leaving its volume.
+            // The node is unmounting.
         }
 
         try

@@ -6,7 +6,7 @@ using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>A node program as a process of its own, which ends with this one.</summary>
+/// <summary>A daemon in a child process, which exits when this process does.</summary>
 internal sealed class NodeChild : INodeChild
 {
     private readonly NodeProcess _process;
@@ -23,8 +23,8 @@ internal sealed class NodeChild : INodeChild
     /// <inheritdoc/>
     public Task<int> Exit { get; }
 
-    /// <summary>Starts the program.</summary>
-    /// <param name="arguments">Which volume, where, and how.</param>
+    /// <summary>Starts the daemon.</summary>
+    /// <param name="arguments">Its command line.</param>
     /// <param name="directory">Its working directory, if the service can see it; otherwise the service's.</param>
     /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>
     public static NodeChild Start(IReadOnlyList<string> arguments, string? directory)

@@ -8,15 +8,15 @@ using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>The program as a service of the machine, which keeps all volumes of the configuration mounted.</summary>
+/// <summary>Runs the daemon as a system service that keeps all configured volumes mounted.</summary>
 internal static class ServiceProgram
 {
-    // Of volumes that were given up.
+    // Extra time to kill nodes that did not stop.
     private static readonly TimeSpan Spare = TimeSpan.FromSeconds(10);
 
-    /// <summary>Runs until the service manager, or a signal, ends it.</summary>
+    /// <summary>Runs until the service manager or a signal stops it.</summary>
     /// <param name="settings">The configuration.</param>
-    /// <param name="configuration">Its file, when it is not the machine's.</param>
+    /// <param name="configuration">Its file, or null for the host's default.</param>
     /// <param name="force">Makes the unmounts forced ones; cancelled here when Windows shuts down.</param>
     /// <exception cref="NodeException">The log cannot be written.</exception>
     public static async Task<int> RunAsync(

@@ -34,9 +34,9 @@ internal sealed class SupervisedVolumes(
     /// <summary>Keeps a configured volume mounted.</summary>
     public void Add(string name, string mountPoint)
     {
-        var keeper = new MountSupervisor(name, () => start(["--volume", name], null), unmountTimeout, time, log);
+        var supervisor = new MountSupervisor(name, () => start(["--volume", name], null), unmountTimeout, time, log);
         lock (_lock)
-            _ = Run(OperatingSystem.IsWindows() ? MountPointPath.Resolve(mountPoint) : mountPoint, keeper);
+            _ = Run(OperatingSystem.IsWindows() ? MountPointPath.Resolve(mountPoint) : mountPoint, supervisor);
     }
 
     /// <summary>Completes when all nodes have exited.</summary>
@@ -105,10 +105,13 @@ internal sealed class SupervisedVolumes(
 
     private async Task<ServiceReply> MountAsync(ServiceRequest request, IReadOnlyList<string> arguments, Task closed)
     {
-        // The administrator's confirmation is about today's holders. A later one may be running.
+        // The administrator's confirmation covers only the current holders. At a restart, a new one may be running.
         int countStarts = 0;
         var first = new TaskCompletionSource<ServiceReply>(TaskCreationOptions.RunContinuationsAsynchronously);
-        var keeper = new MountSupervisor(request.MountPoint, StartNode, unmountTimeout, time, log) { FirstMount = first };
+        var supervisor = new MountSupervisor(request.MountPoint, StartNode, unmountTimeout, time, log)
+        {
+            FirstMount = first,
+        };
         Entry entry;
         lock (_lock)
         {
@@ -118,10 +121,10 @@ internal sealed class SupervisedVolumes(
             {
                 return new(
                     $"The ScoutFs service is already trying to keep a volume mounted at {request.MountPoint}; "
-                    + $"service.log says why it is not there. \"scoutfs umount {request.MountPoint}\" stops that.");
+                    + $"see service.log for the failure. \"scoutfs umount {request.MountPoint}\" stops the attempts.");
             }
 
-            entry = Run(request.MountPoint, keeper);
+            entry = Run(request.MountPoint, supervisor);
         }
 
         if (await Task.WhenAny(first.Task, entry.Running, closed) == closed)
@@ -159,18 +162,18 @@ internal sealed class SupervisedVolumes(
         return [.. _entries.Where(entry => entry.MountPoint.Equals(mountPoint, StringComparison.OrdinalIgnoreCase))];
     }
 
-    private Entry Run(string mountPoint, MountSupervisor keeper)
+    private Entry Run(string mountPoint, MountSupervisor supervisor)
     {
         var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        var entry = new Entry(mountPoint, released, KeepAsync(keeper, released.Task));
+        var entry = new Entry(mountPoint, released, KeepAsync(supervisor, released.Task));
         _entries.Add(entry);
         return entry;
     }
 
-    private async Task KeepAsync(MountSupervisor keeper, Task released)
+    private async Task KeepAsync(MountSupervisor supervisor, Task released)
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var running = keeper.RunAsync(end.Token, force);
+        var running = supervisor.RunAsync(end.Token, force);
         if (await Task.WhenAny(running, released) == released)
             await end.CancelAsync();
         await running;

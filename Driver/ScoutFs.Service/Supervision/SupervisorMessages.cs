@@ -3,10 +3,10 @@ using Microsoft.Extensions.Logging;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>What the service logs about its volumes; numbers as in <see cref="NodeMessages"/>.</summary>
+/// <summary>Log messages of the service. Event IDs follow the rules of <see cref="NodeMessages"/>.</summary>
 internal static partial class SupervisorMessages
 {
-    [LoggerMessage(2020, LogLevel.Information, "The service starts with {Count} volumes of {Configuration}")]
+    [LoggerMessage(2020, LogLevel.Information, "Starting the service with {Count} volumes from {Configuration}")]
     public static partial void ServiceStarting(this ILogger log, int count, string configuration);
 
     [LoggerMessage(2021, LogLevel.Information, "{Volume} is mounted on {MountPoint} by process {ProcessId}")]
@@ -15,7 +15,7 @@ internal static partial class SupervisorMessages
     [LoggerMessage(2022, LogLevel.Information, "{Volume} was unmounted and is no longer supervised")]
     public static partial void VolumeUnmounted(this ILogger log, string volume);
 
-    [LoggerMessage(2023, LogLevel.Information, "{Volume} has ended with code {Code}")]
+    [LoggerMessage(2023, LogLevel.Information, "The node of {Volume} exited with code {Code}")]
     public static partial void VolumeEnded(this ILogger log, string volume, int code);
 
     [LoggerMessage(2024, LogLevel.Information, "An administrator unmounted {MountPoint}; it is no longer supervised")]
@@ -46,6 +46,6 @@ internal static partial class SupervisorMessages
     public static partial void VolumeImpossible(this ILogger log, string volume, string reason);
 
     [LoggerMessage(
-        2121, LogLevel.Error, "The node of {Volume} did not end and was killed; the next mount recovers the volume")]
+        2121, LogLevel.Error, "The node of {Volume} did not exit and was killed; the next mount recovers the volume")]
     public static partial void VolumeKilled(this ILogger log, string volume);
 }

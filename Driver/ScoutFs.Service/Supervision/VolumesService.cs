@@ -8,10 +8,10 @@ using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;
 
-/// <summary>All volumes of the configuration, each in a node program of its own: one that fails takes no other with
-/// it. On Windows also the volumes that administrators mount through the control pipe.</summary>
+/// <summary>Runs each configured volume in its own daemon process, so that a failure affects only one volume. On
+/// Windows it also runs the volumes that administrators mount through the control pipe.</summary>
 /// <param name="settings">The configuration.</param>
-/// <param name="configuration">Its file, when it is not the machine's.</param>
+/// <param name="configuration">Its file, or null for the host's default.</param>
 /// <param name="time">Clock.</param>
 /// <param name="log">Log.</param>
 /// <param name="force">The host is shutting down: nodes must not wait for applications with open files.</param>

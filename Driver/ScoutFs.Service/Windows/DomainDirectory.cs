@@ -10,8 +10,8 @@ using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>The directory service of the domain: numbers that administrators have given to users and groups
-/// (RFC 2307), and where those of trusted domains begin.</summary>
+/// <summary>Reads the UIDs and GIDs of users and groups (RFC 2307), and the POSIX offsets of trusted domains, from the
+/// domain's LDAP directory.</summary>
 internal static class DomainDirectory
 {
     private const int EntriesAtATime = 1000;
@@ -25,13 +25,13 @@ internal static class DomainDirectory
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Reads all of them from a server of the domain that this machine belongs to, as this account.</summary>
+    /// <summary>Reads all IDs from a server of this host's domain, as the current account.</summary>
     /// <exception cref="WinFspException">They cannot be read.</exception>
     public static async Task<DirectoryIds> ReadAsync(CancellationToken cancellationToken)
     {
         try
         {
-            // The library's calls keep their thread.
+            // The LDAP calls block their thread.
             return await Task.Run(
                 () =>
                 {
@@ -56,16 +56,16 @@ internal static class DomainDirectory
             or DllNotFoundException)
         {
             throw new WinFspException(
-                $"The directory of the domain does not say which numbers users and groups have ({exception.Message}). "
-                + "Try again when a domain controller answers, or let \"scoutfs volume windows --ids computed\" do "
-                + "without it.");
+                $"Cannot read UIDs and GIDs from the directory of the domain ({exception.Message}). Try again when a "
+                + "domain controller is reachable, or stop using the directory with "
+                + "\"scoutfs volume windows --ids computed\".");
         }
     }
 
-    /// <summary>Reads all of them through a connection.</summary>
+    /// <summary>Reads all IDs through a connection.</summary>
     internal static DirectoryIds Read(LdapConnection connection, CancellationToken cancellationToken)
     {
-        // Only domain controllers say which of their parts is the domain's.
+        // Only domain controllers publish defaultNamingContext.
         const string domain = "defaultNamingContext";
         const string first = "namingContexts";
         var start = ((SearchResponse)connection.SendRequest(
@@ -76,7 +76,7 @@ internal static class DomainDirectory
             connection, context, $"(&({Identifier}=*)(|({UserNumber}=*)({GroupNumber}=*)))",
             [Identifier, UserNumber, GroupNumber, Kind], cancellationToken))
         {
-            // The group's number of a user is that of his group.
+            // On a user, gidNumber is the primary group, not the user's own ID.
             bool isGroup = Contains(entry, Kind, "group") || Contains(entry, Kind, "posixGroup");
             if (TryGetSid(entry, Identifier, out string? sid)
                 && TryGetNumber(entry, isGroup ? GroupNumber : UserNumber, out uint id))
@@ -138,7 +138,7 @@ internal static class DomainDirectory
 
     private static bool TryGetNumber(SearchResultEntry entry, string attribute, out uint number)
     {
-        // Directories have signed numbers.
+        // The directory stores the IDs as signed integers.
         bool isOne = int.TryParse(
             TextOf(entry, attribute), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int signed);
         number = unchecked((uint)signed);

@@ -6,20 +6,21 @@ using ScoutFs.Hosting;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>Mount options that say how a volume appears in Windows. Elsewhere only those have an effect that say who
-/// brings contents from the archive.</summary>
+/// <summary>Mount options of the Windows front end. On Linux only <c>recall</c> and <c>never_recall</c> have an
+/// effect.</summary>
 internal static class DriveOptions
 {
     private const char Between = ':';
 
-    // Beyond, WinFsp gives requests up by itself.
+    // After longer waits WinFsp times the request out itself.
     private const ulong MaxRecallSeconds = 280;
 
-    /// <summary>The options, in the order of help. What is as it always is nobody needs to see.</summary>
+    /// <summary>The options, in help order. Status reports omit those that have their default value.</summary>
     public static ImmutableArray<NodeOption> All { get; } =
     [
         .. Known().Select(static option => option with
         {
+            Default = option.TextOf(new NodeOptions()),
             TextOf = options => option.TextOf(options) is { } text && text != option.TextOf(new NodeOptions())
                 ? text
                 : null,
@@ -30,20 +31,20 @@ internal static class DriveOptions
     [
         Switch(
             "case_sensitive", (drive, value) => drive with { IsCaseSensitive = value }, drive => drive.IsCaseSensitive,
-            "whether names differ that differ in case alone"),
+            "makes names case-sensitive"),
         Switch(
             "device_names", (drive, value) => drive with { RefusesDeviceNames = !value },
-            drive => !drive.RefusesDeviceNames, "whether files may have names such as NUL and COM1"),
+            drive => !drive.RefusesDeviceNames, "allows reserved device names such as NUL and COM1"),
         Switch(
             "hide_dot_files", (drive, value) => drive with { HidesDotFiles = value }, drive => drive.HidesDotFiles,
-            "whether names that begin with a dot are hidden"),
+            "hides names that begin with a dot"),
         Text(
             "share_name", "a name", IsName, (drive, value) => drive with { ShareName = value },
             drive => drive.ShareName,
-            "appear as \\\\scoutfs\\NAME in the network: Explorer then reads no files for their pictures"),
+            "mounts as the network share \\\\scoutfs\\NAME, where Explorer does not read files for thumbnails"),
         Switch(
             "kernel_cache", (drive, value) => drive with { IsCached = value }, drive => drive.IsCached,
-            "whether Windows keeps contents in memory; what was written last is lost when the machine fails"),
+            "caches file data in the system cache; recent writes are lost if the host fails"),
         new(
             "sector_bytes",
             "512 or 4096",
@@ -51,23 +52,23 @@ internal static class DriveOptions
                 ? options with { Windows = options.Windows with { SectorBytes = text == "512" ? 512 : 4096 } }
                 : null,
             static options => options.Windows.SectorBytes == 512 ? "512" : "4096")
-        { Meaning = "Windows: what programs must keep to that read past all caches" },
+        { Meaning = "Windows: sector size; unbuffered I/O must be aligned to it" },
         Text(
-            "symlink_root", "an absolute path of Linux", value => value.StartsWith('/'),
+            "symlink_root", "an absolute Linux path", value => value.StartsWith('/'),
             (drive, value) => drive with { SymlinkRoot = value }, drive => drive.SymlinkRoot,
-            "where Linux nodes mount the volume, for absolute links"),
+            "the volume's mount point on Linux nodes, for translating absolute symbolic links"),
         Switch(
             "recall", (drive, value) => drive with { RecallsFiles = value }, drive => drive.RecallsFiles,
-            "whether using a file brings its contents from the archive") with
+            "recalls offline files on access") with
         {
-            Meaning = "1 or 0: whether using a file brings its contents from the archive; else it is an error",
+            Meaning = "1: recalls offline files on access; 0: such an access fails",
             IsChangeable = true,
             IsOfFrontEnd = true,
         },
         Switch(
             "offline_space", (drive, value) => drive with { CountsOfflineSpace = value },
             drive => drive.CountsOfflineSpace,
-            "whether contents that are in the archive alone count in a file's size on disk"),
+            "counts offline data in a file's size on disk"),
         NodeOption.Number(
             "recall_seconds", 1, MaxRecallSeconds,
             (options, value) => options with
@@ -75,29 +76,29 @@ internal static class DriveOptions
                 Windows = options.Windows with { RecallLimit = TimeSpan.FromSeconds(value) },
             },
             options => (ulong)options.Windows.RecallLimit.TotalSeconds,
-            "Windows: how long a program waits for the archive; others cannot open the file meanwhile"),
+            "Windows: how long an application waits for a recall; others cannot open the file during that time"),
         List(
             "never_recall", (drive, value) => drive with { NeverRecallingPrograms = value },
-            drive => drive.NeverRecallingPrograms, "programs for which nothing is brought from the archive") with
+            drive => drive.NeverRecallingPrograms, "programs that never trigger a recall") with
         {
-            Meaning = "programs for which nothing is brought from the archive, such as scanners for viruses",
+            Meaning = "programs that never trigger a recall, such as virus scanners; the default applies on Windows",
             IsChangeable = true,
             IsOfFrontEnd = true,
         },
         List(
             "always_recall", (drive, value) => drive with { AlwaysRecallPrograms = value },
-            drive => drive.AlwaysRecallPrograms, "programs that wait for the archive as long as it takes"),
+            drive => drive.AlwaysRecallPrograms, "programs that wait for a recall without a time limit"),
     ];
 
-    /// <summary>Refuses what Windows cannot do for a volume.</summary>
+    /// <summary>Rejects generic options that the Windows front end cannot honor.</summary>
     /// <exception cref="NodeException">Such an option is given.</exception>
     public static void RequirePossible(NodeOptions options)
     {
         if (options.General.FirstOrDefault(static name => name is "ro" or "sync" or "dirsync" or "noexec") is { } name)
         {
             throw new NodeException(
-                $"Mount option {name} has no effect on a drive of Windows. Leave it out; rights of files and "
-                + "directories say who may do what.",
+                $"Mount option {name} has no effect on Windows. Remove it, and use file and directory permissions to "
+                + "restrict access.",
                 ExitCodes.Usage);
         }
     }
@@ -108,7 +109,7 @@ internal static class DriveOptions
             name, 0, 1,
             (options, value) => options with { Windows = with(options.Windows, value == 1) },
             options => isSet(options.Windows) ? 1UL : 0,
-            $"Windows: 1 or 0: {meaning}");
+            $"Windows: 1 {meaning}");
 
     private static NodeOption Text(
         string name,
@@ -131,12 +132,12 @@ internal static class DriveOptions
         Func<WinFspOptions, ImmutableArray<string>> valueOf,
         string meaning) => new(
             name,
-            "names of programs with : between them",
+            "program names separated by colons",
             (options, text) => options with { Windows = with(options.Windows, Programs(text)) },
             options => valueOf(options.Windows) is { Length: > 0 } programs ? string.Join(Between, programs) : null)
         { Meaning = $"Windows: {meaning}" };
 
-    // As people know them, with or without what their files end in.
+    // Names are accepted with or without ".exe".
     private static ImmutableArray<string> Programs(string text) =>
         [.. text.Split(Between, StringSplitOptions.RemoveEmptyEntries).Select(static program =>
             program.EndsWith(".exe", StringComparison.OrdinalIgnoreCase) ? program[..^4] : program)];

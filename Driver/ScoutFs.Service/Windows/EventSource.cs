@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging.EventLog;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>Events of Windows, where administrators look first: what is wrong, and when volumes come and go.</summary>
+/// <summary>Writes warnings, errors, mounts and unmounts to the Windows event log.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class EventSource : ILoggerProvider
 {
@@ -21,7 +21,7 @@ internal sealed class EventSource : ILoggerProvider
     {
     }
 
-    /// <summary>The source; null where the installer has not made it.</summary>
+    /// <summary>Returns the event source, or null if the installer has not registered it.</summary>
     public static EventSource? Find()
     {
         try
@@ -30,7 +30,7 @@ internal sealed class EventSource : ILoggerProvider
         }
         catch (SecurityException)
         {
-            // Only administrators may look through all logs; their mounts are the ones to watch.
+            // Only administrators may search all logs. Mounts by other users are not reported.
             return null;
         }
     }

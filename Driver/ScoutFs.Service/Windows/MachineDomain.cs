@@ -4,14 +4,14 @@ using System.Security.Principal;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>The domain that this machine belongs to.</summary>
+/// <summary>The Windows domain that this host belongs to.</summary>
 [SupportedOSPlatform("windows")]
 internal static class MachineDomain
 {
     private const int ViewLocalInformation = 1;
     private const int PrimaryDomain = 3;
 
-    /// <summary>Its identifier, "S-1-5-21-a-b-c"; null: the machine belongs to none.</summary>
+    /// <summary>Returns the domain's SID, "S-1-5-21-a-b-c", or null if the host is not in a domain.</summary>
     public static string? FindSid()
     {
         var attributes = new ObjectAttributes { Length = Marshal.SizeOf<ObjectAttributes>() };

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Options;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>The life of a Windows service that hears early of a shutdown: what is told at the shutdown itself must end
-/// within seconds, which is too little for volumes to be left cleanly.</summary>
+/// <summary>A Windows service lifetime that accepts the preshutdown notification. The normal shutdown notification
+/// allows only a few seconds, which is too short for a clean unmount.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class ShutdownLifetime : WindowsServiceLifetime
 {
@@ -38,7 +38,7 @@ internal sealed class ShutdownLifetime : WindowsServiceLifetime
         AcceptedCommandsOf(this) |= AcceptPreShutdown;
     }
 
-    /// <summary>Makes a host a Windows service, if the system has started it as one.</summary>
+    /// <summary>Makes a host a Windows service, if the service control manager started the process.</summary>
     /// <param name="services">Services of the host.</param>
     /// <param name="onShutdown">Called before the service stops, if the reason is a system shutdown.</param>
     public static void AddTo(IServiceCollection services, Action onShutdown)

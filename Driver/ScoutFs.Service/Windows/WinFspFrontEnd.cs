@@ -15,8 +15,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Windows;
 
-/// <summary>A volume on a drive or directory of Windows.</summary>
-/// <remarks>WinFsp's types are touched only after <see cref="RequireWinFsp"/>, which says where they are.</remarks>
+/// <summary>The Windows front end: mounts a volume on a drive letter or directory through WinFsp.</summary>
+/// <remarks>WinFsp's types must not be used before <see cref="RequireWinFsp"/> has located their assembly.</remarks>
 [SupportedOSPlatform("windows")]
 internal sealed class WinFspFrontEnd : IFrontEnd
 {
@@ -43,7 +43,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public bool IsReadOnly => false;
 
-    /// <summary>Finds WinFsp; called once, before a volume is taken.</summary>
+    /// <summary>Locates WinFsp. Called once, before a volume is claimed.</summary>
     /// <exception cref="NodeException">It is missing or unsuitable.</exception>
     public static void RequireWinFsp(ILogger log)
     {
@@ -51,14 +51,14 @@ internal sealed class WinFspFrontEnd : IFrontEnd
             throw new NodeException(fault);
     }
 
-    /// <summary>Mounts.</summary>
-    /// <exception cref="NodeException">The system refuses.</exception>
+    /// <summary>Mounts the filesystem.</summary>
+    /// <exception cref="NodeException">Windows rejects the mount.</exception>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static async Task<IFrontEnd> StartAsync(
         FileSystem fs, MountConfiguration plan, ILogger log, CancellationToken cancellationToken)
     {
-        // A drive is everybody's if whoever mounts it may decide that; another user's is his session's. Windows does
-        // that for local disks only, but drives that the service mounts are everybody's anyway.
+        // A privileged process creates a global drive letter; any other creates one for its logon session. Windows
+        // supports this only for local disks, but drives that the service mounts are global anyway.
         bool isForAll = MountPointPath.IsDrive(plan.MountPoint) && Environment.IsPrivilegedProcess
             && plan.Options.Windows.ShareName is null;
         var options = plan.Options.Windows with
@@ -111,10 +111,10 @@ internal sealed class WinFspFrontEnd : IFrontEnd
         if (!isForced && _mount.DescribeUsers() is { Length: > 0 } users)
         {
             throw new NodeException(
-                $"{MountPoint} is in use: {users} Close the files, or unmount by force.");
+                $"{MountPoint} is in use: {users} Close the files, or force the unmount.");
         }
 
-#pragma warning disable VSTHRD002 // The system's threads do not need this one.
+#pragma warning disable VSTHRD002 // WinFsp's threads do not depend on this one.
         _mount.DisposeAsync().AsTask().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
     }
