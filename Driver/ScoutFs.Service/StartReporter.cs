@@ -89,7 +89,7 @@ internal sealed class StartReporter
         _ = WriteNative(_descriptor!.Value, line, line.Length);
     }
 
-    // What fails, fails because nobody waits any more; the volume is served all the same.
+    // Errors are ignored: they mean that the parent has stopped waiting, and the volume is served regardless.
     [DllImport("libc", EntryPoint = "write")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static extern nint WriteNative(int descriptor, byte[] bytes, nint count);

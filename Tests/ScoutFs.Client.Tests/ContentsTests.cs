@@ -89,7 +89,7 @@ internal sealed class ContentsTests
         {
             var failure = await Calls.CatchAsync(call);
             Assert.That((failure.Error, failure.Errno), Is.EqualTo((ScoutFsError.ContentsChanged, 116)));
-            Assert.That(failure.Message, Does.Contain("contents have changed"));
+            Assert.That(failure.Message, Does.Contain("data has changed"));
         }
 
         Assert.That(await File.ReadAllBytesAsync(path, cancellationToken), Is.EqualTo(contents));

@@ -62,7 +62,7 @@ internal sealed class FileTests
         Assert.That((await volume.GetFileAsync(ino, cancellationToken)).Version, Is.EqualTo(version));
         var refusal = await Calls.CatchAsync(() => oneMount.GetFileAsync(ino, cancellationToken));
         Assert.That(refusal.Error, Is.EqualTo(ScoutFsError.NotMounted));
-        Assert.That(refusal.Message, Does.EndWith("was mounted anew."));
+        Assert.That(refusal.Message, Does.EndWith("was remounted."));
     }
 
     [Test]

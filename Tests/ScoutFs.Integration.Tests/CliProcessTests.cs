@@ -58,7 +58,7 @@ internal sealed class CliProcessTests
         var run = await RunAsync("""
             mkdir $'m\xe9'; "$S" mount "$A" "$B" $'m\xe9'; echo $?; rmdir $'m\xe9'
             """);
-        Assert.That(run.Error, Does.Contain(@"'m\xe9' is no UTF-8"));
+        Assert.That(run.Error, Does.Contain(@"'m\xe9' is not valid UTF-8"));
         Assert.That(run.Output, Is.EqualTo("64\n"));
     }
 

@@ -494,7 +494,7 @@ public sealed class ArchiveServiceTests
         Assert.That((offline!.Code, offline.Errno), Is.EqualTo((StatusCode.InvalidArgument, 61)));
         var directory = await Assert.ThrowsAsync<NodeAdminException>(
             () => ReadAsync(new ReadRequest { Ino = 1 }));
-        Assert.That(directory!.Message, Is.EqualTo("Only regular files have contents."));
+        Assert.That(directory!.Message, Is.EqualTo("Only regular files have data."));
 
         async Task<byte[]> ReadAsync(ReadRequest what)
         {
@@ -550,7 +550,7 @@ public sealed class ArchiveServiceTests
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
             () => wrong.Archive.ReleaseAsync(ino, version, 0, 4096, cancellationToken));
         Assert.That(failure!.Code, Is.EqualTo(StatusCode.FailedPrecondition));
-        Assert.That(failure.Message, Does.StartWith("Another volume is mounted at /mnt/test"));
+        Assert.That(failure.Message, Does.StartWith("A different volume is mounted at /mnt/test"));
         Assert.That((await right.Archive.GetFileAsync(ino, cancellationToken)).OfflineBlocks, Is.Zero);
     }
 

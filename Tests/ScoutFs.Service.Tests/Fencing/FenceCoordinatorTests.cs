@@ -96,7 +96,7 @@ internal sealed class FenceCoordinatorTests
         var fencing = fences.FenceAsync(Request, cancellationToken).AsTask();
         var status = ClusterStatusText.Of(null, fences, "/mnt/a").Fences[0];
         Assert.That(status.Tries, Is.Zero);
-        Assert.That(status.Advice, Does.StartWith("Make sure that its machine is off"));
+        Assert.That(status.Advice, Does.StartWith("Make sure that its host is off"));
         _ = fences.Confirm(Request.Rid);
         Assert.That(await fencing, Is.True);
     }

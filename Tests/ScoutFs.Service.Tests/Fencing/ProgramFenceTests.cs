@@ -51,7 +51,7 @@ internal sealed class ProgramFenceTests
         var answer = await Create("echo trying; echo 'outlet 7 does not answer' >&2; exit 3")
             .TryAsync(Request, cancellationToken);
         Assert.That(answer.IsFenced, Is.False);
-        Assert.That(answer.Text, Does.EndWith("/fence ended with 3: outlet 7 does not answer"));
+        Assert.That(answer.Text, Does.EndWith("/fence exited with status 3: outlet 7 does not answer"));
         Assert.That(_log.Lines, Has.Some.EndsWith("/fence: trying"));
     }
 
@@ -62,7 +62,7 @@ internal sealed class ProgramFenceTests
         var answer = await Create($"(sleep 3; touch {mark}) & sleep 100", timeoutMs: 500)
             .TryAsync(Request, cancellationToken);
         Assert.That(answer, Is.EqualTo(new FenceResult(
-            false, $"{_folder.FullName}/fence did not end within 0.5 s.")));
+            false, $"{_folder.FullName}/fence timed out after 0.5 s.")));
         Assert.That(File.Exists(mark), Is.False);
     }
 
@@ -77,7 +77,7 @@ internal sealed class ProgramFenceTests
         File.Delete(Path.Combine(_folder.FullName, "fence"));
         Assert.That(
             (await Assert.ThrowsAsync<NodeException>(() => fence.JoinAsync([], cancellationToken)))!.Message,
-            Does.Contain("There is no program"));
+            Does.Contain("does not exist"));
         Assert.That((await fence.TryAsync(Request, cancellationToken)).Text, Does.Contain("could not be started"));
     }
 
@@ -105,7 +105,7 @@ internal sealed class ProgramFenceTests
         var request = Request with { Address = new InetAddress { Family = 1, Addr = address } };
         var answer = await Create("echo off").TryAsync(request, CancellationToken.None);
         Assert.That(answer.IsFenced, Is.False, "A clone of this host may have had the address.");
-        Assert.That(answer.Text, Does.Contain("is not run against that"));
+        Assert.That(answer.Text, Does.Contain("is not run against it"));
         Assert.That(_log.Lines, Is.Empty);
     }
 

@@ -31,7 +31,7 @@ internal sealed class LinuxLeaderTests
         Assert.That(second.Node.IsLeading, Is.False);
         Assert.That(await second.LookUpAsync("linux, alone"), Is.Not.Zero);
         Assert.That(await second.PinVersionAsync(1), Is.EqualTo(FsError.None));
-        Assert.That(ClusterStatusText.LimitsOf(second.Node), Has.One.Match("^Share modes.*alone.*Linux module"));
+        Assert.That(ClusterStatusText.LimitsOf(second.Node), Has.One.Match("^Windows share.*node only.*Linux module"));
         for (int i = 0; i < 10; i++)
         {
             _ = await second.CreateAsync($"ours {i}");
