@@ -90,7 +90,8 @@ public sealed class NodeAdminTests
 
         var failure = await Assert.ThrowsAsync<NodeAdminException>(
             () => service.Client.UnmountAsync(isForced: true, cancellationToken));
-        Assert.That(failure!.Message, Does.Contain("not unmounted cleanly").And.Contain("Changes are being committed."));
+        Assert.That(
+            failure!.Message, Does.Contain("was not unmounted cleanly").And.Contain("Changes are being committed."));
         Assert.That(await service.ExitCode, Is.EqualTo(ExitCodes.NotClean));
         _ = await Assert.ThrowsAsync<NodeAdminException>(() => unmounting);
     }

@@ -156,7 +156,7 @@ public sealed class ProgramTests
         Assert.That(service.ExitCode, Is.Zero);
         Assert.That(Directory.GetFileSystemEntries(MountPoint), Is.Empty, "it is not mounted any more");
         string log = await File.ReadAllTextAsync(Path.Combine(_directory, "service.log"), cancellationToken);
-        Assert.That(log, Does.Contain("late is not mounted").And.Contain("good has ended with code 0"));
+        Assert.That(log, Does.Contain("late is not mounted").And.Contain("good exited with code 0"));
     }
 
     // The process of the volume's node, once it has mounted it.

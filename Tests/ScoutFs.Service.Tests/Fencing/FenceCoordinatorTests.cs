@@ -45,7 +45,7 @@ internal sealed class FenceCoordinatorTests
             Assert.That(status.Agent, Is.EqualTo("test"));
             Assert.That(status.LastResult, Is.EqualTo("The outlet is unknown."));
             Assert.That(status.Advice, Is.EqualTo(
-                "See to the test. Or switch its machine off, and then say so: "
+                "See to the test. Or power its host off, and then confirm that: "
                 + "\"scoutfs fence /mnt/a 0000000000000123\"."));
             Assert.That(_log.Lines, Has.Exactly(1).Contains("The outlet is unknown."));
         }
