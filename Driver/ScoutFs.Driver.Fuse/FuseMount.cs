@@ -4,6 +4,11 @@ using System.Globalization;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.Mounting;
+using ScoutFs.Driver.Fuse.Operations;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Transport;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse;

@@ -1,4 +1,5 @@
 using System;
+using ScoutFs.Driver.Fuse.Operations;
 
 namespace ScoutFs.Driver.Fuse;
 

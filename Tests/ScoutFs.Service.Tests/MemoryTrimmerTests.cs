@@ -1,5 +1,7 @@
 using System.Linq;
 using NUnit.Framework;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
 
 namespace ScoutFs.Service.Tests;
 

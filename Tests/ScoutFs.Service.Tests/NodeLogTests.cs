@@ -8,6 +8,8 @@ using NLog.Config;
 using NLog.Targets;
 using NLog.Targets.Wrappers;
 using NUnit.Framework;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Observability;
 using ILogger = Microsoft.Extensions.Logging.ILogger;
 using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 

@@ -4,6 +4,7 @@ using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Configuration;
 using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Service.Tests;

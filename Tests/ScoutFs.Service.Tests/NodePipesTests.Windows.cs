@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
+using ScoutFs.Service.Admin;
 
 namespace ScoutFs.Service.Tests;
 

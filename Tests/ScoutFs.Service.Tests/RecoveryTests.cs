@@ -7,6 +7,8 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;

@@ -3,6 +3,7 @@ using System.IO;
 using Microsoft.Extensions.Logging;
 using NUnit.Framework;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Service.Tests;
 

@@ -6,6 +6,8 @@ using System.Threading.Tasks;
 using ScoutFs.Driver;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Archive;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 

@@ -5,6 +5,9 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using ScoutFs.AdminApi;
 using ScoutFs.Cluster.Grpc.Fencing;
+using ScoutFs.Service.Admin;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;
 

@@ -6,8 +6,8 @@ using System.Text;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Driver.WinFsp;
+using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.WinFsp.Binding;

@@ -11,6 +11,7 @@ using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
+using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Archiver.Commands;
 

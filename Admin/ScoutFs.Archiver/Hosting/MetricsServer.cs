@@ -13,6 +13,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Archiver.Hosting;
 

@@ -5,6 +5,7 @@ using System.Net;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
+using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Archiver.Settings;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Grpc.Core;
 using ScoutFs.Driver;
+using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;

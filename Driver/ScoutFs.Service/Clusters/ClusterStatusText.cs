@@ -2,6 +2,7 @@ using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Service.Fencing;
 
 namespace ScoutFs.Service.Clusters;
 
@@ -73,7 +74,8 @@ internal static class ClusterStatusText
         yield return "Leadership cannot be transferred: the leader remains until it unmounts or fails.";
     }
 
-    private static string AdviceOn(FenceWait wait, IReadOnlyList<FenceWait> all, string remedy, string mountPoint)
+    private static string AdviceOn(
+        Fencing.FenceWait wait, IReadOnlyList<Fencing.FenceWait> all, string remedy, string mountPoint)
     {
         if (remedy.Length == 0 && all.Count > 1)
         {

@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Fencing;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Service.Clusters;

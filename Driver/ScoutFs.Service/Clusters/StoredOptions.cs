@@ -6,6 +6,7 @@ using ScoutFs.Cluster.Quorum;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Hosts;
+using ScoutFs.Service.Configuration;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Clusters;

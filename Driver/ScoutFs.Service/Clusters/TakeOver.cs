@@ -7,6 +7,8 @@ using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Fencing;
+using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Service.Clusters;

@@ -4,6 +4,9 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
+using ScoutFs.Service.Observability;
 using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;

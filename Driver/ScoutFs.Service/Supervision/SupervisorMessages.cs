@@ -1,5 +1,6 @@
 using System;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Service.Supervision;
 

@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Windows;
 
 namespace ScoutFs.Service.Supervision;

@@ -8,6 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi;
+using ScoutFs.Service.Observability;
 using ScoutFs.Service.Supervision;
 
 namespace ScoutFs.Service.Windows;

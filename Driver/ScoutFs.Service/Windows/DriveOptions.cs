@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Linq;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Hosting;
+using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Service.Windows;
 

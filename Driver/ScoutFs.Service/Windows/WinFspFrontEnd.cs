@@ -10,6 +10,8 @@ using ScoutFs.Driver;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 

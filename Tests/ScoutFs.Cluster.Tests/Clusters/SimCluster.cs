@@ -6,7 +6,6 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Cluster.Quorum;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Testing.Simulation;

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
+using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Archive;

@@ -2,7 +2,7 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Threads;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -1,7 +1,7 @@
 using System.IO;
 using System.Runtime.InteropServices;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

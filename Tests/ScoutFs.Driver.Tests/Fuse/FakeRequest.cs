@@ -1,7 +1,7 @@
 using System;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -5,8 +5,10 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Operations;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 

@@ -5,6 +5,7 @@ using System.Threading;
 using Microsoft.Win32.SafeHandles;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -1,8 +1,10 @@
 using System;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Operations;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;

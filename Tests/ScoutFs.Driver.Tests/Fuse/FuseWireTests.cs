@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Fuse;

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

@@ -1,6 +1,6 @@
 using System.IO;
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Mounting;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

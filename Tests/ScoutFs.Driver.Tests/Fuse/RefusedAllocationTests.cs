@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Testing;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Blocks;

@@ -1,5 +1,5 @@
 using NUnit.Framework;
-using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 

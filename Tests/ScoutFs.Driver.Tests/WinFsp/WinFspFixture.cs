@@ -6,10 +6,10 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Cluster.Tests.Nodes;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Tests.WinFsp;

@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Volume.Format;
 

@@ -8,7 +8,7 @@ using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

@@ -11,7 +11,7 @@ using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Fencing;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Volume.Format;
 

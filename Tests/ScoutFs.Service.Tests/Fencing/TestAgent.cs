@@ -1,7 +1,7 @@
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Nodes;
-using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Fencing;
 
 namespace ScoutFs.Service.Tests.Fencing;
 

@@ -72,7 +72,7 @@ internal static class PlantedFaults
         new(
             "H-5",
             "A node writes the quorum block of a slot that another one has taken.",
-            "VolumeClaimTests",
+            "StandaloneOwnershipTests",
             new SourceChange(
                 Records,
                 "if (kind != QuorumEventKind.Begin && ",
@@ -120,7 +120,7 @@ internal static class PlantedFaults
         new(
             "H-9",
             "A quorum slot that is not configured is taken.",
-            "VolumeClaimTests",
+            "StandaloneOwnershipTests",
             new SourceChange(
                 Claim,
                 "if (records.Slots.All(configured",

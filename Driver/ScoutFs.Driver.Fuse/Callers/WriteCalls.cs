@@ -1,0 +1,163 @@
+using System;
+using System.Buffers.Text;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Driver.Fuse.Callers;
+
+/// <summary>Identifies the system call behind a WRITE request, from /proc/TID/syscall (proc(5)).</summary>
+/// <remarks>FUSE passes neither the flags of pwritev2(2) nor the length of a call that it splits. Unknown are AIO,
+/// io_uring, 32-bit processes, kernel threads, and processes that the daemon may not trace. Thread-safe.</remarks>
+internal sealed class WriteCalls
+{
+    /// <summary>The kernel splits a call after this many pages or parts of pages, so a request with fewer bytes is the
+    /// last one of its call.</summary>
+    public const int MaxPages = FuseWire.MaxTransferBytes / FormatConstants.SmallBlockBytes;
+
+    private const int MaxVectors = 1024;
+    private const ulong MaxCallBytes = 0x7ffff000;
+    private const ulong Append = 0x10;
+    private const ulong NoAppend = 0x20;
+    private const int Yields = 20;
+    private const int TimeoutMs = 5000;
+
+    private static readonly Architecture Cpu = RuntimeInformation.ProcessArchitecture;
+
+    // Opening the file costs more than reading it. A reader takes its entry out of the array.
+    private readonly OpenThread?[] _open = new OpenThread?[64];
+    private readonly BlockingThreads _threads = new();
+
+    /// <summary>Identifies the call that a thread is blocked in.</summary>
+    public async ValueTask<WriteCall> IdentifyAsync(uint thread)
+    {
+        // The kernel reports only threads that sleep, and the caller may not have gone to sleep yet.
+        long start = Environment.TickCount64;
+        WriteCall call;
+        for (int attempt = 0; !TryRead(thread, out call) && Environment.TickCount64 - start < TimeoutMs; attempt++)
+        {
+            if (attempt < Yields)
+                _ = Thread.Yield();
+            else
+                await Task.Delay(1);
+        }
+
+        return call;
+    }
+
+    /// <summary>Whether a thread has certainly returned from a call, or has exited.</summary>
+    public bool HasLeft(uint thread, WriteCall call) => TryRead(thread, out var current) && current != call;
+
+    /// <summary>Returns the length of a whole call in bytes, or that of its first request if it is unknown.</summary>
+    /// <param name="thread">The caller.</param>
+    /// <param name="call">Its call.</param>
+    /// <param name="requestBytes">Length of the first request.</param>
+    public async ValueTask<ulong> MeasureAsync(uint thread, WriteCall call, int requestBytes)
+    {
+        ulong bytes = call.Count;
+        if (call.IsVectored)
+        {
+            // Each buffer may begin and end in the middle of a page.
+            bool mayBeSplit = call.Count <= MaxVectors
+                && (2 * (int)call.Count) + (requestBytes / FormatConstants.SmallBlockBytes) >= MaxPages;
+            bytes = mayBeSplit ? await SumVectorsAsync(thread, call) : 0;
+        }
+
+        return Math.Clamp(bytes, (ulong)requestBytes, MaxCallBytes);
+    }
+
+    /// <summary>Parses "number argument1 ... argument6 stack-pointer program-counter".</summary>
+    public static WriteCall Parse(ReadOnlySpan<byte> line, Architecture cpu)
+    {
+        Span<ulong> values = stackalloc ulong[8];
+        if (!Utf8Parser.TryParse(line, out int number, out int length))
+            return default;
+        foreach (ref ulong value in values)
+        {
+            line = line[length..];
+            if (!line.StartsWith(" 0x"u8))
+                return default;
+            line = line[" 0x"u8.Length..];
+            if (!Utf8Parser.TryParse(line, out value, out length, 'x'))
+                return default;
+        }
+
+        // Kernel threads have no program counter. Workers of io_uring show the other registers of their creator.
+        if (values[7] == 0)
+            return default;
+        var plain = new WriteCall(IsKnown: true, Appends: null, IsVectored: false, values[1], values[2]);
+        return (cpu, number) switch
+        {
+            // write, pwrite64
+            (Architecture.X64, 1 or 18) or (Architecture.Arm64, 64 or 68) => plain,
+
+            // writev, pwritev
+            (Architecture.X64, 20 or 296) or (Architecture.Arm64, 66 or 70) => plain with { IsVectored = true },
+
+            // pwritev2
+            (Architecture.X64, 328) or (Architecture.Arm64, 287) => plain with
+            {
+                IsVectored = true,
+                Appends = (values[5] & (Append | NoAppend)) == 0 ? null : (values[5] & Append) != 0,
+            },
+
+            // sendfile, splice, copy_file_range
+            (Architecture.X64, 40 or 275 or 326) or (Architecture.Arm64, 71 or 76 or 285) =>
+                default(WriteCall) with { IsKnown = true },
+            _ => default,
+        };
+    }
+
+    // The caller's memory may be a page of one of our files.
+    private Task<ulong> SumVectorsAsync(uint thread, WriteCall call) =>
+        _threads.RunAsync(() => SumVectors(thread, call));
+
+    private static unsafe ulong SumVectors(uint thread, WriteCall call)
+    {
+        ulong* vectors = stackalloc ulong[2 * MaxVectors];
+        int count = (int)call.Count;
+        if (!FuseNative.CopyMemory(thread, call.Address, (byte*)vectors, 2 * sizeof(ulong) * count, isWrite: false))
+            return 0;
+        ulong sum = 0;
+        for (int i = 0; i < count; i++)
+            sum += Math.Min(vectors[(2 * i) + 1], MaxCallBytes);
+        return sum;
+    }
+
+    // False: the thread is running.
+    private bool TryRead(uint thread, out WriteCall call)
+    {
+        Span<byte> line = stackalloc byte[256];
+        ref var slot = ref _open[thread % _open.Length];
+        var open = Interlocked.Exchange(ref slot, null);
+
+        // The read fails if the thread has exited and another one has its ID.
+        int length = open?.Thread == thread ? FuseNative.ReadStart(open.Handle, line) : -1;
+        if (length < 0)
+        {
+            open?.Handle.Dispose();
+            open = Open(thread);
+            length = open is null ? 0 : Math.Max(0, FuseNative.ReadStart(open.Handle, line));
+        }
+
+        Interlocked.Exchange(ref slot, open)?.Handle.Dispose();
+        call = Parse(line[..length], Cpu);
+        return !line[..length].StartsWith("running"u8);
+    }
+
+    private static OpenThread? Open(uint thread)
+    {
+        if (!OperatingSystem.IsLinux())
+            return null;
+        string path = string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/syscall");
+        int handle = FuseNative.OpenHandle(path, FuseNative.CloseOnExec);
+        return handle < 0 ? null : new OpenThread(thread, new SafeFileHandle(handle, ownsHandle: true));
+    }
+
+    private sealed record OpenThread(uint Thread, SafeFileHandle Handle);
+}

@@ -1,0 +1,129 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.PageCache;
+using ScoutFs.Volume.Mounting;
+
+namespace ScoutFs.Driver.Fuse.Coherence;
+
+/// <summary>Keeps file sizes and directory locations current in the kernels of all nodes, which use both without a
+/// request (DESIGN.md, "Change notices").</summary>
+/// <remarks>Thread-safe.</remarks>
+/// <param name="fs">The filesystem.</param>
+/// <param name="pages">Open files.</param>
+/// <param name="files">Opens files of this mount.</param>
+internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, SelfMountFiles files)
+{
+    private const int PollMs = 10;
+    private const int BlockedMs = 100;
+    private const int LookupRetryMs = 2;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    // Files that no other node has open for reading. Opening one takes the lock, which ends the grant.
+    private readonly (ulong Ino, ulong Grant)[] _unwatched = new (ulong, ulong)[1024];
+    private readonly Lock _latch = new();
+
+    // A notice that timed out. None is sent until it completes, so an unresponsive node delays each node only once.
+    private volatile Task _overdue = Task.CompletedTask;
+
+    // Interlocked: renames that wait for their notice while the kernel holds their directory locks.
+    private int _countMoves;
+
+    /// <summary>This node has created a file.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="countGrants"><see cref="FileSystem.GrantCount"/> from before the creation.</param>
+    public void OnCreated(ulong ino, ulong countGrants)
+    {
+        ulong grant = fs.WriteGrantOf(ino);
+        if (fs.GrantCount == countGrants)
+            MarkUnwatched(ino, grant);
+    }
+
+    /// <summary>This node has extended a file; returns when the other kernels know.</summary>
+    public ValueTask OnExtendedAsync(ulong ino, ulong sizeBytes) =>
+        SendAsync(new ChangeNotice(NoticeKind.Extended, ino, sizeBytes));
+
+    /// <summary>This node has truncated a file; returns when the other kernels know.</summary>
+    public async ValueTask OnTruncatedAsync(ulong ino, ulong sizeBytes)
+    {
+        // Recipients need the lock, which may need a writeback that the kernel holds back until SETATTR is answered.
+        var sent = SendAsync(new ChangeNotice(NoticeKind.Truncated, ino, sizeBytes)).AsTask();
+        while (!sent.IsCompleted && await Task.WhenAny(sent, Task.Delay(PollMs)) != sent)
+        {
+            if (pages.Files.FindOpen(ino) is { DropStartedMs: not 0 and var startedMs }
+                && Environment.TickCount64 - startedMs >= BlockedMs)
+            {
+                return;
+            }
+        }
+    }
+
+    /// <summary>This node has renamed a directory; returns when the other kernels know.</summary>
+    public async ValueTask OnMovedAsync(ulong ino)
+    {
+        _ = Interlocked.Increment(ref _countMoves);
+        await SendAsync(new ChangeNotice(NoticeKind.Moved, ino));
+        _ = Interlocked.Decrement(ref _countMoves);
+    }
+
+    /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
+    public async Task<bool> ReceiveAsync(ChangeNotice notice)
+    {
+        if (notice.Kind == NoticeKind.Moved && fs.IsInUse(notice.Ino))
+        {
+            // Two nodes that rename at the same time would each wait for a directory that the other has locked.
+            var followed = Task.Run(() => FollowAsync(notice.Ino));
+            while (!followed.IsCompleted && Volatile.Read(ref _countMoves) == 0)
+                _ = await Task.WhenAny(followed, Task.Delay(LookupRetryMs));
+        }
+
+        if (notice.Kind is not (NoticeKind.Extended or NoticeKind.Truncated)
+            || pages.Files.FindOpen(notice.Ino) is not { ReaderCount: > 0 })
+        {
+            return false;
+        }
+
+        await pages.Sizes.RaiseAsync(notice.Ino, notice.SizeBytes);
+        if (notice.Kind == NoticeKind.Truncated)
+            await pages.CorrectSizeAsync(notice.Ino, isLocked: false);
+        return true;
+    }
+
+    // The kernel refuses to move a dentry while its old parent is locked.
+    private async Task FollowAsync(ulong ino)
+    {
+        const int attempts = 8;
+        for (int attempt = 0; attempt < attempts && !await files.LookUpAsync(ino); attempt++)
+            await Task.Delay(LookupRetryMs << attempt);
+    }
+
+    private async ValueTask SendAsync(ChangeNotice notice)
+    {
+        ulong grant = notice.Kind == NoticeKind.Moved ? 0 : fs.WriteGrantOf(notice.Ino);
+        if (fs.Notices is not { } notices || !_overdue.IsCompleted || IsUnwatched(notice.Ino, grant))
+            return;
+        var sent = notices.SendAsync(notice);
+        try
+        {
+            if (!await sent.WaitAsync(Timeout))
+                MarkUnwatched(notice.Ino, grant);
+        }
+        catch (TimeoutException)
+        {
+            _overdue = sent;
+        }
+    }
+
+    private bool IsUnwatched(ulong ino, ulong grant)
+    {
+        lock (_latch)
+            return grant != 0 && _unwatched[ino % (ulong)_unwatched.Length] == (ino, grant);
+    }
+
+    private void MarkUnwatched(ulong ino, ulong grant)
+    {
+        lock (_latch)
+            _unwatched[ino % (ulong)_unwatched.Length] = (ino, grant);
+    }
+}

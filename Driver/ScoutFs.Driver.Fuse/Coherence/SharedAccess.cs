@@ -1,0 +1,17 @@
+using System;
+
+namespace ScoutFs.Driver.Fuse.Coherence;
+
+/// <summary>What a file of a cluster mount is open for; the value is its FUSE file handle.</summary>
+[Flags]
+internal enum SharedAccess : ulong
+{
+    /// <summary>Only for write(2), or by the daemon itself.</summary>
+    None = 0,
+
+    /// <summary>It can be mapped, and its pages can be changed without a request.</summary>
+    ChangesPages = 1,
+
+    /// <summary>It can be read by calls that stop at the size that the kernel has cached.</summary>
+    Reads = 2,
+}

@@ -1,0 +1,241 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Callers;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Locking;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.Coherence;
+
+/// <summary>Performs the writes of applications on a cluster mount (DESIGN.md, "Appends between nodes").</summary>
+/// <remarks>The kernel holds the inode lock for a whole call, so a file has one request at a time. Thread-safe.
+/// </remarks>
+/// <param name="fs">The filesystem.</param>
+/// <param name="pages">Open files and their pages.</param>
+/// <param name="notices">Reports new sizes to other nodes.</param>
+internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, KernelNotices notices)
+{
+    // How often, and how long, a split append is checked for a caller that has died or hit a bad address.
+    private const int PollMs = 100;
+    private const int TimeoutMs = 5000;
+
+    private readonly WriteCalls _calls = new();
+
+    /// <summary>Writes the bytes of a WRITE request.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="sizeBytes">Size of the file, read after the request arrived.</param>
+    /// <returns>As any write; Stale if an unknown call may be an append that would overwrite another node's data.
+    /// </returns>
+    public async ValueTask<(FsError Error, int Written)> WriteAsync(FuseRequest request, ulong sizeBytes)
+    {
+        var file = pages.Files.FindOpen(request.Header.Node)!;
+        var outcome = await PlaceAsync(request, file, sizeBytes);
+        if (outcome.SizeBytes > sizeBytes && Volatile.Read(ref file.Append) is null)
+            await notices.OnExtendedAsync(file.Ino, outcome.SizeBytes);
+        return (outcome.Error, outcome.Written);
+    }
+
+    // For an append the kernel states the size that it has cached as the offset.
+    private async ValueTask<Outcome> PlaceAsync(FuseRequest request, OpenFileState file, ulong sizeBytes)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        uint thread = request.Header.Pid;
+        bool hasAppendFlag = (wanted.FileFlags & FuseReadIn.Append) != 0;
+        bool isAtEnd = wanted.Offset == sizeBytes;
+        bool isKnownToEnd = wanted.Length < WriteCalls.MaxPages;
+        if (Volatile.Read(ref file.Append) is null)
+        {
+            if (!isAtEnd && !hasAppendFlag && !pages.Sizes.IsUnverified(file.Ino))
+                return await PutAsync(request, file, WriteFlags.None);
+
+            // At EOF it makes no difference whether the call appends.
+            if (isAtEnd && isKnownToEnd && await PutAtEndAsync(request, file) is { Error: not FsError.Stale } done)
+                return done;
+        }
+
+        var call = await _calls.IdentifyAsync(thread);
+        if (Interlocked.Exchange(ref file.Append, null) is { } split)
+        {
+            if ((split.Thread, split.Call, split.NextOffset) == (thread, call, wanted.Offset))
+                return await AppendAsync(request, file, call, split.RemainingBytes, split.Loan);
+            if (split.Loan is not null)
+                End(file, split.Loan);
+        }
+
+        if (call.Appends ?? hasAppendFlag)
+        {
+            ulong callBytes = await _calls.MeasureAsync(thread, call, (int)wanted.Length);
+            return await AppendAsync(request, file, call, callBytes, loan: null);
+        }
+
+        if (!call.IsKnown && isAtEnd && await PutAtEndAsync(request, file) is { Error: not FsError.Stale } written)
+            return written;
+        return !call.IsKnown && await MayLoseDataAsync(request, file)
+            ? new Outcome(FsError.Stale)
+            : await PutAsync(request, file, WriteFlags.None);
+    }
+
+    // An unknown call at the kernel's outdated EOF may have RWF_APPEND. Holes and zeros are safe to overwrite.
+    private async ValueTask<bool> MayLoseDataAsync(FuseRequest request, OpenFileState file)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        bool continues = file.LastEnd == wanted.Offset;
+        file.LastEnd = null;
+        if (await pages.Sizes.PeekAsync(file.Ino) is not { } cached
+            || !(cached == wanted.Offset || (continues && cached < wanted.Offset)))
+        {
+            return false;
+        }
+
+        byte[] old = new byte[wanted.Length];
+        var (error, read) = await fs.ReadAsync(file.Ino, wanted.Offset, old, false, default, isAccess: false);
+        if (error == FsError.None && !old.AsSpan(0, read).ContainsAnyExcept((byte)0))
+            return false;
+
+        // So that the call succeeds when it is repeated.
+        await pages.CorrectSizeAsync(file.Ino, isLocked: false);
+        return true;
+    }
+
+    private async ValueTask<Outcome> PutAtEndAsync(FuseRequest request, OpenFileState file)
+    {
+        var outcome = await PutAsync(request, file, WriteFlags.OnlyAtEnd);
+        if (outcome.Error == FsError.None)
+            file.LastEnd = outcome.SizeBytes;
+        return outcome;
+    }
+
+    private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags traits)
+    {
+        while (await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None)
+        {
+            try
+            {
+                if (await PutInTurnAsync(request, file, isAppend: false, traits) is { Error: not FsError.Offline } done)
+                    return done;
+            }
+            finally
+            {
+                file.AsyncMutex.Leave();
+            }
+
+            if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
+                return new Outcome(error);
+        }
+
+        return new Outcome(FsError.Cancelled);
+    }
+
+    // With a loan, the caller has the turn already.
+    private async ValueTask<Outcome> AppendAsync(
+        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? loan)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
+        for (; loan is not null || await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None; loan = null)
+        {
+            SplitAppend? split = null;
+            try
+            {
+                var refusal = FsError.None;
+                if (needsLoan && loan is null)
+                    (refusal, loan) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
+                if (refusal != FsError.None)
+                    return new Outcome(refusal);
+                var outcome = await PutInTurnAsync(request, file, isAppend: true, WriteFlags.None);
+                if (outcome.SizeBytes != wanted.Offset + (ulong)outcome.Written)
+                    pages.Sizes.MarkStale(file.Ino);
+                if (outcome.Written == wanted.Length && remainingBytes > wanted.Length)
+                {
+                    split = new SplitAppend(
+                        request.Header.Pid, call, wanted.Offset + wanted.Length, remainingBytes - wanted.Length, loan);
+                    Volatile.Write(ref file.Append, split);
+                    _ = ExpireAsync(file, split, outcome.SizeBytes);
+                }
+
+                if (outcome.Error != FsError.Offline)
+                    return outcome;
+            }
+            finally
+            {
+                if (split is null)
+                    End(file, loan);
+            }
+
+            if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
+                return new Outcome(error);
+        }
+
+        return new Outcome(FsError.Cancelled);
+    }
+
+    // The kernel has dropped the pages of the range, but it may have read one again and would write that back later.
+    private async ValueTask<Outcome> PutInTurnAsync(
+        FuseRequest request, OpenFileState file, bool isAppend, WriteFlags traits)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        var bytes = request.Payload[..(int)wanted.Length];
+        bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
+        if (file.HasPages && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
+            await pages.DropAsync(file, OpenFileState.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
+        var outcome = default(Outcome);
+        for (; outcome.Written < bytes.Length; traits = WriteFlags.None)
+        {
+            var (error, written, item) = await fs.WritePieceAsync(
+                file.Ino,
+                wanted.Offset + (ulong)outcome.Written,
+                bytes[outcome.Written..],
+                isAppend,
+                clearsSetId,
+                traits | WriteFlags.NeverWaits,
+                request.Interrupted);
+            if (error != FsError.None)
+                return outcome.Written > 0 ? outcome : new Outcome(error);
+            outcome = new Outcome(FsError.None, outcome.Written + written, item.Size);
+        }
+
+        return outcome;
+    }
+
+    // Without the turn and the loan: the archive agent opens the file, perhaps on another node.
+    private async ValueTask<FsError> WaitUntilOnlineAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        var bytes = request.Payload[..(int)wanted.Length];
+        var (error, _) = await fs.WriteAsync(
+            request.Header.Node, wanted.Offset, bytes, false, false, WriteFlags.OnlyWaits, request.Interrupted);
+        return error;
+    }
+
+    private async Task ExpireAsync(OpenFileState file, SplitAppend split, ulong sizeBytes)
+    {
+        bool hasLeft = false;
+        for (int waitedMs = 0; waitedMs < TimeoutMs && !hasLeft; waitedMs += PollMs)
+        {
+            await Task.Delay(PollMs);
+            if (!ReferenceEquals(Volatile.Read(ref file.Append), split))
+                return;
+            hasLeft = _calls.HasLeft(split.Thread, split.Call);
+        }
+
+        // The late rest of a call must not be taken for the start of the next one.
+        var remaining = hasLeft ? null : split with { Loan = null };
+        if (!ReferenceEquals(Interlocked.CompareExchange(ref file.Append, remaining, split), split))
+            return;
+        End(file, split.Loan);
+        await notices.OnExtendedAsync(file.Ino, sizeBytes);
+    }
+
+    private void End(OpenFileState file, PageCacheLease? loan)
+    {
+        if (loan is not null)
+            fs.EndFetch(loan);
+        file.AsyncMutex.Leave();
+    }
+
+    // SizeBytes is the size of the file after the write, 0 after an error.
+    private readonly record struct Outcome(FsError Error, int Written = 0, ulong SizeBytes = 0);
+}

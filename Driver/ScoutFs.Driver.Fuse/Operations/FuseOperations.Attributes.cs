@@ -1,0 +1,282 @@
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.Operations;
+
+/// <content>Attributes of inodes.</content>
+internal sealed partial class FuseOperations
+{
+    private const uint SmallBlocksToSectors = FormatConstants.SmallBlockBytes / 512;
+
+    private const int HoleTimeoutMs = 10;
+
+    private static readonly byte[] CapabilityName = "security.capability"u8.ToArray();
+
+    private async ValueTask GetAttrAsync(FuseRequest request)
+    {
+        // lseek(SEEK_END), the one call that names a handle here, uses the cached size even if the kernel discards this
+        // reply because an invalidation crossed it.
+        const uint hasHandle = 1;
+        ulong ino = request.Header.Node;
+        if ((request.Arguments<uint>() & hasHandle) != 0 && _pages?.Files.FindOpen(ino) is not null)
+            await CorrectSizeAsync(_pages, ino, request.Interrupted);
+        var (error, item) = await GetAttributesAsync(request);
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
+        ReplyAttributes(request, error, item);
+    }
+
+    private static async ValueTask CorrectSizeAsync(PageCacheCoherence pages, ulong ino, CancellationToken interrupted)
+    {
+        await pages.SettleSizeAsync(ino, interrupted);
+        if (pages.Sizes.IsUnverified(ino) && !interrupted.IsCancellationRequested)
+            await pages.CorrectSizeAsync(ino, isLocked: true);
+    }
+
+    // For st_blocks only: du must show the space that fallocate(2) holds past EOF.
+    private async ValueTask<InodeItem> WithPreallocationAsync(ulong ino, InodeItem item, CancellationToken interrupted)
+    {
+        ulong blocks = await _fs.CountPreallocatedAsync(ino, item, interrupted);
+        item.OnlineBlocks = item.OnlineBlocks + blocks;
+        return item;
+    }
+
+    // Applications treat a file with st_blocks 0 as one hole, and would miss data written to it through mmap, so write
+    // it back first. In cluster mode such data counts only after its normal writeback.
+    private async ValueTask<(FsError Error, InodeItem Item)> GetAttributesAsync(FuseRequest request)
+    {
+        ulong ino = request.Header.Node;
+        var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
+        if (_pages is not null)
+            await _pages.SettleSizeAsync(ino, request.Interrupted);
+        if (error != FsError.None || !IsHole(item) || _options.IsShared || _caches.IsOwn(request.Header.Pid))
+            return (error, item);
+
+        // Bounded wait: some callers hold the inode lock, which blocks the writeback.
+        _ = await Task.WhenAny(_caches.HoldAsync(ino, static () => default).AsTask(), Task.Delay(HoleTimeoutMs));
+        return await _fs.GetAttributesAsync(ino, request.Interrupted);
+    }
+
+    private static bool IsHole(in InodeItem item) => item.Size != 0UL && item.OnlineBlocks == 0UL
+        && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
+
+    // A timeout of 0 makes the kernel ask again for attributes that can change without its knowledge.
+    private ulong ValidSecOf(FuseRequest request, in InodeItem item)
+    {
+        if (!_options.IsShared)
+            return IsHole(item) ? 0 : _attributesValidSec;
+
+        // The kernel checks only the replies to these requests against concurrent invalidations.
+        return request.Header.Opcode is FuseOpcode.Lookup or FuseOpcode.GetAttr or FuseOpcode.Statx
+            ? _attributesValidSec
+            : 0;
+    }
+
+    private async ValueTask StatxAsync(FuseRequest request)
+    {
+        const uint basicAndBirthTime = 0xfff;
+        var (error, item) = await GetAttributesAsync(request);
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
+        request.Reply(new FuseStatxOut
+        {
+            ValidSec = ValidSecOf(request, item),
+            Mask = basicAndBirthTime,
+            BlockBytes = FormatConstants.SmallBlockBytes,
+            Nlink = item.Nlink,
+            Uid = item.Uid,
+            Gid = item.Gid,
+            Mode = (ushort)item.Mode.Value,
+            Ino = request.Header.Node,
+            Size = InodeAccess.VisibleSize(item),
+            Blocks = SectorsOf(item),
+            Atime = StatxTime(item.Atime),
+            Btime = StatxTime(item.Crtime),
+            Ctime = StatxTime(item.Ctime),
+            Mtime = StatxTime(item.Mtime),
+            RdevMajor = item.Rdev >> 20,
+            RdevMinor = item.Rdev & 0xfffff,
+        });
+    }
+
+    // Change the size first: it may wait for staging, and if it fails no other attribute may change.
+    private async ValueTask SetAttrAsync(FuseRequest request)
+    {
+        ulong ino = request.Header.Node;
+        var wanted = request.Arguments<FuseSetAttrIn>();
+        if (wanted.Valid == 0 && _caches.IsOwn(request.Header.Pid))
+        {
+            // The kernel treats our own cache-control call as a write and asks to clear set-ID bits. Change nothing.
+            (var ownError, var own) = await _fs.GetAttributesAsync(ino, request.Interrupted);
+            ReplyAttributes(request, ownError, await WithPreallocationAsync(ino, own, request.Interrupted));
+            return;
+        }
+
+        var error = FsError.None;
+        var item = default(InodeItem);
+        bool setsTime = (wanted.Valid & (FuseSetAttrValid.Mtime | FuseSetAttrValid.MtimeNow)) == FuseSetAttrValid.Mtime;
+        if (setsTime)
+            KeepTime(ino);
+        if ((wanted.Valid & FuseSetAttrValid.Size) != 0)
+        {
+            // Truncating to 0 needs no recall.
+            (error, item) = wanted.Size != 0 && !_recalls.IsForAll && await IsRefusedChangeAsync(request)
+                ? (FsError.Offline, default)
+                : await TruncateAsync(ino, wanted.Size, request.Interrupted);
+        }
+
+        bool clearsSetId = ClearsSetId(wanted.Valid);
+        var changes = ChangesOf(wanted, _fs.Now);
+
+        // After the size has changed, an interrupt must not leave the request half done.
+        bool isResized = (wanted.Valid & FuseSetAttrValid.Size) != 0;
+        if (error == FsError.None && (changes != default || !isResized))
+            (error, item) = await _fs.SetAttributesAsync(ino, changes, isResized ? default : request.Interrupted);
+        if (error == FsError.None && clearsSetId)
+            error = await RemoveCapabilityAsync(ino, item);
+
+        // Again, because the call may have outlasted the period in which older writeback is expected.
+        if (setsTime)
+            KeepTime(ino);
+        if (error == FsError.None)
+            item = await WithPreallocationAsync(ino, item, request.Interrupted);
+        ReplyAttributes(request, error, item);
+    }
+
+    private void KeepTime(ulong ino)
+    {
+        _keptTimes.Add(ino);
+        if (_parked.Has(ino))
+            _parked.KeepTime(ino);
+    }
+
+    // An empty mask means that an unprivileged process is about to write, and the kernel wants the resulting mode.
+    private static bool ClearsSetId(FuseSetAttrValid valid) => valid == 0 || (valid & FuseSetAttrValid.KillSetId) != 0;
+
+    private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
+        ulong ino, ulong size, CancellationToken interrupted)
+    {
+        var (error, item) = _parked.Has(ino)
+            ? await _parked.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
+            : await _fs.TruncateAsync(ino, size, interrupted);
+        if (_notices is not null && error == FsError.None)
+            await _notices.OnTruncatedAsync(ino, size);
+        return (error, item);
+    }
+
+    // A change of data or owner removes file capabilities. With FUSE_HANDLE_KILLPRIV_V2 the filesystem must do that.
+    private async ValueTask<FsError> RemoveCapabilityAsync(ulong ino, InodeItem item)
+    {
+        if (item.NextXattrId == 0UL)
+            return FsError.None;
+        var error = await _fs.SetXattrAsync(ino, CapabilityName, null, XattrMode.Any, default);
+        return error == FsError.NoXattr ? FsError.None : error;
+    }
+
+    private static AttributeChanges ChangesOf(in FuseSetAttrIn wanted, Timespec now)
+    {
+        var valid = wanted.Valid;
+        Timespec? atime = null;
+        Timespec? mtime = null;
+        if ((valid & FuseSetAttrValid.AtimeNow) != 0)
+            atime = now;
+        else if ((valid & FuseSetAttrValid.Atime) != 0)
+            atime = new Timespec { Sec = wanted.AtimeSec, Nsec = wanted.AtimeNsec };
+        if ((valid & FuseSetAttrValid.MtimeNow) != 0)
+            mtime = now;
+        else if ((valid & FuseSetAttrValid.Mtime) != 0)
+            mtime = new Timespec { Sec = wanted.MtimeSec, Nsec = wanted.MtimeNsec };
+        return new AttributeChanges
+        {
+            Permissions = (valid & FuseSetAttrValid.Mode) != 0 ? wanted.Mode & FileMode.PermissionMask : null,
+            Uid = (valid & FuseSetAttrValid.Uid) != 0 ? wanted.Uid : null,
+            Gid = (valid & FuseSetAttrValid.Gid) != 0 ? wanted.Gid : null,
+            Atime = atime,
+            Mtime = mtime,
+            ClearsSetId = ClearsSetId(valid),
+        };
+    }
+
+    private void ReplyAttributes(FuseRequest request, FsError error, in InodeItem item)
+    {
+        if (error != FsError.None)
+            request.Reply(error);
+        else
+            request.Reply(new FuseAttrOut
+            {
+                ValidSec = ValidSecOf(request, item),
+                Attr = AttributesOf(request.Header.Node, item),
+            });
+    }
+
+    private void ReplyEntry(FuseRequest request, FsError error, ulong ino, in InodeItem item)
+    {
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        if (_names is not null && request.Header.Opcode != FuseOpcode.TmpFile && !IsDots(request.Name.Span))
+            _names.Add(request.Header.Node, request.Name.Span, ino);
+        request.EntryNode = ino;
+        request.Reply(EntryOf(request, ino, item));
+    }
+
+    private FuseEntryOut EntryOf(FuseRequest request, ulong ino, in InodeItem item) => new()
+    {
+        Node = ino,
+        EntryValidSec = _entryValidSec,
+        AttrValidSec = ValidSecOf(request, item),
+        Attr = AttributesOf(ino, item),
+    };
+
+    private static FuseAttr AttributesOf(ulong ino, in InodeItem item) => new()
+    {
+        Ino = ino,
+        Size = InodeAccess.VisibleSize(item),
+        Blocks = SectorsOf(item),
+        AtimeSec = item.Atime.Sec,
+        MtimeSec = item.Mtime.Sec,
+        CtimeSec = item.Ctime.Sec,
+        AtimeNsec = item.Atime.Nsec,
+        MtimeNsec = item.Mtime.Nsec,
+        CtimeNsec = item.Ctime.Nsec,
+        Mode = item.Mode,
+        Nlink = item.Nlink,
+        Uid = item.Uid,
+        Gid = item.Gid,
+        Rdev = ToWireDevice(item.Rdev),
+        BlockBytes = FormatConstants.SmallBlockBytes,
+    };
+
+    private static ulong SectorsOf(in InodeItem item) =>
+        (item.OnlineBlocks + item.OfflineBlocks) * SmallBlocksToSectors;
+
+    private static FuseStatxTime StatxTime(in Timespec time) => new() { Sec = time.Sec, Nsec = time.Nsec };
+
+    // The volume stores a 12-bit major above a 20-bit minor. The kernel's user-space encoding splits the minor.
+    private static uint ToWireDevice(uint device)
+    {
+        uint major = device >> 20;
+        uint minor = device & 0xfffff;
+        return (minor & 0xff) | (major << 8) | ((minor & ~0xffU) << 12);
+    }
+
+    private static uint FromWireDevice(uint device)
+    {
+        uint major = (device & 0xfff00) >> 8;
+        uint minor = (device & 0xff) | ((device >> 12) & 0xfff00);
+        return (major << 20) | minor;
+    }
+}

@@ -1,0 +1,319 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.PageCache;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.Operations;
+
+/// <content>File data.</content>
+internal sealed partial class FuseOperations
+{
+    private const uint SeekData = 3;
+    private const uint SeekHole = 4;
+    private const uint KeepSize = 1;
+    private const uint PunchHole = 2;
+    private const uint ZeroRange = 16;
+
+    private readonly ReadaheadRetries _refusedReads = new();
+    private readonly PendingWriteOverlay _untaken = new();
+    private readonly InFlightWrites _atWork = new();
+
+    // A buffered READ of several pages is readahead, which must not wait for a recall: no process may need its data.
+    private async ValueTask ReadAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseReadIn>();
+        var (ino, thread) = (request.Header.Node, request.Header.Pid);
+        var target = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
+        bool isDirect = _options.IsShared
+            ? (wanted.ReadFlags & FuseReadIn.HasOwner) != 0
+            : IsDirect(wanted.FileFlags);
+        bool isAccess = (wanted.FileFlags & FuseReadIn.NoAccessTime) == 0;
+        bool isAhead = wanted.Length > FormatConstants.SmallBlockBytes && !isDirect;
+        bool isLast = (!isAhead && _refusedReads.Forget(thread)) || isDirect;
+        if (!isAhead && _refusedReads.TakeFailure(thread, ino, wanted.Offset, out var failure))
+        {
+            request.Reply(failure);
+            return;
+        }
+
+        var pages = isDirect ? null : _pages;
+        bool waits = !isAhead && _recalls.IsForAll;
+        FsError error;
+        int read;
+        PendingWrite[]? untaken;
+        do
+        {
+            untaken = _untaken.Find(ino);
+            (error, read) = await FetchAsync(waits);
+            bool isWanted = error == FsError.Offline
+                && (!isAhead || _refusedReads.IsWanted(thread, ino, wanted.Offset, wanted.Length));
+            if (isWanted && MayRecall(thread, ino))
+                (error, read) = await FetchAsync(waitsForStaging: true);
+        }
+        while (error == FsError.None && !_untaken.TryShow(ino, untaken, wanted.Offset, target.Span, ref read));
+
+        if (error != FsError.None)
+        {
+            if (!isAhead && !isLast && error >= FsError.AgentError)
+                _refusedReads.AddFailure(thread, ino, wanted.Offset, error);
+            request.Reply(error);
+            return;
+        }
+
+        _ = Interlocked.Add(ref _readBytes, (ulong)read);
+        request.ReplyRoom(read);
+
+        ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
+            ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess)
+            : pages.ReadAsync(ino, wanted.Offset, target, waitsForStaging, isAccess, request.Interrupted);
+    }
+
+    private async ValueTask WriteAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseWriteIn>();
+        var bytes = request.Payload[..(int)wanted.Length];
+        ulong ino = request.Header.Node;
+        bool isOfPages = (wanted.WriteFlags & FuseWriteIn.IsWriteBack) != 0;
+
+        // Direct writes bypass the page cache.
+        bool isDirect = IsDirect(wanted.FileFlags) && !isOfPages;
+        long change = isDirect ? 0 : _atWork.Begin(ino, wanted.Offset, bytes, isOfPages);
+        FsError error;
+        int written;
+        try
+        {
+            (error, written) = isOfPages
+                ? (await WriteBackAsync(ino, wanted.Offset, bytes, request.Interrupted), bytes.Length)
+                : await WriteForCallerAsync(request, wanted, bytes);
+        }
+        finally
+        {
+            if (!isDirect)
+                _atWork.End(ino, change);
+        }
+
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        _ = Interlocked.Add(ref _writtenBytes, (ulong)written);
+        request.Reply(new FuseWriteOut { Length = (uint)written });
+    }
+
+    private async ValueTask<(FsError Error, int Written)> WriteForCallerAsync(
+        FuseRequest request, FuseWriteIn wanted, Memory<byte> bytes)
+    {
+        ulong ino = request.Header.Node;
+        bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
+        if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
+            return (FsError.Offline, 0);
+        if (await _parked.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+            return (FsError.Cancelled, 0);
+
+        // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
+        var (_, item) = clearsSetId || _options.IsShared ? await _fs.GetAttributesAsync(ino, default) : default;
+        long startedMs = Environment.TickCount64;
+        var writing = _writes is null
+            ? _fs.WriteAsync(ino, wanted.Offset, bytes, isAppend: false, clearsSetId, request.Interrupted)
+            : _writes.WriteAsync(request, item.Size);
+
+        // Direct writes are not visible in the page cache.
+        bool isDirect = IsDirect(wanted.FileFlags);
+        var untaken = writing.IsCompleted || isDirect
+            ? null
+            : _untaken.Add(ino, wanted.Offset, bytes);
+        var (error, written) = await writing;
+        if (untaken is not null)
+            _untaken.Remove(untaken);
+
+        // Other processes may have read the failed write from the page cache. If it was waiting for a recall, the file
+        // is offline and no agent is copying it, so an invalidation is enough.
+        if (untaken is not null && (error == FsError.Cancelled || error >= FsError.AgentError))
+            _caches.ReadAgain(ino, wanted.Offset, wanted.Length);
+        else if (untaken is not null && error != FsError.None)
+            _caches.OnRefused(ino, wanted.Offset, wanted.Length);
+        if (!isDirect && wanted.Offset % FormatConstants.SmallBlockBytes != 0)
+            _caches.OnAdded(ino, wanted.Offset, startedMs);
+        if (error != FsError.None || !(clearsSetId || _options.IsShared))
+            return (error, written);
+
+        // The kernel keeps its cached mode, and the modified program must not run set-user-ID or set-group-ID.
+        if (clearsSetId && InodeAccess.WithoutSetId(item.Mode) != item.Mode)
+            _caches.DropAttributes(ino);
+        return (await RemoveCapabilityAsync(ino, item), written);
+    }
+
+    private bool MayRecall(uint thread, ulong ino)
+    {
+        bool mayRecall = _recalls.Allows(thread);
+        if (!mayRecall)
+            RecallRefused(ino);
+        return mayRecall;
+    }
+
+    // A change to a file requires a recall of all its offline blocks.
+    private async ValueTask<bool> IsRefusedChangeAsync(FuseRequest request)
+    {
+        ulong ino = request.Header.Node;
+        var (error, item) = await _fs.GetAttributesAsync(ino, request.Interrupted);
+        return error == FsError.None && item.OfflineBlocks != 0UL && !MayRecall(request.Header.Pid, ino);
+    }
+
+    // Whether I/O bypasses the page cache.
+    private bool IsDirect(uint fileFlags) => _options.IsShared || (fileFlags & FuseReadIn.Direct) != 0;
+
+    // Writeback must not wait for a recall, because any close(2) of the file waits for this reply.
+    private async ValueTask<FsError> WriteBackAsync(
+        ulong ino, ulong offset, Memory<byte> bytes, CancellationToken interrupted)
+    {
+        _caches.OnWriteBack(ino);
+        if (_pages is not null)
+            bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
+        if (bytes.IsEmpty)
+            return FsError.None;
+        var traits = _keptTimes.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
+        var error = _parked.Has(ino)
+            ? FsError.Offline
+            : await _fs.WriteBackAsync(ino, offset, bytes, traits | WriteFlags.NeverWaits, default);
+        if (error == FsError.Offline)
+        {
+            error = _parked.TryAdd(ino, offset, bytes, traits)
+                ? FsError.None
+                : await _fs.WriteBackAsync(ino, offset, bytes, traits, interrupted);
+        }
+
+        // After a failed writeback the kernel keeps the pages, and all readers would see them.
+        if (error != FsError.None)
+            _caches.OnRefused(ino, offset, (ulong)bytes.Length);
+        return error;
+    }
+
+    private async ValueTask FallocateAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseFallocateIn>();
+        if (_caches.TryRunHeldAsync(request.Header.Pid) is { } held)
+        {
+            await held;
+            request.Reply(FsError.None);
+            return;
+        }
+
+        bool keepsSize = (wanted.Mode & KeepSize) != 0;
+        request.Reply((wanted.Mode & ~KeepSize) switch
+        {
+            0 => await _fs.FallocateAsync(
+                request.Header.Node, wanted.Offset, wanted.Length, keepsSize, request.Interrupted),
+            PunchHole when keepsSize => await ClearAsync(request, wanted, keepsBlocks: false),
+            ZeroRange => await ClearAsync(request, wanted, keepsBlocks: true),
+            _ => FsError.Unsupported,
+        });
+        if (_notices is not null && request.Errno == 0 && !keepsSize)
+            await _notices.OnExtendedAsync(request.Header.Node, wanted.Offset + wanted.Length);
+    }
+
+    // Deferred mmap writeback is applied first, as for any write.
+    private async ValueTask<FsError> ClearAsync(FuseRequest request, FuseFallocateIn wanted, bool keepsBlocks)
+    {
+        ulong ino = request.Header.Node;
+        if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
+            return FsError.Offline;
+        if (await _parked.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+            return FsError.Cancelled;
+        return keepsBlocks
+            ? await _fs.ZeroAsync(
+                ino, wanted.Offset, wanted.Length, (wanted.Mode & KeepSize) != 0, request.Interrupted)
+            : await _fs.PunchAsync(ino, wanted.Offset, wanted.Length, request.Interrupted);
+    }
+
+    private async ValueTask SeekAsync(FuseRequest request)
+    {
+        var wanted = request.Arguments<FuseSeekIn>();
+        ulong ino = request.Header.Node;
+        if (_caches.TryRunHeldAsync(request.Header.Pid) is { } held)
+        {
+            await held;
+            request.Reply(0UL);
+            return;
+        }
+
+        if (wanted.Whence is not (SeekData or SeekHole))
+        {
+            request.Reply(FsError.Invalid);
+            return;
+        }
+
+        // Data written into a hole through mmap is unknown to the engine until it is written back.
+        bool isHole = wanted.Whence == SeekHole;
+        if (await HasHolesAsync(ino))
+            await _caches.WriteOutHeldAsync(ino);
+        var (error, offset) = await _fs.SeekAsync(ino, wanted.Offset, isHole, request.Interrupted);
+        ulong untaken = _untaken.FindNext(ino, isHole ? offset : wanted.Offset, out ulong end);
+        while (isHole && error == FsError.None && untaken == offset)
+        {
+            (error, offset) = await _fs.SeekAsync(ino, end, isHole, request.Interrupted);
+            untaken = _untaken.FindNext(ino, offset, out end);
+        }
+
+        if (!isHole && untaken != ulong.MaxValue && (error == FsError.PastEnd || untaken < offset))
+            (error, offset) = (FsError.None, untaken);
+
+        if (error == FsError.None)
+            request.Reply(offset);
+        else
+            request.Reply(error);
+    }
+
+    private async ValueTask<bool> HasHolesAsync(ulong ino)
+    {
+        var (error, item) = await _fs.GetAttributesAsync(ino, default);
+        return error == FsError.None && item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size);
+    }
+
+    private async ValueTask SyncAsync(FuseRequest request)
+    {
+        if (request.Header.Opcode == FuseOpcode.SyncFs)
+        {
+            request.Reply(await _fs.SyncNamesAsync(request.Interrupted));
+            return;
+        }
+
+        ulong ino = request.Header.Node;
+        var error = await _parked.DrainAsync(ino, isAlone: true, request.Interrupted);
+        if (error == FsError.None)
+            error = _parked.TakeLoss(ino);
+
+        // Taking the lock makes another node that changed the file commit first.
+        if (error == FsError.None && _options.IsShared
+            && await _fs.GetAttributesAsync(ino, request.Interrupted) is (not FsError.NotFound and var unseen, _))
+        {
+            error = unseen;
+        }
+
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        // An fsync of the root stands for a sync of the whole mount. Other directories get a plain commit, because
+        // databases sync their log directory after every unlink and must not wait longer than that.
+        if (request.Header.Opcode == FuseOpcode.FsyncDir && request.Header.Node == FormatConstants.RootIno)
+        {
+            request.Reply(await _fs.SyncNamesAsync(request.Interrupted));
+            return;
+        }
+
+        bool isOfData = request.Header.Opcode == FuseOpcode.Fsync
+            && (request.Arguments<FuseFsyncIn>().SyncFlags & FuseFsyncIn.DataOnly) != 0;
+        request.Reply(isOfData
+            ? await _fs.SyncDataAsync(ino, request.Interrupted)
+            : await _fs.SyncFileAsync(request.Interrupted));
+    }
+}

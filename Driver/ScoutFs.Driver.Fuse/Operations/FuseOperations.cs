@@ -1,0 +1,389 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Callers;
+using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.PageCache;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.Operations;
+
+/// <summary>Translates FUSE requests into filesystem operations and builds the replies. It makes no system
+/// calls.</summary>
+/// <remarks>
+/// <para>Node IDs are inode numbers. The engine keeps an inode open from the reply that introduces it until the
+/// kernel's FORGET, whether or not a process has it open. OPEN is therefore unnecessary: if the kernel supports that,
+/// the first one fails with ENOSYS, and open and close cost no further requests.</para>
+/// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
+/// <para>In standalone mode the kernel's caches stay valid, because all changes go through this mount. In cluster mode
+/// the kernel caches only attributes and mapped pages, until they are invalidated (<see cref="AttributeInvalidator"/>,
+/// <see cref="PageCacheCoherence"/>).</para>
+/// <para>Any number of requests may run concurrently. A request that finds everything in memory completes
+/// synchronously.</para>
+/// </remarks>
+internal sealed partial class FuseOperations
+{
+    private readonly FileSystem _fs;
+    private readonly FuseOptions _options;
+    private readonly bool _syncsNames;
+    private readonly ulong _entryValidSec;
+    private readonly FuseFileCaches _caches;
+    private readonly DeferredWriteback _parked;
+    private readonly MtimeGuard _keptTimes;
+    private readonly PageCacheCoherence? _pages;
+    private readonly KernelNames? _names;
+    private readonly KernelNotices? _notices;
+    private readonly SharedWrites? _writes;
+    private volatile RecallRules _recalls;
+    private ulong _attributesValidSec;
+    private FuseFlags _flags;
+
+    // Interlocked.
+    private ulong _operations;
+    private ulong _readBytes;
+    private ulong _writtenBytes;
+
+    /// <summary>Creates the operations of a mount.</summary>
+    /// <param name="fs">The filesystem.</param>
+    /// <param name="options">The mount options.</param>
+    /// <param name="notifier">Sends notifications to the kernel.</param>
+    /// <param name="device">Device number of the mount, such as "0:57"; empty if there is no mount.</param>
+    public FuseOperations(FileSystem fs, FuseOptions options, FuseNotifier notifier, string device)
+    {
+        _fs = fs;
+        _options = options;
+        _syncsNames = options.SyncsNames;
+        _recalls = options.Recalls;
+
+        // In standalone mode the kernel sees every change of names and attributes, so it may cache them.
+        _entryValidSec = options.IsShared ? 0UL : 3600;
+        _attributesValidSec = _entryValidSec;
+        _callerFiles = new CallerFiles(device);
+        var files = new SelfMountFiles(fs, options.MountPoint, device);
+        _pages = options.IsShared ? new PageCacheCoherence(fs, notifier, files) : null;
+        _names = options.IsShared ? new KernelNames(fs) : null;
+        if (_pages is not null)
+        {
+            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!));
+            _notices = new KernelNotices(fs, _pages, files);
+            _writes = new SharedWrites(fs, _pages, _notices);
+            fs.Notices?.SetRecipient(_notices.ReceiveAsync);
+        }
+
+        _parked = new DeferredWriteback(fs, files, _untaken);
+        _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
+        _keptTimes = new MtimeGuard(files);
+        AtimeRefresher = new AtimeRefresher(fs, files);
+        _archive = new ArchiveInterface(fs, _caches);
+        _parked.Lost = (ino, offset, bytes, error) =>
+        {
+            _caches.OnRefused(ino, offset, (ulong)bytes);
+            ChangesLost(ino, offset, bytes, error);
+        };
+    }
+
+    /// <summary>Called with the inode, range and error when mmap writeback is lost after it was acknowledged.</summary>
+    public Action<ulong, ulong, int, FsError> ChangesLost { get; set; } = static (_, _, _, _) => { };
+
+    /// <summary>Called with the inode when a process is denied a recall.</summary>
+    public Action<ulong> RecallRefused { get; set; } = static _ => { };
+
+    /// <summary>Which processes may trigger a recall. A change does not affect requests that already wait.</summary>
+    public RecallRules Recalls
+    {
+        get => _recalls;
+        set => _recalls = value;
+    }
+
+    /// <summary>Controls the page cache.</summary>
+    public IPageCacheControl Caches => _caches;
+
+    /// <summary>mmap writeback that waits for a recall.</summary>
+    public DeferredWriteback Parked => _parked;
+
+    /// <summary>The kernel's request timeout; valid after INIT.</summary>
+    public RequestDeadline Deadline { get; } = new();
+
+    /// <summary>Refreshes the atime of files that are read only from the page cache.</summary>
+    public AtimeRefresher AtimeRefresher { get; }
+
+    /// <summary>The features negotiated with the kernel; valid after INIT.</summary>
+    public FuseFlags Flags => _flags;
+
+    /// <summary>Totals since the mount.</summary>
+    public FuseCounts Counts => new(
+        Volatile.Read(ref _operations), Volatile.Read(ref _readBytes), Volatile.Read(ref _writtenBytes));
+
+    /// <summary>Called with the unique ID of a request whose caller received a signal; set by the connection.</summary>
+    public Action<ulong> Interrupted { get; set; } = _ => { };
+
+    /// <summary>Notified of the request rate; null if PM QoS is not used. Set by the connection.</summary>
+    public CpuLatencyRequest? Processors { get; set; }
+
+    /// <summary>True if every CPU has an io_uring queue; set before INIT.</summary>
+    public bool OffersIoUring { get; set; }
+
+    /// <summary>Handles a request and stores the reply in it.</summary>
+    public ValueTask HandleAsync(FuseRequest request) => _syncsNames && MustSync(request.Header.Opcode)
+        ? HandleDurablyAsync(request)
+        : HandleOnceAsync(request);
+
+    // The kernel leaves the mount options sync and dirsync to the filesystem.
+    private bool MustSync(FuseOpcode opcode) => opcode switch
+    {
+        FuseOpcode.Create or FuseOpcode.MkNod or FuseOpcode.MkDir or FuseOpcode.Symlink or FuseOpcode.Link
+            or FuseOpcode.Unlink or FuseOpcode.RmDir or FuseOpcode.Rename or FuseOpcode.Rename2 => true,
+        FuseOpcode.SetAttr or FuseOpcode.SetXattr or FuseOpcode.RemoveXattr or FuseOpcode.Fallocate =>
+            _options.SyncsAll,
+        _ => false,
+    };
+
+    private async ValueTask HandleDurablyAsync(FuseRequest request)
+    {
+        await HandleOnceAsync(request);
+        if (request.Errno != 0)
+            return;
+
+        // The operation has taken effect, so a caller that is being killed need not wait for the commit.
+        var error = await _fs.SyncFileAsync(request.Interrupted);
+        if (error is not (FsError.None or FsError.Cancelled))
+            request.Reply(error);
+    }
+
+    private ValueTask HandleOnceAsync(FuseRequest request)
+    {
+        if (Interlocked.Increment(ref _operations) % CpuLatencyRequest.Stride == 0)
+            Processors?.OnRequests();
+        switch (request.Header.Opcode)
+        {
+            case FuseOpcode.Lookup:
+                return LookupAsync(request);
+            case FuseOpcode.Forget:
+                Forget(request);
+                return default;
+            case FuseOpcode.BatchForget:
+                BatchForget(request);
+                return default;
+            case FuseOpcode.GetAttr:
+                return GetAttrAsync(request);
+            case FuseOpcode.Statx:
+                return StatxAsync(request);
+            case FuseOpcode.SetAttr:
+                return SetAttrAsync(request);
+            case FuseOpcode.ReadLink:
+                return ReadLinkAsync(request);
+            case FuseOpcode.Symlink:
+                return SymlinkAsync(request);
+            case FuseOpcode.MkNod:
+                return MkNodAsync(request);
+            case FuseOpcode.MkDir:
+                return MkDirAsync(request);
+            case FuseOpcode.Create or FuseOpcode.TmpFile:
+                return CreateAsync(request);
+            case FuseOpcode.Unlink or FuseOpcode.RmDir:
+                return UnlinkAsync(request);
+            case FuseOpcode.Rename or FuseOpcode.Rename2:
+                return RenameAsync(request);
+            case FuseOpcode.Link:
+                return LinkAsync(request);
+            case FuseOpcode.Read:
+                return ReadAsync(request);
+            case FuseOpcode.Write:
+                return WriteAsync(request);
+            case FuseOpcode.Fallocate:
+                return FallocateAsync(request);
+            case FuseOpcode.Seek:
+                return SeekAsync(request);
+            case FuseOpcode.Fsync or FuseOpcode.FsyncDir or FuseOpcode.SyncFs:
+                return SyncAsync(request);
+            case FuseOpcode.ReadDir or FuseOpcode.ReadDirPlus:
+                return ReadDirAsync(request);
+            case FuseOpcode.GetXattr:
+                return GetXattrAsync(request);
+            case FuseOpcode.ListXattr:
+                return ListXattrAsync(request);
+            case FuseOpcode.SetXattr:
+                return SetXattrAsync(request);
+            case FuseOpcode.RemoveXattr:
+                return RemoveXattrAsync(request);
+            case FuseOpcode.Ioctl:
+                return IoctlAsync(request);
+            case FuseOpcode.StatFs:
+                return StatFsAsync(request);
+            case FuseOpcode.Open when _pages is not null:
+                return OpenSharedAsync(request, _pages);
+            case FuseOpcode.Open:
+                Open(request, FuseFlags.NoOpenSupport);
+                return default;
+            case FuseOpcode.OpenDir:
+                Open(request, FuseFlags.NoOpenDirSupport);
+                return default;
+            case FuseOpcode.Release:
+                _pages?.Files.Close(request.Header.Node, request.Arguments<SharedAccess>());
+                request.Reply(FsError.None);
+                return default;
+            case FuseOpcode.ReleaseDir or FuseOpcode.Destroy:
+                request.Reply(FsError.None);
+                return default;
+            case FuseOpcode.Interrupt:
+                OnInterrupt(request);
+                return default;
+            case FuseOpcode.Init:
+                Init(request);
+                return default;
+            default:
+                // This includes FLUSH. After ENOSYS the kernel does not send it again.
+                request.Fail(ErrnoMap.NotImplemented);
+                return default;
+        }
+    }
+
+    /// <summary>Drops the inode references of a reply that the kernel did not accept.</summary>
+    public void OnUndelivered(FuseRequest request)
+    {
+        if (request.EntryNode != 0)
+            Close(request.EntryNode, 1);
+        if (request.Header.Opcode == FuseOpcode.ReadDirPlus && request.Errno == 0)
+            CloseListed(request.RoomFor(request.ReplyBytes).Span[..request.ReplyBytes]);
+    }
+
+    /// <summary>Isolates the mount after an internal error in the engine, so that nothing more is written.</summary>
+    public void OnBroken(FuseRequest request, Exception failure)
+    {
+        _fs.Isolate($"Internal error in a FUSE request: {failure.Message}");
+        request.Reply(FsError.Isolated);
+    }
+
+    private void Init(FuseRequest request)
+    {
+        var offer = request.Arguments<FuseInitIn>();
+        if (offer.Major != FuseWire.Major)
+        {
+            // The kernel repeats INIT with a version that both sides support.
+            request.Reply(new FuseInitOut { Major = FuseWire.Major, Minor = FuseWire.Minor });
+            return;
+        }
+
+        // Not AsyncDirectIo: the kernel would invalidate the range of a direct write too early, and a waiting process
+        // could not be killed.
+        var wanted = FuseFlags.AsyncRead | FuseFlags.ExportSupport | FuseFlags.BigWrites | FuseFlags.DontMask
+            | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto | FuseFlags.NoOpenSupport
+            | FuseFlags.ParallelDirOps | FuseFlags.MaxPages | FuseFlags.CacheSymlinks | FuseFlags.NoOpenDirSupport
+            | FuseFlags.ExplicitInvalidation | FuseFlags.HandleKillPrivV2 | FuseFlags.SetXattrExt
+            | FuseFlags.InitExt | FuseFlags.DirectIoAllowMmap;
+        if (_options.HasAcl)
+            wanted |= FuseFlags.PosixAcl;
+
+        // Cluster mode needs OPEN, whose reply tells the kernel to cache only mapped pages.
+        if (_options.IsShared)
+        {
+            // Older kernels accept a stale reply if the inode was invalidated and evicted while it was in flight, so
+            // they may not cache attributes. Others cache for 10 seconds, which bounds the effect of a missed
+            // invalidation.
+            const uint countsEvictions = 44;
+            const ulong sharedSec = 10;
+            if (offer.Minor >= countsEvictions)
+                _attributesValidSec = sharedSec;
+            wanted &= ~(FuseFlags.NoOpenSupport | FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks
+                | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto);
+            if (!_options.HasSharedMappings)
+                wanted &= ~FuseFlags.DirectIoAllowMmap;
+        }
+
+        if (OffersIoUring)
+            wanted |= FuseFlags.OverIoUring;
+        var offered = (FuseFlags)(offer.Flags | ((ulong)offer.Flags2 << 32));
+        int timeoutSec = (offered & FuseFlags.RequestTimeout) != 0
+            ? Deadline.Choose(_options.RequestTimeoutSec, RequestDeadline.ReadSystem)
+            : 0;
+        if (timeoutSec != 0)
+            wanted |= FuseFlags.RequestTimeout;
+        _flags = wanted & offered;
+        request.Reply(new FuseInitOut
+        {
+            Major = FuseWire.Major,
+            Minor = Math.Min(offer.Minor, FuseWire.Minor),
+            MaxReadahead = offer.MaxReadahead,
+            Flags = (uint)_flags,
+            Flags2 = (uint)((ulong)_flags >> 32),
+
+            // READs that wait for a recall count toward this limit, and must not block other reads.
+            MaxBackground = ushort.MaxValue,
+            CongestionThreshold = ushort.MaxValue,
+            MaxWrite = FuseWire.MaxTransferBytes,
+            TimeGranularity = 1,
+            RequestTimeout = (ushort)timeoutSec,
+            MaxPages = FuseWire.MaxTransferBytes / FormatConstants.SmallBlockBytes,
+        });
+    }
+
+    private void Open(FuseRequest request, FuseFlags unneeded)
+    {
+        const uint cacheDirectory = 1 << 3;
+        if ((_flags & unneeded) != 0)
+            request.Fail(ErrnoMap.NotImplemented);
+        else if (_options.IsShared)
+            request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.DirectIo });
+        else
+            request.Reply(new FuseOpenOut { OpenFlags = FuseOpenOut.KeepCache | cacheDirectory });
+    }
+
+    private async ValueTask OpenSharedAsync(FuseRequest request, PageCacheCoherence pages)
+    {
+        var access = AccessOf(request);
+        var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);
+        if (error == FsError.None)
+            request.Reply(SharedFile(access));
+        else
+            request.Reply(error);
+    }
+
+    // Only an O_RDWR file can be mapped writable. The arguments of every opening request begin with the flags.
+    private SharedAccess AccessOf(FuseRequest request) => (request.Arguments<uint>() & FuseCreateIn.AccessMode) switch
+    {
+        _ when _caches.IsOwn(request.Header.Pid) => SharedAccess.None,
+        FuseCreateIn.WriteOnly => SharedAccess.None,
+        FuseNative.ReadWrite when _options.HasSharedMappings => SharedAccess.Reads | SharedAccess.ChangesPages,
+        _ => SharedAccess.Reads,
+    };
+
+    // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
+    // the file to stage it.
+    private static FuseOpenOut SharedFile(SharedAccess access) =>
+        new() { Handle = (ulong)access, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
+
+    private void OnInterrupt(FuseRequest request)
+    {
+        Interrupted(request.Arguments<ulong>());
+        request.ReplyNothing();
+    }
+
+    private async ValueTask StatFsAsync(FuseRequest request)
+    {
+        var (error, space) = await _fs.GetSpaceAsync(request.Interrupted);
+        if (error != FsError.None)
+        {
+            request.Reply(error);
+            return;
+        }
+
+        // Report free metadata space as the number of inodes that would fit.
+        const ulong bytesPerInode = 2048;
+        ulong freeFiles = space.FreeMetaBlocks * (FormatConstants.LargeBlockBytes / bytesPerInode);
+        request.Reply(new FuseStatFsOut
+        {
+            Blocks = space.TotalDataBlocks,
+            FreeBlocks = space.FreeDataBlocks,
+            AvailableBlocks = space.AvailableDataBlocks,
+            Files = space.Inodes + freeFiles,
+            FreeFiles = freeFiles,
+            BlockBytes = FormatConstants.SmallBlockBytes,
+            MaxNameBytes = FormatConstants.MaxNameBytes,
+            FragmentBytes = FormatConstants.SmallBlockBytes,
+        });
+    }
+}

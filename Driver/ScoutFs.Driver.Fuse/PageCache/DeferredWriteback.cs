@@ -1,0 +1,384 @@
+using System;
+using System.Collections.Generic;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Volume.Data;
+using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Mounting;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Driver.Fuse.PageCache;
+
+/// <summary>Holds mmap writeback of offline files until they are staged, so that no process blocks on it in the
+/// kernel.</summary>
+/// <remarks>
+/// <para>close, munmap and fsync make the kernel write back all dirty pages of a file and wait for them. A partly
+/// offline file cannot accept writes, and the blocked process may be the agent that was about to stage it. The
+/// writeback is therefore acknowledged immediately. Reads see the data through <see cref="PendingWriteOverlay"/>, the
+/// rest of the file is recalled, and the writes are applied in order as soon as the engine accepts them. fsync waits
+/// for that.</para>
+/// <para>The daemon keeps the file open during that time, which prevents an accidental unmount. Thread-safe.</para>
+/// </remarks>
+internal sealed class DeferredWriteback
+{
+    // Beyond this limit, pages stay under writeback in the kernel.
+    private const long MaxBytes = 64 << 20;
+
+    private readonly FileSystem _fs;
+    private readonly SelfMountFiles _files;
+    private readonly PendingWriteOverlay _untaken;
+    private readonly Lock _latch = new();
+    private readonly Dictionary<ulong, ParkedFile> _parked = [];
+
+    // The error of each file whose deferred writes were lost, kept until the next fsync reports it.
+    private readonly Dictionary<ulong, FsError> _losses = [];
+    private volatile int _countLosses;
+    private volatile int _count;
+    private long _bytes;
+    private ulong _lastWaiter;
+    private bool _isOver;
+
+    /// <summary>Creates the queue of a mount.</summary>
+    public DeferredWriteback(FileSystem fs, SelfMountFiles files, PendingWriteOverlay untaken)
+    {
+        _fs = fs;
+        _files = files;
+        _untaken = untaken;
+    }
+
+    /// <summary>Called when a file gets its first deferred write, and when its last one is gone.</summary>
+    public (Action Begun, Action Ended) Watchers { get; set; } = (static () => { }, static () => { });
+
+    /// <summary>Called with the inode, range and error when a deferred write is lost.</summary>
+    public Action<ulong, ulong, int, FsError> Lost { get; set; } = static (_, _, _, _) => { };
+
+    /// <summary>Number of files with deferred writes.</summary>
+    public int FileCount => _count;
+
+    /// <summary>Whether a file has deferred writes. Later writes must queue behind them.</summary>
+    public bool Has(ulong ino)
+    {
+        if (_count == 0)
+            return false;
+        lock (_latch)
+            return _parked.ContainsKey(ino);
+    }
+
+    /// <summary>Defers a write until the file can accept it.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte.</param>
+    /// <param name="bytes">The bytes; copied.</param>
+    /// <param name="traits">Flags of the write.</param>
+    /// <returns>False if the queue is full or the mount has ended.</returns>
+    public bool TryAdd(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits)
+    {
+        lock (_latch)
+        {
+            if (_isOver || _bytes + bytes.Length > MaxBytes)
+                return false;
+            _bytes += bytes.Length;
+            var write = _untaken.Add(ino, offset, bytes.ToArray());
+            if (_parked.TryGetValue(ino, out var file))
+            {
+                file.Writes.Add((write, traits));
+                return true;
+            }
+
+            file = new ParkedFile(ino);
+            file.Writes.Add((write, traits));
+            _parked.Add(ino, file);
+            _count++;
+            Watchers.Begun();
+            _ = Task.Run(() => GuardAsync(file));
+            _ = _files.UseAsync(ino, handle =>
+            {
+                file.WaitForEnd();
+                _files.Hold(handle, new WriteExclusion(static () => default));
+            });
+            return true;
+        }
+    }
+
+    /// <summary>Returns and clears the error with which deferred writes of a file were lost, or None.</summary>
+    public FsError TakeLoss(ulong ino)
+    {
+        if (_countLosses == 0)
+            return FsError.None;
+        lock (_latch)
+        {
+            _ = _losses.Remove(ino, out var error);
+            _countLosses = _losses.Count;
+            return error;
+        }
+    }
+
+    /// <summary>Waits until the engine has accepted all deferred writes of a file.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="isAlone">The caller excludes all other writers of the file while it waits.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>None, Cancelled.</returns>
+    public async ValueTask<FsError> DrainAsync(ulong ino, bool isAlone, CancellationToken cancellationToken)
+    {
+        if (_count == 0)
+            return FsError.None;
+        ParkedFile? file;
+        lock (_latch)
+        {
+            if (!_parked.TryGetValue(ino, out file))
+                return FsError.None;
+            if (isAlone)
+                file.Waiter = ++_lastWaiter | (1UL << 63);
+        }
+
+        try
+        {
+            await file.Ended.Task.WaitAsync(cancellationToken);
+            return FsError.None;
+        }
+        catch (OperationCanceledException)
+        {
+            return FsError.Cancelled;
+        }
+        finally
+        {
+            if (isAlone)
+            {
+                lock (_latch)
+                    file.Waiter = 0;
+            }
+        }
+    }
+
+    /// <summary>Waits until the engine has accepted all deferred writes of a file, or blocks on a recall.</summary>
+    /// <returns>True if all writes were accepted.</returns>
+    public async ValueTask<bool> TryDrainAsync(ulong ino)
+    {
+        while (true)
+        {
+            Task ended;
+            lock (_latch)
+            {
+                if (!_parked.TryGetValue(ino, out var file))
+                    return true;
+                ended = file.Ended.Task;
+            }
+
+            if (_fs.FindWaiting(ino, isAlone: false) != 0)
+                return false;
+            _ = await Task.WhenAny(ended, Task.Delay(1));
+        }
+    }
+
+    /// <summary>Finds the request that waits for a file's deferred writes while excluding all other writers.</summary>
+    /// <returns>A unique ID of that wait, or 0 if there is none.</returns>
+    public ulong FindWaiter(ulong ino)
+    {
+        if (_count == 0)
+            return 0;
+        lock (_latch)
+            return _parked.TryGetValue(ino, out var file) ? file.Waiter : 0;
+    }
+
+    /// <summary>Pauses a file's deferred writes, changes its size, and trims the writes past the new EOF.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="size">The new size.</param>
+    /// <param name="resize">Changes the size.</param>
+    /// <returns>The result of <paramref name="resize"/>.</returns>
+    public async ValueTask<(FsError Error, InodeItem Item)> CutAsync(
+        ulong ino, ulong size, Func<ValueTask<(FsError Error, InodeItem Item)>> resize)
+    {
+        ParkedFile? file;
+        Task? idle = null;
+        lock (_latch)
+        {
+            if (_parked.TryGetValue(ino, out file))
+                idle = file.PauseAsync();
+        }
+
+        if (file is null)
+            return await resize();
+        await idle!;
+        var (error, item) = await resize();
+        lock (_latch)
+        {
+            for (int i = file.Writes.Count - 1; i >= 0 && error == FsError.None; i--)
+                CutAt(size, file, i);
+            file.Resume();
+        }
+
+        return (error, item);
+    }
+
+    /// <summary>Keeps the deferred writes of a file from replacing an mtime that an application has just set.</summary>
+    public void KeepTime(ulong ino)
+    {
+        lock (_latch)
+        {
+            if (!_parked.TryGetValue(ino, out var file))
+                return;
+            for (int i = 0; i < file.Writes.Count; i++)
+                file.Writes[i] = (file.Writes[i].Write, file.Writes[i].Traits | WriteFlags.KeepsTime);
+        }
+    }
+
+    /// <summary>Called when the mount ends. Writes that still wait for a recall are lost.</summary>
+    public void GiveUp()
+    {
+        lock (_latch)
+        {
+            _isOver = true;
+            foreach (var file in _parked.Values)
+                file.Stop.Cancel();
+        }
+    }
+
+    private void CutAt(ulong size, ParkedFile file, int index)
+    {
+        var write = file.Writes[index].Write;
+        if (write.Offset + (ulong)write.Bytes.Length <= size)
+            return;
+        int left = (int)(Math.Max(size, write.Offset) - write.Offset);
+        _bytes -= write.Bytes.Length - left;
+        write.Bytes = write.Bytes[..left];
+        if (left > 0)
+            return;
+        file.Writes.RemoveAt(index);
+        _untaken.Remove(write);
+    }
+
+    // An exception means an internal error in the engine, after which nothing more may be written.
+    private async Task GuardAsync(ParkedFile file)
+    {
+        try
+        {
+            await ApplyAsync(file);
+        }
+        catch (Exception failure)
+        {
+            _fs.Isolate($"Internal error during mmap writeback: {failure.Message}");
+            lock (_latch)
+            {
+                foreach (var (write, _) in file.Writes)
+                    _untaken.Remove(write);
+                End(file);
+            }
+        }
+    }
+
+    private async Task ApplyAsync(ParkedFile file)
+    {
+        while (true)
+        {
+            PendingWrite? next = null;
+            var traits = WriteFlags.None;
+            Task resumed;
+            CancellationToken stop;
+            lock (_latch)
+            {
+                resumed = file.WaitForResumeAsync();
+                if (resumed.IsCompleted)
+                {
+                    if (file.Writes.Count == 0)
+                    {
+                        End(file);
+                        return;
+                    }
+
+                    (next, traits) = file.Writes[0];
+                }
+
+                stop = _isOver ? new CancellationToken(canceled: true) : file.Stop.Token;
+            }
+
+            if (next is null)
+            {
+                await resumed;
+                continue;
+            }
+
+            var error = await _fs.WriteBackAsync(file.Ino, next.Offset, next.Bytes, traits, stop);
+            lock (_latch)
+            {
+                if (error == FsError.Cancelled && !_isOver)
+                    continue;
+                file.Writes.RemoveAt(0);
+                _bytes -= next.Bytes.Length;
+                if (error != FsError.None && _losses.TryAdd(file.Ino, error))
+                    _countLosses = _losses.Count;
+            }
+
+            _untaken.Remove(next);
+            if (error != FsError.None)
+                Lost(file.Ino, next.Offset, next.Bytes.Length, error);
+        }
+    }
+
+    private void End(ParkedFile file)
+    {
+        _ = _parked.Remove(file.Ino);
+        _count--;
+        file.End();
+        Watchers.Ended();
+    }
+
+    // Guarded by _latch.
+    private sealed class ParkedFile(ulong ino)
+    {
+        private int _pauses;
+        private TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public readonly TaskCompletionSource Ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ulong Ino { get; } = ino;
+
+        public List<(PendingWrite Write, WriteFlags Traits)> Writes { get; } = [];
+
+        public CancellationTokenSource Stop { get; private set; } = new();
+
+        public ulong Waiter { get; set; }
+
+        public void End()
+        {
+            Ended.SetResult();
+            lock (Writes)
+                Monitor.PulseAll(Writes);
+        }
+
+        // Blocks the calling thread.
+        public void WaitForEnd()
+        {
+            lock (Writes)
+            {
+                while (!Ended.Task.IsCompleted)
+                    _ = Monitor.Wait(Writes);
+            }
+        }
+
+        // Completes when no write of the file is in flight in the engine.
+        public Task PauseAsync()
+        {
+            if (_pauses++ == 0)
+                _ = ThreadPool.UnsafeQueueUserWorkItem(static stop => stop.Cancel(), Stop, preferLocal: false);
+            return _idle.Task;
+        }
+
+        public void Resume()
+        {
+            if (--_pauses > 0)
+                return;
+            Stop = new CancellationTokenSource();
+            _idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            _resumed.SetResult();
+            _resumed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        }
+
+        public Task WaitForResumeAsync()
+        {
+            if (_pauses == 0)
+                return Task.CompletedTask;
+            _ = _idle.TrySetResult();
+            return _resumed.Task;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using System;
+using System.Collections.Generic;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Win32.SafeHandles;
+using ScoutFs.Driver.Fuse.Mounting;
+using ScoutFs.Driver.Fuse.Threads;
+
+namespace ScoutFs.Driver.Fuse.Protocol;
+
+/// <summary>Notifies the kernel of inodes that changed other than through its own requests.</summary>
+/// <remarks>The kernel rejects notifications for unknown inodes, and all of them once the connection is closed.
+/// Thread-safe.</remarks>
+/// <param name="device">The connection, owned by the caller; null if there is no kernel to notify.</param>
+internal sealed class FuseNotifier(SafeFileHandle? device)
+{
+    private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
+    private int _countInFlight;
+
+    /// <summary>A notification is in flight.</summary>
+    public bool IsBusy => Volatile.Read(ref _countInFlight) > 0;
+
+    /// <summary>Sends a notification about no inode, which only an unmount in progress can block.</summary>
+    /// <param name="interval">Time between checks.</param>
+    /// <param name="onBlocked">Called after each interval for as long as it is blocked in the kernel.</param>
+    public async Task ProbeAsync(TimeSpan interval, Action onBlocked)
+    {
+        int thread = 0;
+        var probe = _threads.RunAsync(() =>
+        {
+            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            bool isKnown = DropAttributes(0);
+            Volatile.Write(ref thread, 0);
+            return isKnown;
+        });
+        while (await Task.WhenAny(probe, Task.Delay(interval)) != probe)
+        {
+            if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
+                onBlocked();
+        }
+    }
+
+    /// <summary>Invalidates the attributes of an inode. Never blocks on requests while the inode is in use.</summary>
+    /// <returns>False if the kernel does not know the inode yet, or has forgotten it.</returns>
+    public bool DropAttributes(ulong ino) =>
+        Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = ino, Offset = -1 });
+
+    /// <summary>Raises the kernel's i_size of a file, and returns once the kernel has the new size.</summary>
+    /// <remarks>Sends NOTIFY_STORE for the last byte, from unreadable memory. The kernel updates the size first and
+    /// then locks that page, as in <see cref="DropPagesAsync"/>, which may wait for a reply that the caller still
+    /// owes.</remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="sizeBytes">At least 1.</param>
+    public async Task RaiseSizeAsync(ulong ino, ulong sizeBytes)
+    {
+        int thread = 0;
+        var told = _threads.RunAsync(() =>
+        {
+            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            return Tell(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
+        });
+        while (await Task.WhenAny(told, Task.Delay(1)) != told)
+        {
+            if (Volatile.Read(ref thread) is not 0 and var id && FuseNative.IsWaitingForPage(id))
+                return;
+        }
+    }
+
+    /// <summary>Makes the kernel write back and drop pages of a file.</summary>
+    /// <remarks>The kernel waits for each page that is being read or written back, on a thread that holds the
+    /// connection open. If the daemon is killed, only a <see cref="ConnectionWatchdog"/> ends that wait.</remarks>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="ranges">Whole pages, none empty.</param>
+    public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(
+        () => ranges.TrueForAll(range => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode
+        {
+            Node = ino,
+            Offset = (long)range.From,
+            Length = (long)(range.To - range.From),
+        })));
+
+    /// <summary>Invalidates the cached listing of a directory.</summary>
+    public Task DropListingAsync(ulong directory) =>
+        _threads.RunAsync(() => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory }));
+
+    /// <summary>Invalidates directory entries. The kernel forgets their inodes at the last close.</summary>
+    /// <remarks>Each notification waits for the directory's inode lock, whose holder may be waiting for a cluster
+    /// lock. No request and no lock handoff may wait for this call.</remarks>
+    /// <param name="entries">Enumerated on another thread, each just before its notification.</param>
+    public Task DropEntriesAsync(IEnumerable<(ulong Directory, byte[] Name)> entries) => _threads.RunAsync(() =>
+    {
+        foreach (var (directory, name) in entries)
+        {
+            var entry = new FuseInvalidateEntry { Parent = directory, NameBytes = (uint)name.Length };
+            _ = Tell(FuseInvalidateEntry.Kind, entry, tail: [.. name, 0]);
+        }
+
+        return true;
+    });
+
+    private unsafe bool Tell<T>(int kind, in T body, int unreadableBytes = 0, ReadOnlySpan<byte> tail = default)
+        where T : unmanaged
+    {
+        if (device is null)
+            return true;
+        int headerBytes = Unsafe.SizeOf<FuseOutHeader>();
+        int bytes = headerBytes + sizeof(T) + tail.Length;
+        byte* message = stackalloc byte[bytes];
+        var target = new Span<byte>(message, bytes);
+        MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)(bytes + unreadableBytes), Error = kind });
+        MemoryMarshal.Write(target[headerBytes..], in body);
+        tail.CopyTo(target[(bytes - tail.Length)..]);
+        _ = Interlocked.Increment(ref _countInFlight);
+        try
+        {
+            return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0
+                || Marshal.GetLastPInvokeError() != ErrnoMap.NoEntry;
+        }
+        catch (ObjectDisposedException)
+        {
+            // The mount has ended.
+            return true;
+        }
+        finally
+        {
+            _ = Interlocked.Decrement(ref _countInFlight);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System;
+using System.Runtime.Intrinsics.X86;
+using System.Threading;
+using Microsoft.Win32.SafeHandles;
+
+namespace ScoutFs.Driver.Fuse.Transport;
+
+/// <summary>Keeps CPUs out of deep idle states while the request rate is high.</summary>
+/// <remarks>
+/// <para>Every request wakes two threads: a worker and the caller. Waking a CPU takes longer than serving the request
+/// in a virtual machine, and on physical hosts after a deep idle state. This class therefore makes a PM QoS latency
+/// request, which requires root, and withdraws it soon after the load stops.</para>
+/// <para>Thread-safe.</para>
+/// </remarks>
+internal sealed unsafe class CpuLatencyRequest : IDisposable
+{
+    /// <summary>Requests between two calls of <see cref="OnRequests"/>; a power of two.</summary>
+    public const uint Stride = 64;
+
+    private const int Default = -1;
+    private const int BusyWindowMs = 16;
+    private const int PollIntervalMs = 100;
+    private const int QuietStrides = 2;
+
+    // A guest kernel does not know its wakeup cost, so only a latency of 0 helps there. Physical hosts may still use
+    // shallow idle states.
+    private static readonly int QuickUs = X86Base.IsSupported && X86Base.CpuId(1, 0).Ecx >= 0 ? 10 : 0;
+
+    private readonly SafeFileHandle _device;
+    private readonly Timer _timer;
+    private readonly Lock _latch = new();
+
+    // Interlocked.
+    private long _lastMs;
+    private int _strides;
+
+    // Written under _latch.
+    private volatile bool _isAwake;
+    private bool _isDisposed;
+
+    private CpuLatencyRequest(SafeFileHandle device)
+    {
+        _device = device;
+        _timer = new Timer(_ => Look());
+    }
+
+    /// <summary>Whether the latency request is active.</summary>
+    public bool AreAwake => _isAwake;
+
+    /// <summary>Returns null if PM QoS is unavailable or this user may not use it.</summary>
+    /// <param name="path">The device, which takes a latency in microseconds as a 32-bit integer; -1 for no
+    /// limit.</param>
+    public static CpuLatencyRequest? TryCreate(string path = "/dev/cpu_dma_latency")
+    {
+        var device = FuseNative.Open(path, FuseNative.ReadWrite | FuseNative.CloseOnExec);
+        if (device.IsInvalid)
+        {
+            device.Dispose();
+            return null;
+        }
+
+        // Reset the limit, because opening the device already registers a request.
+        var processors = new CpuLatencyRequest(device);
+        processors.Ask(Default);
+        return processors;
+    }
+
+    /// <summary>Called after every <see cref="Stride"/> requests.</summary>
+    public void OnRequests()
+    {
+        _ = Interlocked.Increment(ref _strides);
+        long now = Environment.TickCount64;
+        long last = Interlocked.Exchange(ref _lastMs, now);
+        if (!_isAwake && now - last <= BusyWindowMs)
+            KeepAwake();
+    }
+
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        lock (_latch)
+        {
+            _isDisposed = true;
+            _timer.Dispose();
+            _device.Dispose();
+        }
+    }
+
+    private void KeepAwake()
+    {
+        lock (_latch)
+        {
+            if (_isAwake || _isDisposed)
+                return;
+            _isAwake = true;
+            Ask(QuickUs);
+            _ = _timer.Change(PollIntervalMs, Timeout.Infinite);
+        }
+    }
+
+    private void Look()
+    {
+        lock (_latch)
+        {
+            if (_isDisposed)
+                return;
+            if (Interlocked.Exchange(ref _strides, 0) > QuietStrides)
+            {
+                _ = _timer.Change(PollIntervalMs, Timeout.Infinite);
+                return;
+            }
+
+            _isAwake = false;
+            Ask(Default);
+        }
+    }
+
+    private void Ask(int wakeUpUs) =>
+        _ = FuseNative.Write((int)_device.DangerousGetHandle(), (byte*)&wakeUpUs, sizeof(int));
+}

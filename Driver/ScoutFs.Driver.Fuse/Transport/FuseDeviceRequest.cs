@@ -1,0 +1,75 @@
+using System;
+using System.Runtime.InteropServices;
+using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Volume.Blocks;
+
+namespace ScoutFs.Driver.Fuse.Transport;
+
+/// <summary>A request read from /dev/fuse, with memory for its reply.</summary>
+/// <remarks>Nearly all requests and replies fit in its small buffers. The others rent a full transfer buffer while they
+/// last, so a request that waits long, such as for a recall, uses little memory.</remarks>
+internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseRequest
+{
+    private const int SmallBytes = 8192;
+
+    private readonly byte[] _small = new byte[SmallBytes];
+    private readonly Memory<byte> _smallReply = AlignedBuffer.Create(FuseTransferBuffers.HeadBytes + SmallBytes);
+    private Memory<byte> _received;
+    private Memory<byte> _largeReply;
+
+    /// <summary>The channel that the request came through and the reply must go to.</summary>
+    public int Channel { get; set; }
+
+    /// <summary>Initializes the object from a received request.</summary>
+    /// <param name="header">Its header.</param>
+    /// <param name="arguments">Its fixed arguments.</param>
+    /// <param name="payload">The bytes after the arguments.</param>
+    /// <param name="buffer">The receive buffer; replaced with a new one if the request keeps it.</param>
+    public void Take(
+        in FuseInHeader header, ReadOnlySpan<byte> arguments, Memory<byte> payload, ref Memory<byte> buffer)
+    {
+        if (payload.Length <= SmallBytes)
+        {
+            payload.CopyTo(_small);
+            payload = _small.AsMemory(0, payload.Length);
+        }
+        else
+        {
+            _received = buffer;
+            buffer = buffers.Rent();
+        }
+
+        Begin(header, arguments, payload);
+    }
+
+    /// <inheritdoc/>
+    public override Memory<byte> RoomFor(int bytes)
+    {
+        if (bytes <= SmallBytes && _largeReply.IsEmpty)
+            return _smallReply[FuseTransferBuffers.HeadBytes..];
+        if (_largeReply.IsEmpty)
+            _largeReply = buffers.Rent();
+        return _largeReply[FuseTransferBuffers.HeadBytes..];
+    }
+
+    /// <summary>Returns the reply's header and payload as one contiguous span.</summary>
+    public Span<byte> FinishReply()
+    {
+        int payloadBytes = Errno == 0 ? ReplyBytes : 0;
+        var header = new FuseOutHeader { Error = -Errno, Unique = Header.Unique };
+        int headerBytes = Marshal.SizeOf<FuseOutHeader>();
+        header.Length = (uint)(headerBytes + payloadBytes);
+        var buffer = _largeReply.IsEmpty ? _smallReply : _largeReply;
+        var reply = buffer.Span.Slice(FuseTransferBuffers.HeadBytes - headerBytes, (int)header.Length);
+        MemoryMarshal.Write(reply, header);
+        return reply;
+    }
+
+    /// <summary>Ends the request and returns its rented buffers.</summary>
+    public void Release()
+    {
+        End();
+        buffers.Return(ref _received);
+        buffers.Return(ref _largeReply);
+    }
+}

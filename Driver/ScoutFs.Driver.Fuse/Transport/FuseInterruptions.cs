@@ -1,0 +1,131 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.IO;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Protocol;
+
+namespace ScoutFs.Driver.Fuse.Transport;
+
+/// <summary>Cancels a request only if its caller is being killed.</summary>
+/// <remarks>
+/// <para>The kernel sends INTERRUPT for any signal to a waiting caller, even a timer's, and never restarts a call that
+/// fails with EINTR, which applications do not expect from files. A signal alone therefore cancels nothing. Because the
+/// kernel sends only one INTERRUPT per request, the caller is then polled until the request completes or a fatal signal
+/// is pending.</para>
+/// <para>An INTERRUPT can arrive before its request, so it is remembered for a while.</para>
+/// </remarks>
+internal sealed class FuseInterruptions
+{
+    private const int MaxPollsForUnknown = 40;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    private readonly Func<ulong, FuseRequest?> _find;
+    private readonly Lock _latch = new();
+
+    // Guarded by _latch: the requests to poll, each with the number of polls that did not find it.
+    private readonly Dictionary<ulong, int> _noted = [];
+    private bool _isLooking;
+
+    /// <summary>Creates the tracker of a connection.</summary>
+    /// <param name="find">Finds an in-flight request by its unique ID.</param>
+    public FuseInterruptions(Func<ulong, FuseRequest?> find) => _find = find;
+
+    /// <summary>Records that the caller of a request received a signal.</summary>
+    public void Add(ulong unique)
+    {
+        lock (_latch)
+        {
+            _noted[unique] = 0;
+            if (_isLooking)
+                return;
+            _isLooking = true;
+        }
+
+        _ = Task.Run(PollAsync);
+    }
+
+    /// <summary>Whether a thread exists and has a fatal signal pending.</summary>
+    public static bool IsBeingKilled(uint thread)
+    {
+        try
+        {
+            return thread != 0 && IsDying(ReadStatus(thread));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Whether a thread is being killed. For any fatal signal, Linux marks SIGKILL pending on it.</summary>
+    internal static bool IsDying(string status)
+    {
+        const string label = "SigPnd:";
+        const ulong killed = 1UL << 8;
+        int start = status.IndexOf(label, StringComparison.Ordinal);
+        if (start < 0)
+            return true;
+        var digits = status.AsSpan(start + label.Length).TrimStart();
+        return ulong.TryParse(digits[..16], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out ulong pending)
+            && (pending & killed) != 0;
+    }
+
+    private async Task PollAsync()
+    {
+        while (true)
+        {
+            ulong[] uniques;
+            lock (_latch)
+                uniques = [.. _noted.Keys];
+            foreach (ulong unique in uniques)
+                LookAt(unique);
+            lock (_latch)
+            {
+                if (_noted.Count == 0)
+                {
+                    _isLooking = false;
+                    return;
+                }
+            }
+
+            await Task.Delay(PollInterval);
+        }
+    }
+
+    private void LookAt(ulong unique)
+    {
+        var request = _find(unique);
+        bool isOver = request is not null && IsCallerDying(request) && request.Interrupt(unique);
+        lock (_latch)
+        {
+            // A request that disappears after it was found has completed. One that was never found may still be unread.
+            int looks = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;
+            if (isOver || (request is null && looks > MaxPollsForUnknown))
+                _ = _noted.Remove(unique);
+            else
+                _noted[unique] = looks;
+        }
+    }
+
+    // Callers in another PID namespace have PID 0 and cannot be checked. Only their reads can block for long.
+    private static bool IsCallerDying(FuseRequest request)
+    {
+        uint thread = request.Header.Pid;
+        if (thread == 0)
+            return request.Header.Opcode == FuseOpcode.Read;
+        try
+        {
+            return IsDying(ReadStatus(thread));
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return true;
+        }
+    }
+
+    private static string ReadStatus(uint thread) =>
+        File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/status"));
+}

@@ -1,0 +1,128 @@
+using System;
+using System.Linq;
+using System.Threading.Tasks;
+using Grpc.Core;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.Hosting;
+using ScoutFs.Service.Clusters;
+using ScoutFs.Service.Lifecycle;
+using ScoutFs.Service.Observability;
+using ScoutFs.Volume.Format;
+
+namespace ScoutFs.Service.Admin;
+
+/// <summary>Implements admin.proto, the local admin API.</summary>
+internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : NodeAdmin.NodeAdminBase
+{
+    /// <inheritdoc/>
+    public override Task<NodeStatus> GetStatus(StatusRequest request, ServerCallContext context) =>
+        node.GetStatusAsync(context.CancellationToken);
+
+    /// <inheritdoc/>
+    public override async Task WatchStatus(
+        WatchRequest request, IServerStreamWriter<NodeStatus> responseStream, ServerCallContext context)
+    {
+        if (request.IntervalMs is < 100 or > 60_000)
+        {
+            throw Failure(
+                StatusCode.InvalidArgument, $"The interval is {request.IntervalMs} ms; it must be 100..60000.");
+        }
+
+        var interval = TimeSpan.FromMilliseconds(request.IntervalMs);
+        bool hasEnded;
+        do
+        {
+            hasEnded = node.Ended.IsCompleted;
+            await responseStream.WriteAsync(
+                await node.GetStatusAsync(context.CancellationToken), context.CancellationToken);
+            if (!hasEnded)
+                _ = await Task.WhenAny(node.Ended, Task.Delay(interval, time, context.CancellationToken));
+            context.CancellationToken.ThrowIfCancellationRequested();
+        }
+        while (!hasEnded);
+    }
+
+    /// <inheritdoc/>
+    public override async Task<UnmountReply> Unmount(UnmountRequest request, ServerCallContext context)
+    {
+        string failure = await RunAsync(() => node.UnmountAsync(request.IsForced, context.CancellationToken));
+        return failure.Length == 0 ? new UnmountReply() : throw Failure(StatusCode.DataLoss, failure);
+    }
+
+    /// <inheritdoc/>
+    public override Task<CountersReply> ListCounters(CountersRequest request, ServerCallContext context)
+    {
+        var reply = new CountersReply();
+        foreach (var (name, value) in NodeCounters.Read(node.Mount))
+            reply.Counters[name] = value;
+        return Task.FromResult(reply);
+    }
+
+    /// <inheritdoc/>
+    public override Task<OptionReply> SetOption(OptionRequest request, ServerCallContext context)
+    {
+        try
+        {
+            node.SetOption(request.Name, request.Value);
+            return Task.FromResult(new OptionReply());
+        }
+        catch (NodeException exception)
+        {
+            throw Failure(StatusCode.InvalidArgument, exception.Message);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Task<FenceReply> ConfirmFence(FenceConfirmation request, ServerCallContext context) =>
+        RunAsync(async () =>
+        {
+            await node.ConfirmFenceAsync(request.Rid, context.CancellationToken);
+            return new FenceReply();
+        });
+
+    /// <inheritdoc/>
+    public override Task<LinuxNodesReply> SetLinuxNodes(LinuxNodesChange request, ServerCallContext context) =>
+        RunAsync(async () =>
+        {
+            var nodes = await LinuxNodesSetting.ChangeAsync(node.Mount?.FileSystem, request, context.CancellationToken);
+            return new LinuxNodesReply { Allowed = { nodes.Allowed.Select(QuorumSlot.TextOf) } };
+        });
+
+    /// <inheritdoc/>
+    public override async Task ListLocks(
+        LocksRequest request, IServerStreamWriter<LocksPiece> responseStream, ServerCallContext context)
+    {
+        const int maxPerMessage = 1000;
+        foreach (var piece in HeldLocks.List(node.Mount).Chunk(maxPerMessage))
+            await responseStream.WriteAsync(new LocksPiece { Locks = { piece } }, context.CancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override Task<SessionsReply> ListSessions(SessionsRequest request, ServerCallContext context) =>
+        RunAsync(() => node.ListSessionsAsync(context.CancellationToken));
+
+    /// <inheritdoc/>
+    public override Task<LeaderReply> MoveLeader(LeaderRequest request, ServerCallContext context)
+    {
+        int? slot = request.HasSlot ? (int)Math.Min(request.Slot, int.MaxValue) : null;
+        return RunAsync(() => node.MoveLeaderAsync(slot, context.CancellationToken));
+    }
+
+    // Maps a NodeException to InvalidArgument for a bad request, or FailedPrecondition for one that cannot run now.
+    private static async Task<T> RunAsync<T>(Func<Task<T>> run)
+    {
+        try
+        {
+            return await run();
+        }
+        catch (NodeException exception)
+        {
+            var code = exception.ExitCode == ExitCodes.Usage
+                ? StatusCode.InvalidArgument
+                : StatusCode.FailedPrecondition;
+            throw Failure(code, exception.Message);
+        }
+    }
+
+    private static RpcException Failure(StatusCode code, string message) => new(new Status(code, message));
+}

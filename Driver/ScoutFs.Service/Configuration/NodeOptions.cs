@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using ScoutFs.Driver.WinFsp;
+using ScoutFs.Volume.Mounting;
+
+namespace ScoutFs.Service.Configuration;
+
+/// <summary>How unresponsive nodes are fenced.</summary>
+internal enum FenceKind
+{
+    /// <summary>An administrator confirms that they are dead.</summary>
+    Confirm,
+
+    /// <summary>SCSI persistent reservations.</summary>
+    Scsi,
+
+    /// <summary>A program that the administrator provides.</summary>
+    Program,
+
+    /// <summary>No fencing: unresponsive nodes are presumed dead.</summary>
+    None,
+}
+
+/// <summary>The validated options of one mount, from <c>-o</c> and the configuration.</summary>
+internal sealed record NodeOptions
+{
+    /// <summary>Options of the engine.</summary>
+    public MountOptions Engine { get; init; } = new();
+
+    /// <summary>Memory limit of the daemon, in MiB.</summary>
+    public int MemoryMib { get; init; } = 1024;
+
+    /// <summary>Size of the read cache for file data in cluster mode, where the OS does not cache it.</summary>
+    public long FileCacheBytes { get; init; } = 96 << 20;
+
+    /// <summary>Quorum slot, 0..14; null: the first that is configured.</summary>
+    public int? QuorumSlot { get; init; }
+
+    /// <summary>Other nodes may have the volume mounted at the same time.</summary>
+    public bool IsCluster { get; init; }
+
+    /// <summary>Allows shared mmap in cluster mode.</summary>
+    public bool HasSharedMappings { get; init; } = true;
+
+    /// <summary>The CA certificate; null if none is given.</summary>
+    public string? AuthorityPath { get; init; }
+
+    /// <summary>Certificate of this node; with its key, unless that has a file of its own.</summary>
+    public string? CertificatePath { get; init; }
+
+    /// <summary>Key of this node; null: it is in the certificate's file.</summary>
+    public string? KeyPath { get; init; }
+
+    /// <summary>How unresponsive nodes are fenced.</summary>
+    public FenceKind Fence { get; init; }
+
+    /// <summary>The program for <see cref="FenceKind.Program"/>.</summary>
+    public string? FenceProgram { get; init; }
+
+    /// <summary>Timeout for one run of the fence program.</summary>
+    public int FenceTimeoutSec { get; init; } = 30;
+
+    /// <summary>How long the fence program spares hosts that may still be booting after a cluster restart.</summary>
+    public int FenceBootWaitSec { get; init; } = 60;
+
+    /// <summary>Metadata device, or null.</summary>
+    public string? MetaPath { get; init; }
+
+    /// <summary>POSIX ACLs.</summary>
+    public bool HasAcl { get; init; } = true;
+
+    /// <summary>Other users may use the mount.</summary>
+    public bool AllowsOthers { get; init; }
+
+    /// <summary>FUSE request timeout, after which the kernel aborts the mount; 0 for the kernel's default.</summary>
+    public int RequestTimeoutSec { get; init; }
+
+    /// <summary>Interval of the atime refresh for files that are read only from the page cache.</summary>
+    public int UnseenReadsSec { get; init; } = 21_600;
+
+    /// <summary>Number of request threads; 0 for automatic.</summary>
+    public int Workers { get; init; }
+
+    /// <summary>Keeps CPUs out of deep idle states under load.</summary>
+    public bool KeepsProcessorsAwake { get; init; } = true;
+
+    /// <summary>Use io_uring; null: when the kernel offers it.</summary>
+    public bool? UsesIoUring { get; init; }
+
+    /// <summary>The mount must be unmounted before the network stops (<c>_netdev</c>).</summary>
+    public bool NeedsNetwork { get; init; }
+
+    /// <summary>Whether to discard free blocks; null: only on image files.</summary>
+    public bool? Discards { get; init; }
+
+    /// <summary>Time without a heartbeat after which the leader is presumed lost; cluster mode only.</summary>
+    public int HeartbeatTimeoutMs { get; init; } = 10_000;
+
+    /// <summary>The TCP keepalive timeout of Linux scoutfs; accepted but unused.</summary>
+    public int KeepaliveTimeoutMs { get; init; } = 24_000;
+
+    /// <summary>Options of the WinFsp front end. The mount point is filled in at mount time.</summary>
+    public WinFspOptions Windows { get; init; } = new() { MountPoint = "" };
+
+    /// <summary>The filesystem-independent options of mount(8), in the order given.</summary>
+    public ImmutableArray<string> General { get; init; } = [];
+}

@@ -1,0 +1,113 @@
+using System;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Text;
+using ScoutFs.Platform.Processes;
+using ScoutFs.Service.Configuration;
+
+namespace ScoutFs.Service.Lifecycle;
+
+/// <summary>Reports the result of the start to the parent process, and detaches from its terminal.</summary>
+internal sealed class StartReporter
+{
+    private const int OpenReadWrite = 2;
+
+    private int? _descriptor;
+
+    /// <summary>Sets the file descriptor for the report; null if no process waits for it.</summary>
+    public void Attach(int? descriptor) => _descriptor = descriptor;
+
+    /// <summary>True if a parent waits for the report. The daemon then runs in the background.</summary>
+    public bool IsAwaited => _descriptor is not null;
+
+    /// <summary>Reports a successful mount and continues in a new session. Call it once.</summary>
+    /// <param name="plan">What is mounted.</param>
+    /// <param name="keepsInput">Standard input stays open.</param>
+    public void Succeed(MountConfiguration plan, bool keepsInput)
+    {
+        NotifySystemd("READY=1");
+        if (_descriptor is null)
+            return;
+        Write(new NodeStartReport
+        {
+            SocketPath = plan.SocketPath,
+            MountPoint = plan.MountPoint,
+            ProcessId = Environment.ProcessId,
+        });
+        if (OperatingSystem.IsWindows())
+            return;
+
+        // setsid fails if a shell made this process a group leader. The daemon then exits with its terminal.
+        _ = NewSession();
+        int nowhere = OpenNative("/dev/null", OpenReadWrite);
+        for (int descriptor = keepsInput ? 1 : 0; descriptor <= 2; descriptor++)
+            _ = Duplicate(nowhere, descriptor);
+        _ = CloseNative(nowhere);
+        if (_descriptor > 2)
+            _ = CloseNative(_descriptor.Value);
+        _descriptor = null;
+    }
+
+    /// <summary>Reports a failed mount. Only the first report is sent.</summary>
+    public void Fail(string message)
+    {
+        if (_descriptor is null)
+            return;
+        Write(new NodeStartReport { Error = message });
+        _descriptor = null;
+    }
+
+    /// <summary>Sends a state to systemd, if it started the daemon as a Type=notify service.</summary>
+    public static void NotifySystemd(string state)
+    {
+        string? path = Environment.GetEnvironmentVariable("NOTIFY_SOCKET");
+        if (string.IsNullOrEmpty(path) || OperatingSystem.IsWindows())
+            return;
+        try
+        {
+            using var socket = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
+            socket.Connect(new UnixDomainSocketEndPoint(path[0] == '@' ? "\0" + path[1..] : path));
+            _ = socket.Send(Encoding.UTF8.GetBytes(state));
+        }
+        catch (SocketException)
+        {
+            // systemd then falls back on its own timeouts.
+        }
+    }
+
+    private void Write(NodeStartReport report)
+    {
+        byte[] line = Encoding.UTF8.GetBytes(report.ToLine() + "\n");
+        if (OperatingSystem.IsWindows())
+        {
+            // Windows does not inherit numbered descriptors, so the command line allows only standard output.
+            using var output = Console.OpenStandardOutput();
+            output.Write(line);
+            return;
+        }
+
+        // Use write(2), because a FileStream would overwrite the start of a regular file.
+        _ = WriteNative(_descriptor!.Value, line, line.Length);
+    }
+
+    // Errors are ignored: they mean that the parent has stopped waiting, and the volume is served regardless.
+    [DllImport("libc", EntryPoint = "write")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern nint WriteNative(int descriptor, byte[] bytes, nint count);
+
+    [DllImport("libc", EntryPoint = "setsid")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int NewSession();
+
+    [DllImport("libc", EntryPoint = "open")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int OpenNative([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
+
+    [DllImport("libc", EntryPoint = "dup2")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Duplicate(int from, int to);
+
+    [DllImport("libc", EntryPoint = "close")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int CloseNative(int descriptor);
+}

@@ -1,0 +1,141 @@
+using System;
+using System.Collections.Generic;
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.AdminApi.Admin;
+using ScoutFs.Hosting;
+using ScoutFs.Service.Lifecycle;
+
+namespace ScoutFs.Service.Observability;
+
+/// <summary>The node's metrics, as <see cref="System.Diagnostics.Metrics"/> instruments for any in-process collector
+/// and as text for Prometheus.</summary>
+internal sealed class NodeMetrics : IDisposable
+{
+    /// <summary>Name of the meter.</summary>
+    public const string MeterName = "scoutfs";
+
+    private readonly VolumeNode _node;
+    private readonly Meter _meter = new(MeterName);
+    private Space _space = new();
+
+    /// <summary>Creates the instruments of a node.</summary>
+    public NodeMetrics(VolumeNode node, TimeProvider time)
+    {
+        _node = node;
+        _ = _meter.CreateObservableGauge(
+            "state", ReadStates, description: "1 for the state that the node is in.");
+        Count("operations", "Filesystem requests from the OS.", () => _node.Counts.Operations);
+        Count("read_bytes", "Bytes of file data read.", () => _node.Counts.ReadBytes);
+        Count("written_bytes", "Bytes of file data written.", () => _node.Counts.WrittenBytes);
+        Count("commits", "Transactions committed.", () => _node.CountCommits);
+        _ = _meter.CreateObservableGauge(
+            "waiting_for_data",
+            () => (long)_node.WaitingCount,
+            description: "Operations that are blocked on offline data.");
+        OfCluster("term", "Term of the leader.", static cluster => (long)cluster.Term);
+        OfCluster("leading", "1 if this node is the leader.", static cluster => cluster.IsLeading ? 1 : 0);
+        OfCluster("connected", "1 while the node has a leader.", static cluster => cluster.Leader.Length > 0 ? 1 : 0);
+        OfCluster("locks", "Cluster locks that the mount holds.", static cluster => (long)cluster.Locks);
+        OfCluster("lock_waits", "Operations that wait for a lock.", static cluster => (long)cluster.LockWaits);
+        _ = _meter.CreateObservableGauge(
+            "cluster_session_seconds", ReadSessions, description: "Age of each mount's session, on the leader's node.");
+        Count("fences", "Mounts that this node has fenced.", () => (ulong)(_node.Fences?.FencedCount ?? 0));
+        _ = _meter.CreateObservableGauge(
+            "fence_wait_seconds",
+            () => ReadFences(wait => (long)(time.GetUtcNow() - wait.Since).TotalSeconds),
+            description: "Time that a mount has waited to be fenced; \"scoutfs status\" shows the next step.");
+        _ = _meter.CreateObservableGauge(
+            "fence_tries",
+            () => ReadFences(static wait => wait.TryCount),
+            description: "Attempts to fence a mount.");
+        Gauge("meta_total_bytes", "Size of the metadata device.", space => space.TotalMetaBytes);
+        Gauge("meta_free_bytes", "Free space of the metadata device.", space => space.FreeMetaBytes);
+        Gauge("data_total_bytes", "Size of the data device.", space => space.TotalDataBytes);
+        Gauge("data_free_bytes", "Free space of the data device.", space => space.FreeDataBytes);
+        Gauge("inodes", "Inodes in use.", space => space.Inodes);
+        _ = _meter.CreateObservableGauge(
+            "memory_bytes", ReadMemory, description: "Memory use of the daemon, by component.");
+        _ = _meter.CreateObservableCounter(
+            "events", ReadEvents, description: "Engine counters, by name.");
+    }
+
+    /// <summary>Returns all metrics in the Prometheus text format.</summary>
+    public async Task<string> ToTextAsync(CancellationToken cancellationToken)
+    {
+        Volatile.Write(ref _space, await _node.GetSpaceAsync(cancellationToken));
+        return MetricsText.Write(_meter);
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+
+    private void Count(string name, string description, Func<ulong> read) =>
+        _ = _meter.CreateObservableCounter(name, () => (long)read(), description: description);
+
+    private void Gauge(string name, string description, Func<Space, ulong> read) => _ = _meter.CreateObservableGauge(
+        name, () => (long)read(Volatile.Read(ref _space)), description: description);
+
+    private void OfCluster(string name, string description, Func<ClusterStatus, long> read) =>
+        _ = _meter.CreateObservableGauge(
+            "cluster_" + name,
+            () => _node.ClusterStatus is { } cluster ? new[] { new Measurement<long>(read(cluster)) } : [],
+            description: description);
+
+    private IEnumerable<Measurement<long>> ReadSessions() =>
+        (_node.ClusterStatus?.Sessions ?? []).Select(static session => new Measurement<long>(
+            (long)session.AgeSeconds,
+            new("rid", session.Rid.ToString("x16", CultureInfo.InvariantCulture)),
+            new("address", session.Address),
+            new("state", session.State.ToString().ToLowerInvariant())));
+
+    private IEnumerable<Measurement<long>> ReadStates()
+    {
+        var now = _node.Condition.State;
+        foreach (var state in Enum.GetValues<NodeState>())
+        {
+            if (state != NodeState.Unspecified)
+            {
+                yield return new Measurement<long>(
+                    state == now ? 1 : 0,
+                    new KeyValuePair<string, object?>("state", state.ToString().ToLowerInvariant()));
+            }
+        }
+    }
+
+    private IEnumerable<Measurement<long>> ReadFences(Func<Fencing.FenceWait, long> read) =>
+        (_node.Fences?.Waits ?? []).Select(wait => new Measurement<long>(
+            read(wait),
+            new("rid", wait.Request.Rid.ToString("x16", CultureInfo.InvariantCulture)),
+            new("reason", wait.Request.Reason),
+            new("agent", _node.Fences!.Agent.Name),
+            new("last", wait.Result.Length > 0 ? "failed" : "none")));
+
+    private IEnumerable<Measurement<long>> ReadMemory()
+    {
+        var use = _node.Mount?.Memory ?? default;
+        return
+        [
+            Part("limit", _node.MemoryLimitBytes),
+            Part("resident", Environment.WorkingSet),
+            Part("items", use.Items),
+            Part("blocks", use.Blocks),
+            Part("writes", use.Writes),
+            Part("data", use.Data),
+            Part("files", use.Files),
+            Part("runtime_spare", MemoryTrimmer.SlackBytes),
+        ];
+
+        static Measurement<long> Part(string name, long bytes) =>
+            new(bytes, new KeyValuePair<string, object?>("part", name));
+    }
+
+    private IEnumerable<Measurement<long>> ReadEvents()
+    {
+        foreach (var (name, value) in NodeCounters.Read(_node.Mount))
+            yield return new Measurement<long>((long)value, new KeyValuePair<string, object?>("name", name));
+    }
+}
