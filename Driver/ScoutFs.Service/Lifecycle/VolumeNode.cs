@@ -1,8 +1,7 @@
 using System;
-using System.Collections.Generic;
+using System.Globalization;
 using System.Linq;
 using System.Reflection;
-using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
@@ -33,7 +32,7 @@ namespace ScoutFs.Service.Lifecycle;
 /// that and releases the volume, so there is a single shutdown path.</para>
 /// <para>All other members are thread-safe.</para>
 /// </remarks>
-internal sealed partial class VolumeNode : IAsyncDisposable
+internal sealed class VolumeNode : IAsyncDisposable
 {
     private const ulong MetaBlockBytes = FormatConstants.LargeBlockBytes;
     private const ulong DataBlockBytes = FormatConstants.SmallBlockBytes;
@@ -41,23 +40,10 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     // Status is polled often and must return even when the leader is unresponsive.
     private static readonly TimeSpan SpaceTimeout = TimeSpan.FromSeconds(2);
 
-    // Retry interval for unmounting a busy mount.
-    private static readonly TimeSpan UnmountRetryInterval = TimeSpan.FromSeconds(1);
-
-    // While an unmount is in progress, log one line per this many polls.
-    private const int PollsPerLogLine = 10;
-
-    // A forced unmount still commits pending changes if that finishes within this time.
-    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
-
-    // Operations on an isolated mount fail immediately, unless a hung device or a bug blocks them.
-    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
-
-    // A front end closes immediately unless the OS blocks it.
-    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
-
     private readonly MountConfiguration _plan;
-    private readonly LocalMountRegistry _records;
+    private readonly MountState _state = new();
+    private readonly MountClaim _claim;
+    private readonly ShutdownSequence _shutdown;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly DateTimeOffset _startedAt;
@@ -65,19 +51,10 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private readonly Lock _lock = new();
-    private NodeState _state = NodeState.Starting;
-    private string _message = "Mounting the volume.";
     private NodeOptions _options;
     private Space _space = new();
-    private readonly List<ulong> _recovered = [];
     private readonly CancellationTokenSource _forceLeaving = new();
-    private readonly QuorumUdpTransport _datagrams;
-    private ulong _rid;
-    private IDisposable? _record;
-    private IMountedNode? _node;
-    private ClusterNode? _clusterNode;
-    private FenceCoordinator? _fences;
-    private FenceExchange? _exchange;
+    private DeviceWatch? _watch;
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
 
@@ -90,10 +67,10 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         _plan = plan;
         _options = plan.Options;
-        _records = records;
         _time = time;
         _log = log;
-        _datagrams = new QuorumUdpTransport(log);
+        _claim = new MountClaim(plan, records, _state, time, log);
+        _shutdown = new ShutdownSequence(plan, _claim, _state, time, log);
         _startedAt = time.GetUtcNow();
         Recalls = new RequestedRecalls(Calls);
         WaitReasons = new WaitReasons(time);
@@ -105,11 +82,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         ?? "unknown";
 
     /// <summary>The mounted engine; null until it is mounted.</summary>
-    public Mount? Mount => Volatile.Read(ref _node)?.Mount;
+    public Mount? Mount => _claim.Node?.Mount;
 
     /// <summary>The filesystem and its front end; null when not mounted.</summary>
     public (FileSystem Fs, IFrontEnd FrontEnd)? Mounted =>
-        Volatile.Read(ref _frontEnd) is { } frontEnd ? (_node!.Fs, frontEnd) : null;
+        Volatile.Read(ref _frontEnd) is { } frontEnd ? (_claim.Node!.Fs, frontEnd) : null;
 
     /// <summary>In-flight admin calls that use the mount.</summary>
     public InFlightAdminCalls Calls { get; } = new();
@@ -124,10 +101,15 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     public string MountPoint => _plan.MountPoint;
 
     /// <summary>Volume and mount ID as in the paths and log lines of Linux scoutfs: "f.FFFFFF.r.RRRRRR".</summary>
-    public string Id { get; private set; } = "";
+    public string Id => _claim.Node is { } node
+        ? string.Create(CultureInfo.InvariantCulture, $"f.{node.Fs.Fsid >> 40:x6}.r.{_claim.Rid >> 40:x6}")
+        : "";
+
+    /// <summary>Checks a device for a permanent failure.</summary>
+    public Func<IBlockDevice, DeviceLoss?> FindLoss { get; init; } = DeviceLoss.Find;
 
     /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
-    public bool IsStuck { get; private set; }
+    public bool IsStuck => _shutdown.IsStuck;
 
     /// <summary>Completes after the unmount or a failed mount, with an error message or an empty string.</summary>
     public Task<string> Ended => _ended.Task;
@@ -137,15 +119,13 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         get
         {
-            lock (_lock)
-            {
-                // A pending fence is the root cause of any other problem, so report it first.
-                var pending = _fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
-                if (pending is null || _state == NodeState.Isolated)
-                    return (_state, _message);
-                return (_state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be "
-                    + "fenced before its locks are released. Run \"scoutfs status\" for next steps.");
-            }
+            // A pending fence is the root cause of any other problem, so report it first.
+            var (state, message) = _state.Current;
+            var pending = Fences?.Waits.FirstOrDefault(static wait => wait.IsWanted);
+            if (pending is null || state == NodeState.Isolated)
+                return (state, message);
+            return (state, $"Mount {pending.Request.Rid:x16} at {pending.Address} is unresponsive and must be fenced "
+                + "before its locks are released. Run \"scoutfs status\" for next steps.");
         }
     }
 
@@ -159,12 +139,11 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     public ulong CountCommits => (ulong)(Mount?.Transaction.CommitCount ?? 0);
 
     /// <summary>Fences other nodes' mounts; null in standalone mode or before the start.</summary>
-    public FenceCoordinator? Fences => _fences;
+    public FenceCoordinator? Fences => _claim.Fences;
 
     /// <summary>The node's cluster status, read without I/O; null in standalone mode.</summary>
-    public ClusterStatus? ClusterStatus => _fences is { } fences
-        ? ClusterStatusText.Of(
-            Volatile.Read(ref _node) as ClusterNode, fences, _plan.MountPoint, Volatile.Read(ref _clusterNode))
+    public ClusterStatus? ClusterStatus => Fences is { } fences
+        ? ClusterStatusText.Of(_claim.Node as ClusterNode, fences, _plan.MountPoint, _claim.JoiningNode)
         : null;
 
     /// <summary>Number of operations that are blocked on offline data.</summary>
@@ -184,11 +163,10 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         CancellationToken cancellationToken)
     {
         _devices = [.. new[] { meta, data }.OfType<RawBlockDevice>()];
-        WatchDevices([meta, data]);
         try
         {
             await ClaimUnlessRemovedAsync(meta, data, cancellationToken);
-            var node = _node!;
+            var node = _claim.Node!;
             IFrontEnd frontEnd;
             try
             {
@@ -196,12 +174,12 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             }
             catch
             {
-                _ = await LeaveVolumeAsync(node, isClosed: true, cancellationToken);
+                _ = await _shutdown.LeaveVolumeAsync(isClosed: true, cancellationToken);
                 throw;
             }
 
             Volatile.Write(ref _frontEnd, frontEnd);
-            SetState(NodeState.Mounted, "");
+            _state.Set(NodeState.Mounted, "");
             ListenTo(node);
             if (_log.IsEnabled(LogLevel.Information))
             {
@@ -215,7 +193,8 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (space.TotalMetaBytes is > 0 and < MetaReserve.MinTotalBlocks * MetaBlockBytes)
             {
                 _log.TooSmall(_plan.Meta);
-                SetMessage($"{_plan.Meta} is too small: almost no files can be created on this volume. Create a new "
+                _state.SetMessage(
+                    $"{_plan.Meta} is too small: almost no files can be created on this volume. Create a new "
                     + $"one with at least {SizeText.Of(MetaReserve.MinTotalBlocks * MetaBlockBytes)} of metadata.");
             }
         }
@@ -235,23 +214,23 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         var frontEnd = _frontEnd!;
         using var leaveNow = CancellationTokenSource.CreateLinkedTokenSource(force, _forceLeaving.Token);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, leaveNow.Token);
-        if (!await HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
+        if (!await _shutdown.HasEndedAsync(frontEnd.Completion, Timeout.InfiniteTimeSpan, end.Token))
         {
-            if (_removal is null)
+            if (_watch!.Removal is null)
                 _log.ToldToEnd(_plan.MountPoint);
-            await DetachAsync(frontEnd, leaveNow.Token);
+            await _shutdown.DetachAsync(frontEnd, leaveNow.Token);
         }
 
-        SetState(NodeState.Stopping, "Committing and unmounting.");
+        _state.Set(NodeState.Stopping, "Committing and unmounting.");
         _log.Leaving(_plan.MountPoint);
-        bool hasNoCalls = await HasEndedAsync(Calls.CloseAsync(), CloseTimeout, CancellationToken.None);
-        bool isClosed = await CloseAsync(frontEnd) && hasNoCalls;
-        string failure = await LeaveVolumeAsync(_node!, isClosed, leaveNow.Token);
+        bool hasNoCalls = await _shutdown.CloseAsync(Calls);
+        bool isClosed = await _shutdown.CloseAsync(frontEnd) && hasNoCalls;
+        string failure = await _shutdown.LeaveVolumeAsync(isClosed, leaveNow.Token);
         if (failure.Length == 0)
             _log.Left();
         else
             _log.NotLeft(failure);
-        SetState(NodeState.Stopping, failure);
+        _state.Set(NodeState.Stopping, failure);
         _ = _ended.TrySetResult(failure);
         return failure.Length == 0 ? ExitCodes.Success : ExitCodes.NotClean;
     }
@@ -265,19 +244,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     {
         var frontEnd = Volatile.Read(ref _frontEnd)
             ?? throw new NodeException($"{_plan.MountPoint} is not mounted yet; try again when it is.");
-        if (!frontEnd.Completion.IsCompleted)
-        {
-            if (isForced)
-                _log.Forcing(_plan.MountPoint);
-
-            // The OS calls back into the filesystem before the unmount returns.
-            await Task.Run(() => frontEnd.Unmount(isForced), cancellationToken);
-            if (!isForced)
-                await WaitForRemainingUsersAsync(frontEnd, cancellationToken);
-            else
-                _ = await HasEndedAsync(frontEnd.Completion, EndTimeout, cancellationToken);
-        }
-
+        await _shutdown.UnmountAsync(frontEnd, isForced, cancellationToken);
         if (isForced)
             await _forceLeaving.CancelAsync();
         return await _ended.Task.WaitAsync(cancellationToken);
@@ -302,29 +269,14 @@ internal sealed partial class VolumeNode : IAsyncDisposable
         _log.OptionChanged(name, value);
     }
 
-    /// <summary>Records an administrator's confirmation that another node's mount is fenced.</summary>
-    /// <exception cref="NodeException">The confirmation is rejected.</exception>
-    public async Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken)
-    {
-        if (_fences is null)
-        {
-            throw new NodeException(
-                $"{_plan.MountPoint} is mounted without -o cluster, so there are no other nodes to fence.");
-        }
-
-        if (rid == _rid)
-            throw new NodeException($"Mount {rid:x16} is the one at {_plan.MountPoint} itself and is still running.");
-
-        // A mistyped rid must not mark a running node as fenced, now or later.
-        var node = Volatile.Read(ref _clusterNode)
-            ?? throw new NodeException($"{_plan.MountPoint} has not joined its cluster yet; try again in a moment.");
-        await ClusterView.ConfirmAsync(node, _fences, _exchange!, rid, cancellationToken);
-    }
+    /// <inheritdoc cref="MountClaim.ConfirmFenceAsync"/>
+    public Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken) =>
+        _claim.ConfirmFenceAsync(rid, cancellationToken);
 
     /// <summary>Lists all mounts of the volume.</summary>
     /// <exception cref="NodeException">The list is currently unavailable.</exception>
     public async Task<SessionsReply> ListSessionsAsync(CancellationToken cancellationToken) =>
-        Volatile.Read(ref _node) switch
+        _claim.Node switch
         {
             null => throw new NodeException($"{_plan.MountPoint} is not mounted yet; try again when it is."),
             ClusterNode node => await ClusterView.ListSessionsAsync(node, cancellationToken),
@@ -332,7 +284,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             {
                 Sessions =
                 {
-                    new Session { Rid = _rid, IsOwn = true, IsLeading = true, State = SessionState.Connected },
+                    new Session { Rid = _claim.Rid, IsOwn = true, IsLeading = true, State = SessionState.Connected },
                 },
             },
         };
@@ -343,7 +295,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     /// <exception cref="NodeException">The transfer is not possible, or there is no leader yet.</exception>
     public async Task<LeaderReply> MoveLeaderAsync(int? slot, CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _node) is not ClusterNode node)
+        if (_claim.Node is not ClusterNode node)
         {
             throw new NodeException(
                 $"{_plan.MountPoint} is not mounted with -o cluster, so leadership cannot be transferred.");
@@ -365,7 +317,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             MountPoint = _plan.MountPoint,
             MetaDevice = _plan.Meta,
             DataDevice = _plan.Data,
-            Rid = _rid,
+            Rid = _claim.Rid,
             Transport = Volatile.Read(ref _frontEnd)?.Transport ?? "",
             StartedAtMs = _startedAt.ToUnixTimeMilliseconds(),
             Space = await GetSpaceAsync(cancellationToken),
@@ -422,30 +374,34 @@ internal sealed partial class VolumeNode : IAsyncDisposable
     /// <summary>Stops all remaining work and isolates the mount if it was not unmounted.</summary>
     public async ValueTask DisposeAsync()
     {
-        _deviceTimer?.Dispose();
+        _watch?.Dispose();
         if (_frontEnd is not null && !_ended.Task.IsCompleted)
-            _ = await CloseAsync(_frontEnd);
-        if (_node is not null && !IsStuck)
-        {
-            var stopping = Task.Run(async () => await _node.DisposeAsync());
-            IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
-            if (IsStuck)
-            {
-                // Writes queued on a hung device may still complete, so the mount counts as live until the process
-                // exits.
-                _ = GCHandle.Alloc(_record);
-                _record = null;
-            }
-        }
-
-        if (_exchange is not null)
-            await _exchange.DisposeAsync();
-        if (_fences is not null)
-            await _fences.DisposeAsync();
-        _record?.Dispose();
-        _datagrams.Dispose();
+            _ = await _shutdown.CloseAsync(_frontEnd);
+        await _shutdown.DisposeNodeAsync();
+        await _claim.DisposeAsync();
         _forceLeaving.Dispose();
         Calls.Dispose();
+    }
+
+    private async Task ClaimUnlessRemovedAsync(
+        IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    {
+        _watch = new DeviceWatch(FindLoss, reason => Mount?.Isolate(reason), _forceLeaving.Cancel, _log);
+        _watch.Start([meta, data], _ended.Task, _time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _forceLeaving.Token);
+        try
+        {
+            await _claim.ClaimAsync(meta, data, either.Token);
+        }
+        catch (OperationCanceledException)
+            when (_watch.Removal is { } removal && !cancellationToken.IsCancellationRequested)
+        {
+            throw new NodeException(removal);
+        }
+
+        // Exit status 0 would tell the service that an administrator unmounted the volume.
+        if (_watch.Removal is { } late)
+            Mount!.Isolate(late);
     }
 
     private void ListenTo(IMountedNode node)
@@ -455,14 +411,14 @@ internal sealed partial class VolumeNode : IAsyncDisposable
             if (error == FsError.None)
             {
                 _log.CommitRecovered();
-                SetMessage("");
+                _state.SetMessage("");
                 return;
             }
 
             string reason = FsErrorTable.TextOf(error);
             string trouble = RawBlockDevice.TroubleOf(_devices);
             _log.CommitFailed(trouble.Length > 0 ? $"{reason}.{trouble}" : reason);
-            SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{trouble}");
+            _state.SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{trouble}");
         };
         node.Mount.Isolated += OnIsolated;
         if (node.IsolationReason is { Length: > 0 } already)
@@ -471,204 +427,7 @@ internal sealed partial class VolumeNode : IAsyncDisposable
 
     private void OnIsolated(string reason)
     {
-        lock (_lock)
-        {
-            // During shutdown the result of the unmount reports the isolation.
-            if (_state != NodeState.Mounted)
-                return;
-            _state = NodeState.Isolated;
-            _message = reason;
-        }
-
-        _log.Isolated(reason);
-    }
-
-    // Keeps the mount attached while it is busy: a lazily detached mount could no longer be unmounted by force.
-    private async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force)
-    {
-        long start = _time.GetTimestamp();
-        string busy = "";
-        while (!frontEnd.Completion.IsCompleted)
-        {
-            bool isForced = force.IsCancellationRequested || _time.GetElapsedTime(start) >= _plan.UnmountTimeout;
-            try
-            {
-                if (isForced)
-                    _log.Forcing(_plan.MountPoint);
-                await Task.Run(() => frontEnd.Unmount(isForced), CancellationToken.None);
-                if (!isForced)
-                    await WaitForRemainingUsersAsync(frontEnd, _time.GetElapsedTime(start), force);
-                return;
-            }
-            catch (NodeException refused)
-            {
-                if (refused.Message != busy)
-                {
-                    busy = refused.Message;
-                    _log.WaitingForUsers(busy, _plan.UnmountTimeout);
-                    SetMessage($"Shutdown requested; waiting until the mount is no longer in use. {busy}");
-                }
-
-                // The next step, closing the front end, terminates the mount regardless.
-                if (isForced)
-                    return;
-            }
-
-            _ = await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, force);
-        }
-    }
-
-    // Processes in other mount namespaces can still use the mount, so the volume is not released until they stop.
-    private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, CancellationToken cancellationToken)
-    {
-        string last = "";
-        while (!await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, cancellationToken))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            string reason = await Task.Run(frontEnd.ExplainRemaining, cancellationToken);
-            if (reason == last)
-                continue;
-            last = reason;
-            _log.StillUsed(_plan.MountPoint, reason);
-            SetMessage($"{reason} A forced unmount disconnects it immediately.");
-        }
-    }
-
-    private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, TimeSpan waited, CancellationToken force)
-    {
-        var timeout = _plan.UnmountTimeout - waited;
-        using var limit = new CancellationTokenSource(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, _time);
-        using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, force);
-        try
-        {
-            await WaitForRemainingUsersAsync(frontEnd, end.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            _log.Forcing(_plan.MountPoint);
-        }
-    }
-
-    private async Task<bool> HasEndedAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await task.WaitAsync(timeout, _time, cancellationToken);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
-        catch (Exception exception)
-        {
-            // A faulted task has also completed.
-            _log.FrontEndFailed(exception);
-        }
-
-        return true;
-    }
-
-    // Returns false if applications can still reach the front end until this process exits.
-    private async Task<bool> CloseAsync(IFrontEnd frontEnd)
-    {
-        try
-        {
-            await frontEnd.DisposeAsync().AsTask().WaitAsync(CloseTimeout, _time);
-            return true;
-        }
-        catch (Exception exception)
-        {
-            // The volume must be released even if the front end fails.
-            _log.FrontEndFailed(exception);
-            return false;
-        }
-    }
-
-    // Returns an empty string, or why the volume is still marked in use. Once forced, it always returns within seconds.
-    private async Task<string> LeaveVolumeAsync(IMountedNode node, bool isClosed, CancellationToken force)
-    {
-        var leaving = Task.Run(() => LeaveAsync(node, isClosed), CancellationToken.None);
-        for (int poll = 1; !await HasEndedAsync(leaving, UnmountRetryInterval, force); poll++)
-        {
-            if (force.IsCancellationRequested)
-                break;
-            string step = node.UnmountStep;
-            SetMessage($"Committing and unmounting. {step} A forced unmount does not wait for this step.");
-            if (poll % PollsPerLogLine == 0)
-                _log.StillLeaving(step);
-        }
-
-        if (!leaving.IsCompleted && !await TryExpediteAsync(node, leaving))
-        {
-            IsStuck = true;
-            return NotCleanly($"A task did not stop after the forced unmount. {node.UnmountStep}");
-        }
-
-        var error = await leaving;
-        if (error == FsError.None)
-        {
-            if (_fences is not null)
-                await _fences.Agent.LeaveAsync();
-            _record?.Dispose();
-            _record = null;
-            _records.Forget(_rid);
-            return "";
-        }
-
-        return NotCleanly(node.IsolationReason.Length > 0 ? node.IsolationReason : FsErrorTable.TextOf(error));
-    }
-
-    private string NotCleanly(string reason) => $"The volume on {_plan.Meta} was not unmounted cleanly: {reason} The "
-        + "last commit is intact; the next mount recovers the volume.";
-
-    private static async Task<FsError> LeaveAsync(IMountedNode node, bool isClosed)
-    {
-        try
-        {
-            if (isClosed)
-                return await node.UnmountAsync();
-
-            // An application could still write after the volume is released, so keep the claim: commit pending changes
-            // and let the next mount recover the volume.
-            _ = await node.Fs.SyncAsync(CancellationToken.None);
-            node.Mount.Isolate("Files were still open when the daemon had to exit.");
-        }
-        catch (Exception exception)
-        {
-            node.Mount.Isolate("Internal error during unmount: " + exception);
-        }
-
-        return FsError.Isolated;
-    }
-
-    // Abandons pending deletions, which the next mount resumes, so that written data commits in time. Returns false if
-    // the unmount still hangs.
-    private async Task<bool> TryExpediteAsync(IMountedNode node, Task leaving)
-    {
-        _ = Task.Run(node.Mount.Deletion.Abandon);
-        if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
-            return true;
-        string step = node.UnmountStep;
-        _ = Task.Run(() => node.Mount.Isolate("The forced unmount timed out. " + step));
-        return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None);
-    }
-
-    private void SetState(NodeState state, string message)
-    {
-        lock (_lock)
-            (_state, _message) = (state, message);
-    }
-
-    private void SetMessage(string message)
-    {
-        lock (_lock)
-        {
-            if (_state != NodeState.Isolated)
-                _message = message;
-        }
+        if (_state.TryIsolate(reason))
+            _log.Isolated(reason);
     }
 }

@@ -1,8 +1,10 @@
 using System;
-using System.Globalization;
+using System.Collections.Generic;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Nodes;
@@ -18,26 +20,44 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Lifecycle;
 
-// Claims the volume, standalone or in a cluster, and recovers it from holders that are proven dead.
-internal sealed partial class VolumeNode
+/// <summary>Claims a volume, standalone or in a cluster, and recovers it from holders that are proven dead.</summary>
+/// <remarks>Owns what other nodes rely on while the mount exists: its record on this host, and its fencing.</remarks>
+internal sealed class MountClaim(
+    MountConfiguration plan, LocalMountRegistry records, MountState state, TimeProvider time, ILogger log)
+    : IAsyncDisposable
 {
-    private static ulong GenerateRid()
-    {
-        ulong rid;
-        do
-            rid = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
-        while (rid is 0 or ulong.MaxValue);
-        return rid;
-    }
+    private readonly NodeOptions _options = plan.Options;
+    private readonly List<ulong> _recovered = [];
+    private readonly QuorumUdpTransport _datagrams = new(log);
+    private IDisposable? _record;
+    private IMountedNode? _node;
+    private ClusterNode? _clusterNode;
+    private FenceCoordinator? _fences;
+    private FenceExchange? _exchange;
 
-    private async Task ClaimAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
+    /// <summary>The mount ID; 0 before <see cref="ClaimAsync"/>.</summary>
+    public ulong Rid { get; private set; }
+
+    /// <summary>The mounted node; null until the volume is claimed.</summary>
+    public IMountedNode? Node => Volatile.Read(ref _node);
+
+    /// <summary>The cluster node, from the moment it starts to join; null in standalone mode.</summary>
+    public ClusterNode? JoiningNode => Volatile.Read(ref _clusterNode);
+
+    /// <summary>Fences other nodes' mounts; null in standalone mode or before the start.</summary>
+    public FenceCoordinator? Fences => _fences;
+
+    /// <summary>Claims the volume and mounts the engine.</summary>
+    /// <exception cref="NodeException">The mount failed and was rolled back.</exception>
+    /// <exception cref="OperationCanceledException">The mount was canceled and rolled back.</exception>
+    public async Task ClaimAsync(IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
-        _rid = GenerateRid();
-        _record = _records.Record(_rid);
+        Rid = GenerateRid();
+        _record = records.Record(Rid);
         bool areLocalImages =
-            LocalMountRegistry.IsLocalImage(_plan.Meta) && LocalMountRegistry.IsLocalImage(_plan.Data);
+            LocalMountRegistry.IsLocalImage(plan.Meta) && LocalMountRegistry.IsLocalImage(plan.Data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
-        var proof = new DeadMountProof(_records, meta, areLocalImages, _time, OnRebootCheck);
+        var proof = new DeadMountProof(records, meta, areLocalImages, time, OnRebootCheck);
         FsError error;
         IMountedNode? node;
         string message;
@@ -45,10 +65,10 @@ internal sealed partial class VolumeNode
         {
             var agent = CreateAgent(meta, data);
             var bootWait = TimeSpan.FromSeconds(_options.Fence == FenceKind.Program ? _options.FenceBootWaitSec : 0);
-            _fences = new FenceCoordinator(_records, areLocalImages, agent, _time, _log) { BootWait = bootWait };
+            _fences = new FenceCoordinator(records, areLocalImages, agent, time, log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
-                _plan, _rid, meta, data, network, slot, _fences, SetMessage, OnJoining, _time, prng, _log,
+                plan, Rid, meta, data, network, slot, _fences, state.SetMessage, OnJoining, time, prng, log,
                 cancellationToken);
         }
         else
@@ -56,7 +76,7 @@ internal sealed partial class VolumeNode
             var addresses = MachineAddresses.Others();
             var options = new StandaloneNodeOptions
             {
-                Rid = _rid,
+                Rid = Rid,
                 Slot = _options.QuorumSlot,
                 Mount = _options.Engine,
                 Fencing = (holder, token) => IsDeadAsync(holder, proof, token),
@@ -64,7 +84,7 @@ internal sealed partial class VolumeNode
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
             (error, node, message) =
-                await StandaloneNode.StartAsync(meta, data, options, _time, prng, cancellationToken);
+                await StandaloneNode.StartAsync(meta, data, options, time, prng, cancellationToken);
         }
 
         if (node is null)
@@ -76,7 +96,7 @@ internal sealed partial class VolumeNode
 
             // Other failures may leave state on disk, like a crash, so their record must remain.
             if (error is FsError.VolumeInUse or FsError.Invalid)
-                _records.Forget(_rid);
+                records.Forget(Rid);
             if (error == FsError.Cancelled)
                 throw new OperationCanceledException(cancellationToken);
             if (proof.TakeOverRefusal.Length > 0)
@@ -89,13 +109,67 @@ internal sealed partial class VolumeNode
                     : message + RawBlockDevice.ReasonOf(meta, data));
         }
 
-        Id = string.Create(
-            CultureInfo.InvariantCulture, $"f.{node.Fs.Fsid >> 40:x6}.r.{_rid >> 40:x6}");
         Volatile.Write(ref _node, node);
-        node.Mount.AddLoop(token => new SpaceWatch(_plan.Meta, _plan.Data, _log).RunAsync(node.Fs, _time, token));
+        node.Mount.AddLoop(token => new SpaceWatch(plan.Meta, plan.Data, log).RunAsync(node.Fs, time, token));
         if (_fences is not null)
             node.Mount.AddLoop(token => _fences.Agent.WatchAsync(node.Mount.Isolate, token));
-        _recovered.ForEach(_records.Forget);
+        _recovered.ForEach(records.Forget);
+    }
+
+    /// <summary>Records an administrator's confirmation that another node's mount is fenced.</summary>
+    /// <exception cref="NodeException">The confirmation is rejected.</exception>
+    public async Task ConfirmFenceAsync(ulong rid, CancellationToken cancellationToken)
+    {
+        if (_fences is null)
+        {
+            throw new NodeException(
+                $"{plan.MountPoint} is mounted without -o cluster, so there are no other nodes to fence.");
+        }
+
+        if (rid == Rid)
+            throw new NodeException($"Mount {rid:x16} is the one at {plan.MountPoint} itself and is still running.");
+
+        // A mistyped rid must not mark a running node as fenced, now or later.
+        var node = JoiningNode
+            ?? throw new NodeException($"{plan.MountPoint} has not joined its cluster yet; try again in a moment.");
+        await ClusterView.ConfirmAsync(node, _fences, _exchange!, rid, cancellationToken);
+    }
+
+    /// <summary>Ends fencing and deletes the mount's record, after a clean unmount.</summary>
+    public async Task ReleaseAsync()
+    {
+        if (_fences is not null)
+            await _fences.Agent.LeaveAsync();
+        _record?.Dispose();
+        _record = null;
+        records.Forget(Rid);
+    }
+
+    /// <summary>Makes the mount count as live until the process exits.</summary>
+    public void HoldUntilExit()
+    {
+        _ = GCHandle.Alloc(_record);
+        _record = null;
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (_exchange is not null)
+            await _exchange.DisposeAsync();
+        if (_fences is not null)
+            await _fences.DisposeAsync();
+        _record?.Dispose();
+        _datagrams.Dispose();
+    }
+
+    private static ulong GenerateRid()
+    {
+        ulong rid;
+        do
+            rid = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8));
+        while (rid is 0 or ulong.MaxValue);
+        return rid;
     }
 
     // Everything that precedes the first write. The agent comes last: a reservation would fence nodes that use another.
@@ -109,14 +183,14 @@ internal sealed partial class VolumeNode
         GrpcNodeNetwork? network = null;
         try
         {
-            if (!_plan.IsTakeOver)
+            if (!plan.IsTakeOver)
                 await ConfirmRebootedAsync(proof, fences, cancellationToken);
-            SetMessage("Waiting for the cluster's leader.");
+            state.SetMessage("Waiting for the cluster's leader.");
             (network, int? slot) = await ClusterMount.ListenAsync(
-                _plan, meta, fences.Agent.Name, _log, cancellationToken);
-            bool isTakenOver = _plan.IsTakeOver
-                && await TakeOver.ConfirmHoldersAsync(meta, network, fences, _time, _log, cancellationToken);
-            _exchange = new FenceExchange(_rid, fences, network, meta, _time);
+                plan, meta, fences.Agent.Name, log, cancellationToken);
+            bool isTakenOver = plan.IsTakeOver
+                && await TakeOver.ConfirmHoldersAsync(meta, network, fences, time, log, cancellationToken);
+            _exchange = new FenceExchange(Rid, fences, network, meta, time);
             await _exchange.JoinAsync(cancellationToken);
             var others = isTakenOver ? [] : await ClusterMount.FindLinuxClusterAsync(meta, cancellationToken);
             await fences.Agent.JoinAsync(others, cancellationToken);
@@ -128,7 +202,7 @@ internal sealed partial class VolumeNode
                 await network.DisposeAsync();
             _record?.Dispose();
             _record = null;
-            _records.Forget(_rid);
+            records.Forget(Rid);
             if (exception is VolumeException)
                 throw new NodeException(exception.Message + RawBlockDevice.ReasonOf(meta, data), inner: exception);
             throw;
@@ -137,9 +211,9 @@ internal sealed partial class VolumeNode
 
     private IFenceAgent CreateAgent(IBlockDevice meta, IBlockDevice data) => _options.Fence switch
     {
-        FenceKind.Scsi => ReservationFence.Open(meta, data, _rid, _time, _log),
+        FenceKind.Scsi => ReservationFence.Open(meta, data, Rid, time, log),
         FenceKind.Program => new ProgramFence(
-            _options.FenceProgram!, TimeSpan.FromSeconds(_options.FenceTimeoutSec), _time, _log),
+            _options.FenceProgram!, TimeSpan.FromSeconds(_options.FenceTimeoutSec), time, log),
         FenceKind.None => NoFence.Create(),
         _ => new ManualFence(),
     };
@@ -147,12 +221,12 @@ internal sealed partial class VolumeNode
     private async ValueTask<bool> IsDeadAsync(
         VolumeHolder holder, DeadMountProof proof, CancellationToken cancellationToken)
     {
-        var verdict = _plan.IsTakeOver
+        var verdict = plan.IsTakeOver
             ? await proof.JudgeTakeOverAsync(holder.Rid, cancellationToken)
             : await proof.JudgeAsync(holder.Rid, cancellationToken);
         if (!verdict.IsDead)
             return false;
-        _log.TakingOver(holder.ToString(), verdict.Reason);
+        log.TakingOver(holder.ToString(), verdict.Reason);
         _recovered.Add(holder.Rid);
         return true;
     }
@@ -164,7 +238,7 @@ internal sealed partial class VolumeNode
     {
         foreach (var holder in await proof.FindRebootedAsync(cancellationToken))
         {
-            _log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
+            log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
             fences.MarkDead(holder.Rid);
         }
 
@@ -173,13 +247,13 @@ internal sealed partial class VolumeNode
 
     private void OnJoining(ClusterNode node)
     {
-        _exchange!.Start(node, _log.Fault);
+        _exchange!.Start(node, log.Fault);
         Volatile.Write(ref _clusterNode, node);
     }
 
     private void OnRebootCheck(string message)
     {
-        _log.CheckingForWriters(message);
-        SetMessage(message);
+        log.CheckingForWriters(message);
+        state.SetMessage(message);
     }
 }

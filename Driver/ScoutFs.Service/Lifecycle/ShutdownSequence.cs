@@ -1,0 +1,242 @@
+using System;
+using System.Threading;
+using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
+using ScoutFs.Cluster.Nodes;
+using ScoutFs.Service.Archive;
+using ScoutFs.Service.Configuration;
+using ScoutFs.Service.Observability;
+using ScoutFs.Volume.Primitives;
+
+namespace ScoutFs.Service.Lifecycle;
+
+/// <summary>The steps of an unmount, each with a timeout so that a hung device or front end cannot block it.</summary>
+internal sealed class ShutdownSequence(
+    MountConfiguration plan, MountClaim claim, MountState state, TimeProvider time, ILogger log)
+{
+    // Retry interval for unmounting a busy mount.
+    private static readonly TimeSpan UnmountRetryInterval = TimeSpan.FromSeconds(1);
+
+    // While an unmount is in progress, log one line per this many polls.
+    private const int PollsPerLogLine = 10;
+
+    // A forced unmount still commits pending changes if that finishes within this time.
+    private static readonly TimeSpan CommitTimeout = TimeSpan.FromSeconds(10);
+
+    // Operations on an isolated mount fail immediately, unless a hung device or a bug blocks them.
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
+
+    // A front end closes immediately unless the OS blocks it.
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>True if a task of the node is hung, so that only process exit can stop it.</summary>
+    public bool IsStuck { get; private set; }
+
+    /// <summary>Detaches the mount point for an administrator, with one attempt.</summary>
+    /// <exception cref="NodeException">The mount is busy.</exception>
+    public async Task UnmountAsync(IFrontEnd frontEnd, bool isForced, CancellationToken cancellationToken)
+    {
+        if (frontEnd.Completion.IsCompleted)
+            return;
+        if (isForced)
+            log.Forcing(plan.MountPoint);
+
+        // The OS calls back into the filesystem before the unmount returns.
+        await Task.Run(() => frontEnd.Unmount(isForced), cancellationToken);
+        if (!isForced)
+            await WaitForRemainingUsersAsync(frontEnd, cancellationToken);
+        else
+            _ = await HasEndedAsync(frontEnd.Completion, EndTimeout, cancellationToken);
+    }
+
+    /// <summary>Drains the admin calls; false if one is still in flight.</summary>
+    public Task<bool> CloseAsync(InFlightAdminCalls calls) =>
+        HasEndedAsync(calls.CloseAsync(), CloseTimeout, CancellationToken.None);
+
+    /// <summary>Stops the engine, which isolates the mount if it was not unmounted.</summary>
+    public async Task DisposeNodeAsync()
+    {
+        if (claim.Node is not { } node || IsStuck)
+            return;
+        var stopping = Task.Run(async () => await node.DisposeAsync());
+        IsStuck = !await HasEndedAsync(stopping, CloseTimeout, CancellationToken.None);
+
+        // Writes queued on a hung device may still complete.
+        if (IsStuck)
+            claim.HoldUntilExit();
+    }
+
+    /// <summary>Detaches the mount point when it is no longer busy, or by force after the unmount timeout.</summary>
+    /// <remarks>A busy mount stays attached: a lazily detached one could no longer be unmounted by force.</remarks>
+    public async Task DetachAsync(IFrontEnd frontEnd, CancellationToken force)
+    {
+        long start = time.GetTimestamp();
+        string busy = "";
+        while (!frontEnd.Completion.IsCompleted)
+        {
+            bool isForced = force.IsCancellationRequested || time.GetElapsedTime(start) >= plan.UnmountTimeout;
+            try
+            {
+                if (isForced)
+                    log.Forcing(plan.MountPoint);
+                await Task.Run(() => frontEnd.Unmount(isForced), CancellationToken.None);
+                if (!isForced)
+                    await WaitForRemainingUsersAsync(frontEnd, time.GetElapsedTime(start), force);
+                return;
+            }
+            catch (NodeException refused)
+            {
+                if (refused.Message != busy)
+                {
+                    busy = refused.Message;
+                    log.WaitingForUsers(busy, plan.UnmountTimeout);
+                    state.SetMessage($"Shutdown requested; waiting until the mount is no longer in use. {busy}");
+                }
+
+                // The next step, closing the front end, terminates the mount regardless.
+                if (isForced)
+                    return;
+            }
+
+            _ = await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, force);
+        }
+    }
+
+    /// <summary>Waits for a task; false on timeout or cancellation.</summary>
+    public async Task<bool> HasEndedAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await task.WaitAsync(timeout, time, cancellationToken);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+        catch (Exception exception)
+        {
+            // A faulted task has also completed.
+            log.FrontEndFailed(exception);
+        }
+
+        return true;
+    }
+
+    /// <summary>Closes the front end; false if applications can still reach it until this process exits.</summary>
+    public async Task<bool> CloseAsync(IFrontEnd frontEnd)
+    {
+        try
+        {
+            await frontEnd.DisposeAsync().AsTask().WaitAsync(CloseTimeout, time);
+            return true;
+        }
+        catch (Exception exception)
+        {
+            // The volume must be released even if the front end fails.
+            log.FrontEndFailed(exception);
+            return false;
+        }
+    }
+
+    /// <summary>Commits and releases the volume. Once forced, it always returns within seconds.</summary>
+    /// <returns>An empty string, or why the volume is still marked in use.</returns>
+    public async Task<string> LeaveVolumeAsync(bool isClosed, CancellationToken force)
+    {
+        var node = claim.Node!;
+        var leaving = Task.Run(() => LeaveAsync(node, isClosed), CancellationToken.None);
+        for (int poll = 1; !await HasEndedAsync(leaving, UnmountRetryInterval, force); poll++)
+        {
+            if (force.IsCancellationRequested)
+                break;
+            string step = node.UnmountStep;
+            state.SetMessage($"Committing and unmounting. {step} A forced unmount does not wait for this step.");
+            if (poll % PollsPerLogLine == 0)
+                log.StillLeaving(step);
+        }
+
+        if (!leaving.IsCompleted && !await TryExpediteAsync(node, leaving))
+        {
+            IsStuck = true;
+            return NotCleanly($"A task did not stop after the forced unmount. {node.UnmountStep}");
+        }
+
+        var error = await leaving;
+        if (error == FsError.None)
+        {
+            await claim.ReleaseAsync();
+            return "";
+        }
+
+        return NotCleanly(node.IsolationReason.Length > 0 ? node.IsolationReason : FsErrorTable.TextOf(error));
+    }
+
+    // Processes in other mount namespaces can still use the mount, so the volume is not released until they stop.
+    private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, CancellationToken cancellationToken)
+    {
+        string last = "";
+        while (!await HasEndedAsync(frontEnd.Completion, UnmountRetryInterval, cancellationToken))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            string reason = await Task.Run(frontEnd.ExplainRemaining, cancellationToken);
+            if (reason == last)
+                continue;
+            last = reason;
+            log.StillUsed(plan.MountPoint, reason);
+            state.SetMessage($"{reason} A forced unmount disconnects it immediately.");
+        }
+    }
+
+    private async Task WaitForRemainingUsersAsync(IFrontEnd frontEnd, TimeSpan waited, CancellationToken force)
+    {
+        var timeout = plan.UnmountTimeout - waited;
+        using var limit = new CancellationTokenSource(timeout > TimeSpan.Zero ? timeout : TimeSpan.Zero, time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, force);
+        try
+        {
+            await WaitForRemainingUsersAsync(frontEnd, end.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            log.Forcing(plan.MountPoint);
+        }
+    }
+
+    private string NotCleanly(string reason) => $"The volume on {plan.Meta} was not unmounted cleanly: {reason} The "
+        + "last commit is intact; the next mount recovers the volume.";
+
+    private static async Task<FsError> LeaveAsync(IMountedNode node, bool isClosed)
+    {
+        try
+        {
+            if (isClosed)
+                return await node.UnmountAsync();
+
+            // An application could still write after the volume is released, so keep the claim: commit pending changes
+            // and let the next mount recover the volume.
+            _ = await node.Fs.SyncAsync(CancellationToken.None);
+            node.Mount.Isolate("Files were still open when the daemon had to exit.");
+        }
+        catch (Exception exception)
+        {
+            node.Mount.Isolate("Internal error during unmount: " + exception);
+        }
+
+        return FsError.Isolated;
+    }
+
+    // Abandons pending deletions, which the next mount resumes, so that written data commits in time. Returns false if
+    // the unmount still hangs.
+    private async Task<bool> TryExpediteAsync(IMountedNode node, Task leaving)
+    {
+        _ = Task.Run(node.Mount.Deletion.Abandon);
+        if (await HasEndedAsync(leaving, CommitTimeout, CancellationToken.None))
+            return true;
+        string step = node.UnmountStep;
+        _ = Task.Run(() => node.Mount.Isolate("The forced unmount timed out. " + step));
+        return await HasEndedAsync(leaving, EndTimeout, CancellationToken.None);
+    }
+}
