@@ -1,5 +1,4 @@
 using NUnit.Framework;
-using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Integration.Tests;

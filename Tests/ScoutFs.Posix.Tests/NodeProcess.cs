@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Devices;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Posix.Tests.Kernel;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Posix.Tests;
 

@@ -10,7 +10,7 @@ using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 using ScoutFs.WinFsp.Host;
 using ScoutFs.WinFsp.Host.Calls;
 

@@ -7,7 +7,6 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Client;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Archiver.Commands;
 

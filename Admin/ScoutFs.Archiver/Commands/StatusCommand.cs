@@ -11,7 +11,6 @@ using ScoutFs.Archiver.Health;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Archiver.Commands;
 

@@ -13,7 +13,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
 
 namespace ScoutFs.Archiver.Hosting;
 

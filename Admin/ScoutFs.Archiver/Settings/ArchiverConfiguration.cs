@@ -5,7 +5,6 @@ using System.Net;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Archiver.Settings;
 

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.Linq;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Archiver.Settings;
 

@@ -5,7 +5,6 @@ using System.Linq;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
-using ScoutFs.Service.Configuration;
 
 namespace ScoutFs.Archiver.Settings;
 

@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Text;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Archive;
 

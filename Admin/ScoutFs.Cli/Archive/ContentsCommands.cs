@@ -9,7 +9,7 @@ using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Archive;
 

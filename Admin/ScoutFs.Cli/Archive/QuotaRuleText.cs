@@ -3,7 +3,6 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using ScoutFs.AdminApi.Archive;
-using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;

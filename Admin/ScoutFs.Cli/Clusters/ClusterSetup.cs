@@ -17,7 +17,7 @@ using ScoutFs.Platform.Hosts;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

@@ -8,7 +8,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Blocks;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Cli.Offline;
 

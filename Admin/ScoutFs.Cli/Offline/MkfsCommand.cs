@@ -14,7 +14,7 @@ using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;

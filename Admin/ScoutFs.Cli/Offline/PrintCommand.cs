@@ -5,7 +5,8 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
+using ScoutFs.Volume.Offline.Dump;
 
 namespace ScoutFs.Cli.Offline;
 

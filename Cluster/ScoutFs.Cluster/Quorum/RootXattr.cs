@@ -4,6 +4,7 @@ using System.Threading.Tasks;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;

@@ -1,7 +1,7 @@
 using System.Collections.Generic;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 

@@ -4,7 +4,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Devices;
-using ScoutFs.Hosting;
 using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Blocks;
 

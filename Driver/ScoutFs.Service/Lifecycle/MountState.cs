@@ -1,5 +1,5 @@
 using System.Threading;
-using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.Service.Lifecycle;
 

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.Cluster.Nodes;
+using ScoutFs.Hosting;
 using ScoutFs.Service.Archive;
 using ScoutFs.Service.Configuration;
 using ScoutFs.Service.Observability;

@@ -7,7 +7,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cluster.Grpc.Fencing;
-using ScoutFs.Cluster.Grpc.KernelPeers;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;

@@ -3,7 +3,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Volume.Allocation;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Leader;

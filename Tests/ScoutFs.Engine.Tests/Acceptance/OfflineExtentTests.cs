@@ -4,7 +4,7 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;

@@ -10,7 +10,7 @@ using ScoutFs.Service.Observability;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Fencing;

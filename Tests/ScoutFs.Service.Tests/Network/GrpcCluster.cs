@@ -16,7 +16,7 @@ using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;

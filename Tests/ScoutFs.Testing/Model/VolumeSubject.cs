@@ -8,6 +8,8 @@ using ScoutFs.Cluster.Nodes;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Items;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Mounting;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Transactions;
 

@@ -1,6 +1,6 @@
 using System.Linq;
 using NUnit.Framework;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

@@ -11,6 +11,8 @@ using ScoutFs.Volume.Btrees;
 using ScoutFs.Volume.Forest;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
+using ScoutFs.Volume.Offline.Check.Items;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Offline;

@@ -1,7 +1,7 @@
 using System.Linq;
 using NUnit.Framework;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

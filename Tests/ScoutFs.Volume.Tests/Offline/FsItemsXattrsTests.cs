@@ -2,7 +2,7 @@ using System.Linq;
 using System.Text;
 using NUnit.Framework;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

@@ -9,6 +9,8 @@ using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
+using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Tests.Offline;

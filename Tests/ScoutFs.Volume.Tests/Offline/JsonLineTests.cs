@@ -1,7 +1,7 @@
 using System;
 using System.Text;
 using NUnit.Framework;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using NUnit.Framework;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

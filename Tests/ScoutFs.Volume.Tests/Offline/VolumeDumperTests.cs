@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Dump;
 
 namespace ScoutFs.Volume.Tests.Offline;
 

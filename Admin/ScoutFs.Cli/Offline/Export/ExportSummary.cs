@@ -2,7 +2,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Export;
 

@@ -8,7 +8,7 @@ using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;

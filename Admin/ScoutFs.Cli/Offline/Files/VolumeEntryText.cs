@@ -6,7 +6,7 @@ using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Files;

@@ -5,7 +5,7 @@ using System.Globalization;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Files;
 

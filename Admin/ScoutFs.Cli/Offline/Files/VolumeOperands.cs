@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Text;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;

@@ -3,7 +3,7 @@ using System.CommandLine;
 using System.Globalization;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Files;
 

@@ -5,7 +5,7 @@ using System.Threading;
 using ScoutFs.Cli.Offline.Files;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Volume.Format;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Import;
 

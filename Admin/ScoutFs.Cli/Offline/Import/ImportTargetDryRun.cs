@@ -4,7 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Import;
 

@@ -4,7 +4,7 @@ using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Mkfs;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.WinFsp.Host.Security;
 using ScoutFs.WinFsp.Host.Win32;

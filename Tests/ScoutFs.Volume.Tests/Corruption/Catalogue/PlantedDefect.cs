@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
 using ScoutFs.Testing;
-using ScoutFs.Volume.Offline;
+using ScoutFs.Volume.Offline.Check;
 
 namespace ScoutFs.Volume.Tests.Planting;
 
