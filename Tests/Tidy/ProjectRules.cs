@@ -10,7 +10,8 @@ namespace ScoutFs.Tidy;
 public static class ProjectRules
 {
     /// <summary>The cores: no package but analyzers, which leave nothing in the product.</summary>
-    public static ImmutableArray<string> Cores { get; } = ["ScoutFs.Platform.Text", "ScoutFs.Volume", "ScoutFs.Cluster"];
+    public static ImmutableArray<string> Cores { get; } =
+        ["ScoutFs.Platform.Text", "ScoutFs.Volume", "ScoutFs.Cluster"];
 
     /// <summary>
     /// Product projects and what each may reference. Projects that do not exist yet stand here so that the direction
