@@ -4,10 +4,10 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli;
 
-/// <summary><c>completion</c>: prints the script that makes a shell complete this program's command lines.</summary>
+/// <summary><c>completion</c>: prints a shell completion script.</summary>
 /// <remarks>
-/// The scripts ask the program itself, through the library's [suggest] directive, so they never go out of date. Where
-/// the program has nothing to say they leave the word to the shell, which completes file names.
+/// The scripts query scoutfs through System.CommandLine's [suggest] directive, so they never go out of date. When there
+/// are no suggestions, the shell falls back to completing file names.
 /// </remarks>
 internal static class CompletionCommand
 {
@@ -66,14 +66,14 @@ internal static class CompletionCommand
     {
         var shell = new Argument<string>("SHELL") { Description = "bash, zsh, fish or pwsh." };
         _ = shell.AcceptOnlyFromAmong("bash", "zsh", "fish", "pwsh");
-        var command = new CliCommand("completion", "Prints a script that makes a shell complete scoutfs commands.")
+        var command = new CliCommand("completion", "Prints a shell completion script for scoutfs.")
         {
             Examples =
             {
-                new("completion bash > /etc/bash_completion.d/scoutfs", "Complete in every new bash"),
-                new("completion zsh > ~/.zfunc/_scoutfs", "Complete in zsh, with ~/.zfunc in fpath"),
-                new("completion fish > ~/.config/fish/completions/scoutfs.fish", "Complete in fish"),
-                new("completion pwsh | Out-String | Invoke-Expression", "Complete in this PowerShell"),
+                new("completion bash > /etc/bash_completion.d/scoutfs", "Install for new bash sessions"),
+                new("completion zsh > ~/.zfunc/_scoutfs", "Install for zsh, with ~/.zfunc in fpath"),
+                new("completion fish > ~/.config/fish/completions/scoutfs.fish", "Install for fish"),
+                new("completion pwsh | Out-String | Invoke-Expression", "Enable in this PowerShell session"),
             },
         };
         command.Add(shell);

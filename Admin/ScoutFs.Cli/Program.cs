@@ -18,23 +18,21 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Cli;
 
-/// <summary>The program <c>scoutfs</c>: registers the commands, runs one, answers an exit code.</summary>
+/// <summary>Entry point of <c>scoutfs</c>: registers the commands and runs one.</summary>
 /// <remarks>
-/// Exit codes: 0 success; 1 the command failed, or there is no such command; 64 wrong usage; 130 interrupted. A command
-/// may have codes of its own, which its help names (<c>check</c> does). 141: nobody reads the output any more.
+/// Exit codes: 0 success; 1 failure or unknown command; 64 usage error; 130 interrupted; 141 broken pipe. A command may
+/// define other codes in its help, as <c>check</c> does.
 /// </remarks>
 internal static class Program
 {
-    /// <summary>The exit code of wrong usage, sysexits' EX_USAGE.</summary>
+    /// <summary>Exit code for a usage error: EX_USAGE from sysexits.h.</summary>
     internal const int ExitUsage = 64;
 
-    /// <summary>The exit code of a command that the user interrupted: 128 + SIGINT, as shells have it.</summary>
+    /// <summary>Exit code for an interrupted command: 128 + SIGINT, as in shells.</summary>
     internal const int ExitInterrupted = 130;
 
-    /// <summary>The exit code when nobody reads the output any more: 128 + SIGPIPE.</summary>
+    /// <summary>Exit code when the reader of standard output has closed the pipe: 128 + SIGPIPE.</summary>
     internal const int ExitBrokenPipe = 141;
-
-    private const int HelpColumns = 100;
 
     private static async Task<int> Main(string[] args)
     {
@@ -50,7 +48,7 @@ internal static class Program
         if (system.Fault is { } fault)
             console.Note(fault);
 
-        // mount(8) says nothing when all went well.
+        // Mount helpers are silent on success.
         console.Output = System.IO.TextWriter.Null;
         int exitCode = system.Arguments is { } own
             ? await RunAsync([.. own], console, signals.Token)
@@ -58,7 +56,7 @@ internal static class Program
         return SystemMountLine.ExitCodeOf(exitCode);
     }
 
-    /// <summary>Runs the program; tests call it as well.</summary>
+    /// <summary>Runs a command line. Tests call this directly.</summary>
     /// <param name="args">The command line without the program's name.</param>
     /// <param name="console">Where output goes.</param>
     /// <param name="cancellationToken">Interrupts the command.</param>
@@ -76,18 +74,18 @@ internal static class Program
         }
         catch (Exception exception)
         {
-            CliErrors.ReportFault(console, "reading the command line", exception);
+            CliErrors.ReportFault(console, "parsing the command line", exception);
             return 1;
         }
     }
 
-    /// <summary>The root command with everything registered, in the order that help lists it.</summary>
+    /// <summary>Creates the root command. Every visible command must also be in <c>CliCommandGroups</c>.</summary>
     internal static RootCommand CreateRoot()
     {
         var root = new RootCommand(
-            "Creates, explains, checks and reads scoutfs volumes, and mounts them.\n\n"
-            + "A volume has a metadata device and a data device; both are block devices or image files. "
-            + "Options may follow operands, and a lone -- ends options.");
+            "Creates, mounts, checks and administers scoutfs volumes.\n\n"
+            + "A volume has a metadata device and a data device. Each is a block device or an image file. "
+            + "Options may follow operands, and -- ends the options.");
         Command[] commands =
         [
             UpCommand.Create(),
@@ -119,9 +117,9 @@ internal static class Program
         foreach (var command in commands)
             root.Add(command);
 
-        // The program runs once a process, so its own name is known only here.
+        // Set the name explicitly, because the default is that of the hosting process.
         root.HelpName = "scoutfs";
-        AddTeachingHelp(root);
+        AddHelpOption(root);
         return root;
     }
 
@@ -146,7 +144,7 @@ internal static class Program
         var configuration = new ParserConfiguration { ResponseFileTokenReplacer = null };
         var parse = root.Parse(args, configuration);
 
-        // -h asks for help wherever it means nothing else.
+        // -h means --help unless the command defines it.
         if (CliErrors.FindUnknownOption(parse, args) == "-h")
             parse = root.Parse(args = [.. args.Select(arg => arg == "-h" ? "--help" : arg)], configuration);
         int exitCode;
@@ -154,7 +152,7 @@ internal static class Program
             ? parse.CommandResult.Command != root || args[0].StartsWith('-')
             : parse.Action is not null && parse.Errors.Count == 0 && CliErrors.FindUnknownOption(parse, args) is null;
 
-        // Help of a command that does not exist is that of all, which was not asked for.
+        // For "UNKNOWN --help" the parser would print the root help. Report the unknown command instead.
         if (!isGood)
             exitCode = CliErrors.ReportUsage(root, parse, args, console);
         else
@@ -162,11 +160,11 @@ internal static class Program
         return await CliErrors.FlushAsync(console, exitCode);
     }
 
-    private static void AddTeachingHelp(RootCommand root)
+    private static void AddHelpOption(RootCommand root)
     {
-        // The library's own names for help include -h and /h, which options and paths of commands have.
+        // Replace the built-in help option, whose aliases -h and /h collide with command options and paths.
         _ = root.Options.Remove(root.Options.OfType<HelpOption>().Single());
-        var plain = new HelpAction { MaxWidth = HelpColumns };
+        var plain = new HelpAction { MaxWidth = CliCommandGroups.Columns };
         root.Add(new HelpOption("--help", "-?", "--usage") { Action = new CliHelpAction(plain) });
     }
 }

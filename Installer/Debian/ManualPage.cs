@@ -68,15 +68,20 @@ internal sealed partial class ManualPage
         new ManualPage(name, help, version, related)._page.ToString();
 
     /// <summary>Names of the commands that a help lists.</summary>
-    public static IReadOnlyList<string> CommandsOf(string help) =>
-    [
-        .. help.ReplaceLineEndings("\n").Split('\n')
-            .SkipWhile(line => line != "Commands:")
-            .Skip(1)
-            .TakeWhile(line => line.StartsWith(Indent, StringComparison.Ordinal))
-            .Where(line => line[Indent.Length] != ' ')
-            .Select(line => line.Trim().Split(' ')[0]),
-    ];
+    public static IReadOnlyList<string> CommandsOf(string help)
+    {
+        var commands = new List<string>();
+        bool isList = false;
+        foreach (string line in help.ReplaceLineEndings("\n").Split('\n'))
+        {
+            if (!line.StartsWith(Indent, StringComparison.Ordinal))
+                isList = SectionTitle().IsMatch(line) && line.EndsWith("commands:", StringComparison.OrdinalIgnoreCase);
+            else if (isList && line.Length > Indent.Length && line[Indent.Length] != ' ')
+                commands.Add(line.Trim().Split(' ')[0]);
+        }
+
+        return commands;
+    }
 
     private void WriteSection(string section, IReadOnlyList<string> lines)
     {
@@ -151,7 +156,7 @@ internal sealed partial class ManualPage
         return plain.StartsWith('.') ? "\\&" + plain : plain;
     }
 
-    [GeneratedRegex("^[A-Z][a-z]+:$")]
+    [GeneratedRegex("^[A-Z][a-z]+(?:[ a-z]* commands)?:$")]
     private static partial Regex SectionTitle();
 
     [GeneratedRegex(@"^.*?(?=[.:;]?$|[.:;] )")]

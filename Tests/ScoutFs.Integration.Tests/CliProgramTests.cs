@@ -20,7 +20,7 @@ internal sealed class CliProgramTests
     public async Task Program_NoCommand_PrintsWhatItIsAndUsageAndExits1()
     {
         var run = (await CliRun.RunAsync()).Expect(1);
-        Assert.That(run.Error, Does.StartWith("Creates, explains, checks and reads scoutfs volumes"));
+        Assert.That(run.Error, Does.StartWith("Creates, mounts, checks and administers scoutfs volumes"));
         Assert.That(run.Error, Does.Contain("\nUsage: scoutfs COMMAND").And.Contain("  mkfs "));
         Assert.That(run.Error, Does.Not.Contain("unrecognized"));
         Assert.That(run.Output, Is.Empty);
@@ -65,6 +65,32 @@ internal sealed class CliProgramTests
     }
 
     [Test]
+    public void CommandGroups_EveryVisibleCommand_IsInExactlyOne()
+    {
+        // setup is visible on Windows only.
+        var visible = Program.CreateRoot().Subcommands.Where(command => !command.Hidden || command.Name == "setup");
+        Assert.That(
+            CliCommandGroups.All.SelectMany(group => group.Names),
+            Is.EquivalentTo(visible.Select(command => command.Name)));
+    }
+
+    [Test]
+    public async Task Help_OfProgram_ListsVisibleCommandsUnderTheirHeadings()
+    {
+        string help = (await CliRun.RunAsync("--help")).Expect(0).Output;
+        string[] hidden = [.. Program.CreateRoot().Subcommands.Where(one => one.Hidden).Select(one => one.Name)];
+        foreach (var (heading, names) in CliCommandGroups.All)
+        {
+            Assert.That(heading, Does.EndWith(" commands"));
+            string section = help.Split("\n\n").Single(text => text.Split('\n')[0] == $"{heading}:");
+            var listed = section.Split('\n').Skip(1).Select(line => line[2..].Split(' ')[0]);
+            Assert.That(listed.Where(name => name.Length > 0), Is.EqualTo(names.Except(hidden)));
+        }
+
+        Assert.That(help.Split('\n').Max(line => line.Length), Is.LessThanOrEqualTo(CliCommandGroups.Columns));
+    }
+
+    [Test]
     public async Task Program_HelpOfUnknownCommand_SaysThatThereIsNone() => Assert.That(
         (await CliRun.RunAsync("help", "mkf")).Expect(1).Error, Does.StartWith("scoutfs: unrecognized command: 'mkf'"));
 
@@ -79,7 +105,7 @@ internal sealed class CliProgramTests
 
     [Test]
     public async Task Program_GroupWithoutCommand_IsAUsageError() =>
-        (await CliRun.RunAsync("volume")).ExpectUsageError("volume", "a command is missing; there are ls, ");
+        (await CliRun.RunAsync("volume")).ExpectUsageError("volume", "a command is missing; choose from ls, ");
 
     [Test]
     public async Task Program_UnknownCommandOfGroup_IsAUsageError() =>

@@ -21,7 +21,7 @@ internal static class BridgeArchiver
     /// <param name="words">Its arguments.</param>
     /// <param name="output">Receives notes and the failure.</param>
     /// <param name="answer">Receives each line of JSON.</param>
-    /// <param name="cancellationToken">Kills it, which is safe at any point.</param>
+    /// <param name="cancellationToken">Kills the archiver, which is safe at any point.</param>
     /// <returns>False if a failure was written.</returns>
     public static async Task<bool> RunAsync(
         IEnumerable<string> words, BridgeOutput output, Action<string> answer, CancellationToken cancellationToken)
@@ -52,7 +52,7 @@ internal static class BridgeArchiver
 
         cancellationToken.ThrowIfCancellationRequested();
 
-        // Failed files and an unhealthy status are in the answers.
+        // Per-file failures and an unhealthy status are reported in the JSON output.
         if (process.ExitCode == 0 || (process.ExitCode == 1 && hasAnswered && messages.IsEmpty))
         {
             WriteNotes();
@@ -94,7 +94,7 @@ internal static class BridgeArchiver
             output.Fail(
                 "ProgramNotFound",
                 $"{program} cannot be started: {new Win32Exception(exception.NativeErrorCode).Message}. Install it "
-                + "beside scoutfs, or in PATH.");
+                + "next to scoutfs, or in PATH.");
             return null;
         }
     }

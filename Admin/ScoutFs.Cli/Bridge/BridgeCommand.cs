@@ -8,26 +8,24 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Bridge;
 
-/// <summary><c>admin-bridge</c>: does what lines of JSON ask for, one after the other, for the cmdlets of
-/// PowerShell.</summary>
+/// <summary><c>admin-bridge</c>: executes JSON requests from the PowerShell cmdlets, one at a time.</summary>
 /// <remarks>
-/// <para>A request is an object on one line: {"run": ["mkfs", "--json", ...]} runs a command of this program, {"call":
-/// "ListCounters", "volume": "/mnt/archive", "request": {}} makes a call of the node that serves a mount, and {"nodes":
-/// true} asks all nodes of this machine for their status. With "file" in place of "volume" a call is for that file, and
-/// its request gets the inode number. {"archiver": ["status", "--json"]} runs a command of scoutfs-archiver.</para>
-/// <para>It is answered by any number of {"answer": ...}, {"note": "..."} and {"progress": ...}, and at last by {"end":
-/// true} or {"error": "...", "id": "..."}. The end of the input interrupts what is being done, and ends this
-/// program.</para>
+/// <para>Each request is a JSON object on one line. {"run": ["mkfs", "--json", ...]} runs a scoutfs command. {"call":
+/// "ListCounters", "volume": "/mnt/archive", "request": {}} calls the admin API of the node that serves a mount.
+/// {"nodes": true} queries the status of every node on this host. With "file" instead of "volume", the bridge adds that
+/// file's inode number to the request. {"archiver": ["status", "--json"]} runs a scoutfs-archiver command.</para>
+/// <para>The response is any number of {"answer": ...}, {"note": "..."} and {"progress": ...} lines, followed by
+/// {"end": true} or {"error": "...", "id": "..."}. EOF on standard input cancels the current request and exits.</para>
 /// </remarks>
 internal static class BridgeCommand
 {
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("admin-bridge", "Serves the cmdlets of PowerShell.")
+        var command = new CliCommand("admin-bridge", "Executes requests from the PowerShell cmdlets.")
         {
             Hidden = true,
-            Examples = { new("admin-bridge", "Answers requests from standard input, each a line of JSON") },
+            Examples = { new("admin-bridge", "Read requests from standard input, one JSON object per line") },
         };
         command.OnRun((_, console, cancellationToken) => RunAsync(console, cancellationToken));
         return command;
@@ -35,7 +33,7 @@ internal static class BridgeCommand
 
     private static async Task<int> RunAsync(CliConsole console, CancellationToken cancellationToken)
     {
-        // Ctrl-C is for whoever has started this program, and says by the end of the input what is to end.
+        // Ignore Ctrl-C. The parent process handles it and closes our standard input to cancel.
         console.Interrupted = _ => { };
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var requests = Channel.CreateUnbounded<string>();

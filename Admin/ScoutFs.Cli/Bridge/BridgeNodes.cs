@@ -9,18 +9,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;
 
-/// <summary>Finds the node that a request is for, and keeps connections. One caller at a time.</summary>
-/// <param name="time">Tells how old an answer is.</param>
+/// <summary>Resolves requests to nodes and caches the connections. Not thread-safe.</summary>
+/// <param name="time">Clock for the age of the cached node list.</param>
 internal sealed class BridgeNodes(TimeProvider time) : IDisposable
 {
-    // Cmdlets ask for many files in a row; a volume is not unmounted and another mounted by the same node meanwhile.
+    // Cmdlets query many files in a row. A node does not switch to another volume within this time.
     private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, NodeAdminClient> _clients = new(StringComparer.Ordinal);
     private IReadOnlyList<FoundNode> _found = [];
     private long? _foundAt;
 
-    /// <summary>All nodes of this machine, asked now.</summary>
+    /// <summary>Queries all nodes on this host, bypassing the cache.</summary>
     public async Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken)
     {
         _found = await NodeAdminClient.FindAllAsync(cancellationToken);
@@ -28,12 +28,12 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
         return _found;
     }
 
-    /// <summary>The node of a mount.</summary>
-    /// <param name="mountPoint">As typed; null: there is only one, or it is that of the location.</param>
-    /// <param name="location">Where the user is.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>A client of it, which stays this object's, and the mount point.</returns>
-    /// <exception cref="VolumeException">There is none, or more than one.</exception>
+    /// <summary>Finds the node that serves a mount point.</summary>
+    /// <param name="mountPoint">As typed. Null selects the only mount, or the one containing the location.</param>
+    /// <param name="location">The user's current directory.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>The node's client, which this object owns, and the mount point.</returns>
+    /// <exception cref="VolumeException">No node matches, or more than one does.</exception>
     public async Task<(NodeAdminClient Node, string MountPoint)> FindAsync(
         string? mountPoint, string? location, CancellationToken cancellationToken)
     {
@@ -51,20 +51,20 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
 
         return nodes switch
         {
-            [] => throw new VolumeException(FsError.NotFound, "No volume is mounted on this machine."),
+            [] => throw new VolumeException(FsError.NotFound, "No volume is mounted on this host."),
             [var node] => (ClientOf(node), node.Status!.MountPoint),
             _ => throw new VolumeException(
                 FsError.Invalid,
-                "Several volumes are mounted on this machine. -Volume says which one is meant: "
+                "Several volumes are mounted on this host. Select one with -Volume: "
                 + $"{string.Join(", ", nodes.Select(node => node.Status!.MountPoint))}."),
         };
     }
 
-    /// <summary>The node in whose mount a file lies.</summary>
-    /// <param name="path">As typed.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>A client of it, which stays this object's, the mount point, and the path below it.</returns>
-    /// <exception cref="VolumeException">It lies in no mount of a node that answers.</exception>
+    /// <summary>Finds the node whose mount contains a file.</summary>
+    /// <param name="path">The path as typed.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>The node's client, which this object owns, the mount point, and the path relative to it.</returns>
+    /// <exception cref="VolumeException">The file is not in the mount of any responding node.</exception>
     public async Task<(NodeAdminClient Node, string MountPoint, string Path)> FindOfFileAsync(
         string path, CancellationToken cancellationToken)
     {
@@ -72,11 +72,11 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
         var nodes = await FindRecentAsync(
             node => FoundNode.FindNearest([node], resolved) is not null, cancellationToken);
         var (node, inside) = FoundNode.FindNearest(nodes, resolved) ?? throw new VolumeException(
-            FsError.NotFound, $"{path} lies in no volume that is mounted on this machine.");
+            FsError.NotFound, $"{path} is not on a volume that is mounted on this host.");
         return (ClientOf(node), node.Status!.MountPoint, inside);
     }
 
-    /// <summary>Has all nodes asked anew before the next call.</summary>
+    /// <summary>Drops the cached node list and connections.</summary>
     public void Forget()
     {
         foreach (var client in _clients.Values)
@@ -88,7 +88,7 @@ internal sealed class BridgeNodes(TimeProvider time) : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Forget();
 
-    // What was not there a moment ago may have been mounted since.
+    // A cache miss queries again, because the volume may have been mounted since.
     private async Task<IReadOnlyList<FoundNode>> FindRecentAsync(
         Func<FoundNode, bool> isWanted, CancellationToken cancellationToken) =>
         _foundAt is { } at && time.GetElapsedTime(at) < Fresh && _found.Any(isWanted)

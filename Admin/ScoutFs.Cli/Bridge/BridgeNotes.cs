@@ -4,8 +4,8 @@ using System.Text;
 
 namespace ScoutFs.Cli.Bridge;
 
-/// <summary>What a command writes to standard error, line by line; any thread.</summary>
-/// <param name="take">Gets each line without its end.</param>
+/// <summary>Splits a command's standard error into lines. Thread-safe.</summary>
+/// <param name="take">Receives each line without its terminator.</param>
 internal sealed class BridgeNotes(Action<string> take) : TextWriter
 {
     private readonly StringBuilder _line = new();

@@ -6,8 +6,8 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Bridge;
 
-/// <summary>Writes answers as lines of JSON; any thread.</summary>
-/// <param name="stream">Where to.</param>
+/// <summary>Writes responses as JSON lines. Thread-safe.</summary>
+/// <param name="stream">The destination.</param>
 internal sealed class BridgeOutput(Stream stream)
 {
     private readonly Lock _latch = new();
@@ -29,12 +29,12 @@ internal sealed class BridgeOutput(Stream stream)
         }
     }
 
-    /// <summary>Writes something that the user should know.</summary>
+    /// <summary>Writes an informational message for the user.</summary>
     public void Note(string text) => Write(writer => writer.WriteString("note", text));
 
-    /// <summary>Writes why a request failed; it is the last answer.</summary>
-    /// <param name="id">The kind of failure; names never change their meaning.</param>
-    /// <param name="message">Full sentences.</param>
+    /// <summary>Writes the error that ends a request.</summary>
+    /// <param name="id">Stable identifier of the kind of failure.</param>
+    /// <param name="message">The error message, in full sentences.</param>
     public void Fail(string id, string message) => Write(writer =>
     {
         writer.WriteString("error", message);

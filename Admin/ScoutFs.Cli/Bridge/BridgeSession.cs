@@ -16,12 +16,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Bridge;
 
-/// <summary>Does what requests ask for, one at a time; <see cref="BridgeCommand"/> has the protocol.</summary>
+/// <summary>Executes requests one at a time. See <see cref="BridgeCommand"/> for the protocol.</summary>
 internal sealed class BridgeSession : IDisposable
 {
     private const string UnknownFailure = "Failed";
 
-    // As often as a person can follow.
+    // Faster updates would be unreadable.
     private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly CliConsole _console;
@@ -30,7 +30,7 @@ internal sealed class BridgeSession : IDisposable
     private long? _progressAt;
 
     /// <summary>Creates a session.</summary>
-    /// <param name="console">Whose output gets the answers.</param>
+    /// <param name="console">Responses go to its standard output.</param>
     public BridgeSession(CliConsole console)
     {
         _console = console;
@@ -38,12 +38,12 @@ internal sealed class BridgeSession : IDisposable
         _nodes = new BridgeNodes(console.Time);
     }
 
-    /// <summary>Answers a request; whatever goes wrong is an answer, too.</summary>
+    /// <summary>Executes a request. Failures are reported as error responses.</summary>
     public async Task AnswerAsync(string line, CancellationToken cancellationToken)
     {
         try
         {
-            var request = JsonNode.Parse(line) as JsonObject ?? throw new JsonException("It is no object.");
+            var request = JsonNode.Parse(line) as JsonObject ?? throw new JsonException("Expected a JSON object.");
             if (request["run"] is JsonArray words)
             {
                 await RunAsync([.. words.Select(word => (string)word!)], cancellationToken);
@@ -74,11 +74,11 @@ internal sealed class BridgeSession : IDisposable
         }
         catch (OperationCanceledException)
         {
-            _output.Fail("Cancelled", "It was interrupted.");
+            _output.Fail("Cancelled", "The operation was interrupted.");
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException or FormatException)
         {
-            _output.Fail("Invalid", $"That is no request: {exception.Message}");
+            _output.Fail("Invalid", $"Invalid request: {exception.Message}");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -164,7 +164,7 @@ internal sealed class BridgeSession : IDisposable
         }
     }
 
-    // The one call that takes a stream: the contents come from a file.
+    // Stage is the only client-streaming call. Its data comes from a local file.
     private async Task StageAsync(NodeAdminClient node, JsonObject message, CancellationToken cancellationToken)
     {
         await using var source = File.OpenRead((string?)message["source"] ?? "");
@@ -175,7 +175,7 @@ internal sealed class BridgeSession : IDisposable
             NumberOf("offset"),
             source,
             cancellationToken,
-            new StageProgress(staged => ShowProgress("bringing back", (long)staged, length)));
+            new StageProgress(staged => ShowProgress("staging", (long)staged, length)));
 
         ulong NumberOf(string member) => ulong.Parse((string)message[member]!, CultureInfo.InvariantCulture);
     }
@@ -193,8 +193,8 @@ internal sealed class BridgeSession : IDisposable
         using var output = new MemoryStream();
         CliConsole? console = null;
 
-        // What a command says while it is at work is told at once; why it fails, at its end, without what the command
-        // line says besides.
+        // Forward notes immediately while the command runs. Once it has failed, drop them: the failure is sent at the
+        // end, without the trailing errno and usage lines.
         await using var notes = new BridgeNotes(line =>
         {
             if (console!.Failure is null)
@@ -207,7 +207,7 @@ internal sealed class BridgeSession : IDisposable
         };
         int exitCode = await Program.RunAsync(words, console, cancellationToken);
 
-        // It may have mounted or unmounted a volume.
+        // The command may have mounted or unmounted a volume.
         _nodes.Forget();
         if (exitCode != 0 && console.Failure is { } failure)
         {
@@ -215,11 +215,11 @@ internal sealed class BridgeSession : IDisposable
         }
         else if (exitCode == Program.ExitInterrupted)
         {
-            _output.Fail("Cancelled", "It was interrupted.");
+            _output.Fail("Cancelled", "The operation was interrupted.");
         }
         else if (output.Length > 0 && words.Contains("--json"))
         {
-            // A check that finds something has an exit code of its own, and a report.
+            // check exits nonzero when it has findings, but still prints a report.
             Answer(JsonNode.Parse(output.ToArray())!.ToJsonString(), "");
             End();
         }
@@ -230,7 +230,7 @@ internal sealed class BridgeSession : IDisposable
         else
         {
             _output.Fail(UnknownFailure, string.Create(
-                CultureInfo.InvariantCulture, $"\"scoutfs {words[0]}\" has ended with code {exitCode}."));
+                CultureInfo.InvariantCulture, $"\"scoutfs {words[0]}\" exited with status {exitCode}."));
         }
     }
 
@@ -250,7 +250,7 @@ internal sealed class BridgeSession : IDisposable
         });
     }
 
-    // On the caller's thread; Progress<T> would post to the pool and show old numbers late.
+    // Reports synchronously. Progress<T> would post to the thread pool and deliver stale values.
     private sealed class StageProgress(Action<ulong> show) : IProgress<ulong>
     {
         public void Report(ulong value) => show(value);

@@ -8,15 +8,15 @@ using ScoutFs.Platform.Processes;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Has a node that runs in the foreground unmount its volume, and says what that waits for.</summary>
-/// <param name="console">Where to say it.</param>
-/// <param name="process">The node.</param>
-/// <param name="client">Talks to it.</param>
+/// <summary>Unmounts a foreground node's volume and reports what blocks the unmount.</summary>
+/// <param name="console">Receives the messages.</param>
+/// <param name="process">The node's process.</param>
+/// <param name="client">The node's admin client.</param>
 internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process, NodeAdminClient client)
 {
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Unmounts as soon as nobody uses the volume.</summary>
+    /// <summary>Unmounts as soon as the volume is no longer busy.</summary>
     public async Task LeaveWhenUnusedAsync(CancellationToken cancellationToken)
     {
         string told = "";
@@ -26,7 +26,7 @@ internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process,
             if (busy != told)
             {
                 console.Note(
-                    $"{busy} This waits for the former; Ctrl-C once more does the latter, and its users get errors.");
+                    $"{busy} Waiting. Press Ctrl-C again to force the unmount; open files then return errors.");
             }
 
             told = busy;
@@ -34,10 +34,10 @@ internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process,
         }
     }
 
-    /// <summary>Unmounts whoever uses the volume.</summary>
+    /// <summary>Forces the unmount, even if the volume is busy.</summary>
     public Task LeaveAtOnceAsync() => UnmountAsync(isForced: true, CancellationToken.None);
 
-    // Null when it was unmounted, or will be; else who uses it.
+    // Returns null if the volume is unmounted or unmounting, otherwise the message that says why it is busy.
     private async Task<string?> UnmountAsync(bool isForced, CancellationToken cancellationToken)
     {
         try
@@ -46,7 +46,7 @@ internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process,
         }
         catch (OperationCanceledException)
         {
-            // The next call is another one.
+            // The caller follows up with a forced unmount.
         }
         catch (NodeAdminException exception) when (exception.Code == StatusCode.FailedPrecondition && !isForced)
         {
@@ -54,11 +54,11 @@ internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process,
         }
         catch (NodeAdminException exception)
         {
-            // This program ends without waiting.
+            // scoutfs is exiting without waiting for the node.
             if (exception.Code == StatusCode.Cancelled)
                 return null;
 
-            // Gone already, or in trouble: then it is told as service managers do.
+            // The node has exited or is failing. Terminate it as a service manager would.
             if (exception.Code != StatusCode.Unavailable)
                 console.Note(exception.Message);
             process.Terminate();

@@ -6,19 +6,19 @@ using ScoutFs.Driver.WinFsp;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>What a machine needs so that volumes can be mounted on it, and how to get what is missing.</summary>
+/// <summary>Checks the host's prerequisites for mounting, and explains how to install missing ones.</summary>
 internal static class FuseSupport
 {
     private const string Device = "/dev/fuse";
     private const string MountProgram = "fusermount3";
 
-    // Bit of the right to mount in the set of capabilities: CAP_SYS_ADMIN.
+    // Bit number of CAP_SYS_ADMIN, which mount(2) requires.
     private const int MountCapability = 21;
 
     private const string InContainer =
-        $"In a container that takes \"--device {Device} --cap-add SYS_ADMIN\" when it is started.";
+        $"A container must be started with \"--device {Device} --cap-add SYS_ADMIN\".";
 
-    // Distributions by their name in os-release, or that of the one they are made from.
+    // Keyed by ID or ID_LIKE in os-release.
     private static readonly (string Id, string Command)[] Installers =
     [
         ("debian", "sudo apt-get install fuse3"),
@@ -30,41 +30,41 @@ internal static class FuseSupport
         ("alpine", "sudo apk add fuse3"),
     ];
 
-    /// <summary>What is missing on this machine and what to do about it, a sentence or two; null: nothing is.</summary>
+    /// <summary>Returns a message that names the missing prerequisite and the fix, or null if none is
+    /// missing.</summary>
     public static string? FindFault()
     {
         if (OperatingSystem.IsWindows())
         {
             return WinFspInstallation.FindFolder() is null
-                ? "WinFsp, through which programs make drives, is not installed. Install it from https://winfsp.dev"
+                ? "WinFsp is required for mounting and is not installed. Install it from https://winfsp.dev"
                 : null;
         }
 
         if (!OperatingSystem.IsLinux())
         {
-            return "Volumes can be mounted on Linux and Windows only. Here, \"scoutfs volume\" reads and changes them "
-                + "without a mount.";
+            return "Volumes can be mounted on Linux and Windows only. Use \"scoutfs volume\" to read and change them "
+                + "without mounting.";
         }
 
         if (!File.Exists(Device))
         {
-            return $"There is no {Device}, through which programs serve file systems. \"sudo modprobe fuse\""
-                + $" loads it. {InContainer}";
+            return $"{Device} does not exist. Load the FUSE module with \"sudo modprobe fuse\". {InContainer}";
         }
 
         if (!CanOpenDevice())
         {
-            return $"{Device} may not be opened. Run this as root, or allow it: \"sudo chmod 666 {Device}\". "
+            return $"Cannot open {Device}. Run this as root, or grant access with \"sudo chmod 666 {Device}\". "
                 + InContainer;
         }
 
         if (Environment.IsPrivilegedProcess)
-            return MayMount() ? null : $"This root may not mount file systems. {InContainer}";
+            return MayMount() ? null : $"Mounting requires CAP_SYS_ADMIN, which this process lacks. {InContainer}";
         return HasMountProgram() ? null : MissingMountProgram(ReadText("/etc/os-release"));
     }
 
-    /// <summary>How to get the program that mounts for users other than root.</summary>
-    /// <param name="osRelease">Text of /etc/os-release.</param>
+    /// <summary>Explains how to install fusermount3, which unprivileged mounts need.</summary>
+    /// <param name="osRelease">Contents of /etc/os-release.</param>
     public static string MissingMountProgram(string osRelease)
     {
         string[] ids = [.. osRelease.Split('\n')
@@ -72,17 +72,16 @@ internal static class FuseSupport
                 || line.StartsWith("ID_LIKE=", StringComparison.Ordinal))
             .SelectMany(line => line[(line.IndexOf('=', StringComparison.Ordinal) + 1)..].Trim('"', '\r').Split(' '))];
         string command = Installers.FirstOrDefault(installer => ids.Contains(installer.Id)).Command
-            ?? $"the package fuse3 of your distribution";
+            ?? $"your distribution's fuse3 package";
         command = command.StartsWith("sudo", StringComparison.Ordinal) ? $"\"{command}\"" : command;
-        return $"Users other than root need the program {MountProgram} to mount: {command} installs it. Or run this as "
-            + "root.";
+        return $"Users other than root need {MountProgram} to mount. Install it with {command}, or run this as root.";
     }
 
     private static bool CanOpenDevice()
     {
         try
         {
-            // Without a mount the device does nothing.
+            // Opening the device has no effect until it is passed to mount(2).
             using var device = File.OpenHandle(Device, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             return true;
         }

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary><c>mount</c>: mounts a volume and leaves it so.</summary>
+/// <summary><c>mount</c>: mounts a volume with a background daemon.</summary>
 internal static class MountCommand
 {
     /// <summary>The command.</summary>
@@ -16,33 +16,36 @@ internal static class MountCommand
     {
         var meta = CliArguments.Meta();
         var data = CliArguments.Data();
-        var directory = new Argument<string>("DIR") { Description = "Where to mount; the directory must exist." };
+        var directory = new Argument<string>("DIR")
+        {
+            Description = "Mount point. Linux: an existing directory. Windows: a free drive letter or a new directory.",
+        };
         var options = OptionsOption();
         var takeOver = TakeOverOption();
         var noService = new Option<bool>("--no-service")
         {
-            Description = "Windows: runs the node under your own account, even if the ScoutFs service is running.",
+            Description = "Windows: run the node under your own account, even if the ScoutFs service is running.",
         };
         var command = new CliCommand(
-            "mount", "Mounts a volume and returns when it can be used. The node program stays until \"umount\".")
+            "mount", "Mounts a volume and returns when it is ready. The daemon keeps running until \"umount\".")
         {
             IsTextOnly = true,
             Examples =
             {
                 new("mount /dev/sdb /dev/sdc /mnt/archive", "Mount a volume"),
-                new("mount -o ro,noatime /dev/sdb /dev/sdc /mnt/archive", "With mount options, as mount(8) has them"),
+                new("mount -o ro,noatime /dev/sdb /dev/sdc /mnt/archive", "Pass mount options, as with mount(8)"),
                 new("mount --take-over /dev/sdb /dev/sdc /mnt/archive",
-                    "After the machine that had it mounted has died for good"),
+                    "Mount after the previous host has failed permanently"),
             },
             Notes =
             {
-                "Linked as /sbin/mount.scoutfs this program serves mount(8) and /etc/fstab: \"mount -t scoutfs -o "
-                + "metadev_path=/dev/sdb /dev/sdc /mnt/archive\".",
-                "A volume that is mounted, or was not unmounted cleanly, is refused with who holds it, unless that was "
-                + "a node of this machine that is certainly dead. --take-over says that whoever it is is dead; one "
-                + "that is alive would destroy the volume together with this node.",
-                "On Windows the ScoutFs service starts the node if it is running and you are an elevated "
-                + "administrator. The mount then survives logoff, and is restored after a failure until \"umount\".",
+                "When linked as /sbin/mount.scoutfs, scoutfs is the helper for mount(8) and /etc/fstab: \"mount -t "
+                + "scoutfs -o metadev_path=/dev/sdb /dev/sdc /mnt/archive\".",
+                "If the volume is in use or was not cleanly unmounted, the mount fails and names the holder, unless "
+                + "the holder ran on this host and is known to be dead. Use --take-over only if every holder is down. "
+                + "Taking over from a running holder corrupts the volume.",
+                "On Windows, if the ScoutFs service is running and you are an elevated administrator, the service "
+                + "starts the node. The mount then survives logoff, and is restored after a failure until \"umount\".",
                 NodeProgram.Note,
             },
         };
@@ -67,10 +70,10 @@ internal static class MountCommand
         return command;
     }
 
-    /// <summary>The option <c>-o</c>, passed on to the node program, which knows them.</summary>
+    /// <summary>The <c>-o</c> option. Its values are passed to <c>scoutfsd</c>, which parses them.</summary>
     public static Option<string[]> OptionsOption() => new("--options", "-o")
     {
-        Description = "Mount options, separated by commas; the end of this help says what lists them.",
+        Description = "Comma-separated mount options. See below for how to list them.",
         HelpName = "NAME=VALUE,...",
         AllowMultipleArgumentsPerToken = false,
     };
@@ -78,7 +81,7 @@ internal static class MountCommand
     /// <summary>The option <c>--take-over</c>.</summary>
     public static Option<bool> TakeOverOption() => new("--take-over")
     {
-        Description = "Says that whoever holds the volume is dead and stays so; recovers the volume first.",
+        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume.",
     };
 
     private static async Task<int> RunAsync(
@@ -91,7 +94,7 @@ internal static class MountCommand
             {
                 throw new VolumeException(
                     FsError.DeviceBusy,
-                    $"A volume is mounted at {request.MountPoint} already: {CliTyping.Program} status "
+                    $"A volume is already mounted at {request.MountPoint}. See: {CliTyping.Program} status "
                     + CliTyping.Quote(request.MountPoint));
             }
         }
@@ -117,7 +120,7 @@ internal static class MountCommand
         return 0;
     }
 
-    // A wrong path is told with its own error, and before anything is started.
+    // Report a wrong path with its own errno before starting the daemon.
     private static async Task RequireDevicesAsync(IEnumerable<string> paths, CancellationToken cancellationToken)
     {
         foreach (string path in paths)

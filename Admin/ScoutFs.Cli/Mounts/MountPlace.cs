@@ -5,13 +5,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Where a volume is to appear. Linux mounts on a directory that exists; Windows on a drive that is free, or
-/// makes the directory itself.</summary>
+/// <summary>Validates mount points. Linux needs an existing directory. Windows needs a free drive letter, or a path
+/// that does not exist yet.</summary>
 internal static class MountPlace
 {
-    /// <summary>Checks a place before anything is started.</summary>
+    /// <summary>Checks a mount point before the daemon is started.</summary>
     /// <param name="mountPoint">From <see cref="MountPointPath.Resolve"/>.</param>
-    /// <exception cref="VolumeException">Nothing can be mounted there.</exception>
+    /// <exception cref="VolumeException">The mount point is not usable.</exception>
     public static void RequireUsable(string mountPoint)
     {
         if (MountPointPath.IsDrive(mountPoint))
@@ -22,15 +22,14 @@ internal static class MountPlace
         {
             throw new VolumeException(
                 FsError.NotFound,
-                $"There is no directory {mountPoint} to mount on. \"mkdir -p {CliTyping.Quote(mountPoint)}\" makes "
-                + "it.");
+                $"Mount point {mountPoint} does not exist. Create it with \"mkdir -p {CliTyping.Quote(mountPoint)}\".");
         }
     }
 
     private static void RequireFreeDrive(string drive)
     {
         if (new DriveInfo(drive) is not { DriveType: DriveType.NoRootDirectory })
-            throw new VolumeException(FsError.DeviceBusy, $"Drive {drive} is in use already. Choose another letter.");
+            throw new VolumeException(FsError.DeviceBusy, $"Drive {drive} is already in use. Choose another letter.");
     }
 
     private static void RequireNothing(string mountPoint)
@@ -39,12 +38,12 @@ internal static class MountPlace
         {
             throw new VolumeException(
                 FsError.Exists,
-                $"{mountPoint} exists already. Windows makes the directory of a volume when it is mounted: remove it, "
-                + "or name another one.");
+                $"{mountPoint} already exists. On Windows, mounting creates the directory. Remove it, or choose "
+                + "another path.");
         }
 
         string? parent = Path.GetDirectoryName(mountPoint);
         if (!Directory.Exists(parent))
-            throw new VolumeException(FsError.NotFound, $"There is no directory {parent} for {mountPoint}. Make it.");
+            throw new VolumeException(FsError.NotFound, $"The parent {parent} of {mountPoint} is missing. Create it.");
     }
 }

@@ -3,7 +3,7 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Says what a slow mount waits for in lines on standard error, which need no terminal.</summary>
+/// <summary>Reports the progress of a slow mount as plain lines on standard error, without a terminal.</summary>
 /// <param name="console">Receives the lines.</param>
 internal sealed class MountProgressNotes(CliConsole console)
 {

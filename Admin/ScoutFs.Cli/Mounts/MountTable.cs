@@ -10,24 +10,23 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>A file system in the system's table of mounts.</summary>
+/// <summary>An entry in the kernel's mount table.</summary>
 /// <param name="Path">Its mount point.</param>
-/// <param name="FsType">Its type, "ext4", "fuse.scoutfs".</param>
+/// <param name="FsType">Its type, such as "ext4" or "fuse.scoutfs".</param>
 internal readonly record struct MountedFs(string Path, string FsType)
 {
-    /// <summary>Served by a program, which may be gone.</summary>
+    /// <summary>True for a FUSE mount, whose daemon may have exited.</summary>
     public bool IsFuse => FsType == "fuse" || FsType.StartsWith("fuse.", StringComparison.Ordinal);
 }
 
-/// <summary>What is mounted where, as this process sees it.</summary>
+/// <summary>The mount table of this process's mount namespace.</summary>
 internal static class MountTable
 {
-    // "Software caused connection abort" and "Transport endpoint is not connected": the program that served a mount
-    // ended while it was asked, or before.
+    // ECONNABORTED and ENOTCONN: the FUSE daemon exited during the request, or before it.
     private const int ErrorAborted = 103;
     private const int ErrorNotConnected = 107;
 
-    /// <summary>What is mounted on a directory, the topmost when there are several; null: nothing.</summary>
+    /// <summary>Returns the topmost mount on a directory, or null if there is none.</summary>
     /// <param name="mountPoint">Absolute, without symbolic links.</param>
     public static MountedFs? Find(string mountPoint)
     {
@@ -68,17 +67,17 @@ internal static class MountTable
         }
     }
 
-    /// <summary>Reads lines of /proc/self/mountinfo, in the order of mounting.</summary>
+    /// <summary>Parses /proc/self/mountinfo, in mount order.</summary>
     public static IEnumerable<MountedFs> Parse(IEnumerable<string> lines) =>
         lines.Select(MountLine.TryParse).OfType<MountLine>().Select(line => new MountedFs(line.Path, line.FsType));
 
-    /// <summary>True when the program that served a mount is gone, so that every use of it fails.</summary>
-    /// <remarks>Asks the mount: not to be called when a program that hangs may serve it.</remarks>
+    /// <summary>True if a mount's FUSE daemon has exited, so that every access fails.</summary>
+    /// <remarks>Calls statfs(2), which blocks if the daemon hangs. Do not call it in that case.</remarks>
     public static bool IsDead(string mountPoint)
     {
         try
         {
-            // Names and attributes the system may still know; how much space there is, only the program does.
+            // The kernel may serve lookups and attributes from its cache, but statfs always reaches the daemon.
             _ = new DriveInfo(mountPoint).TotalSize;
             return false;
         }
@@ -92,9 +91,8 @@ internal static class MountTable
         }
     }
 
-    /// <summary>Takes a dead mount out of the table, and others that are dead below it; nothing can be lost by
-    /// that.</summary>
-    /// <returns>Null, or what the system's program said against it.</returns>
+    /// <summary>Detaches a dead mount and any dead mounts stacked under it. This cannot lose data.</summary>
+    /// <returns>Null, or the error output of umount or fusermount3.</returns>
     public static async Task<string?> RemoveDeadAsync(string mountPoint, CancellationToken cancellationToken)
     {
         string? fault;

@@ -9,20 +9,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Finds the node program <c>scoutfsd</c>, which mounts volumes for this one.</summary>
+/// <summary>Locates the daemon, <c>scoutfsd</c>.</summary>
 internal static class NodeProgram
 {
-    /// <summary>Environment variable that names another build of it.</summary>
+    /// <summary>Environment variable that overrides the daemon's path.</summary>
     public const string Variable = "SCOUTFSD";
 
     private static string FileName => NodeProcess.FileName;
 
-    /// <summary>Said by the help of commands that start it.</summary>
+    /// <summary>Help text for commands that start the daemon.</summary>
     public static string Note =>
-        "The volume is mounted by the node program scoutfsd, which is looked for beside this program, then in PATH; "
-        + $"the environment variable {Variable} names another one. \"{Typed} --help\" lists the mount options.";
+        "The daemon, scoutfsd, serves the mount. It is searched for next to scoutfs, then in PATH; the environment "
+        + $"variable {Variable} overrides its path. \"{Typed} --help\" lists the mount options.";
 
-    /// <summary>The program as a word of a command line.</summary>
+    /// <summary>The daemon's name or path, quoted for a shell.</summary>
     private static string Typed
     {
         get
@@ -38,8 +38,8 @@ internal static class NodeProgram
         }
     }
 
-    /// <summary>The program for this process.</summary>
-    /// <exception cref="VolumeException">It is nowhere; the message says where it was looked for.</exception>
+    /// <summary>Locates the daemon using this process's directory and environment.</summary>
+    /// <exception cref="VolumeException">It was not found. The message lists the locations searched.</exception>
     public static string Find()
     {
         string program = Find(
@@ -50,15 +50,15 @@ internal static class NodeProgram
             return program;
         MakeExecutable(program);
 
-        // The node starts it when its configuration says so.
+        // The daemon starts the archiver if it is configured to.
         string archiver = Path.Combine(Path.GetDirectoryName(program)!, "scoutfs-archiver");
         if (File.Exists(archiver))
             MakeExecutable(archiver);
         return program;
     }
 
-    /// <summary>Makes a program one that can be started: packages of .NET tools keep no rights of files.</summary>
-    /// <exception cref="VolumeException">It belongs to somebody else.</exception>
+    /// <summary>Sets the execute bits, which .NET tool packages do not preserve.</summary>
+    /// <exception cref="VolumeException">Another user owns the file.</exception>
     [UnsupportedOSPlatform("windows")]
     public static void MakeExecutable(string program)
     {
@@ -74,16 +74,15 @@ internal static class NodeProgram
         {
             throw new VolumeException(
                 FsError.AccessDenied,
-                $"The node program {program} is not marked as a program. Whoever has installed it can mend that: "
-                + $"chmod +x {program}");
+                $"{program} is not executable. Ask its owner to run: chmod +x {program}");
         }
     }
 
-    /// <summary>Finds the program.</summary>
-    /// <param name="ownDirectory">Where this program lies.</param>
-    /// <param name="chosen">What <see cref="Variable"/> says.</param>
-    /// <param name="searchPath">What PATH says.</param>
-    /// <exception cref="VolumeException">It is nowhere; the message says where it was looked for.</exception>
+    /// <summary>Locates the daemon.</summary>
+    /// <param name="ownDirectory">The directory that contains scoutfs.</param>
+    /// <param name="chosen">The value of <see cref="Variable"/>.</param>
+    /// <param name="searchPath">The value of PATH.</param>
+    /// <exception cref="VolumeException">It was not found. The message lists the locations searched.</exception>
     public static string Find(string ownDirectory, string? chosen, string? searchPath)
     {
         if (!string.IsNullOrEmpty(chosen))
@@ -92,23 +91,22 @@ internal static class NodeProgram
                 ? Path.GetFullPath(chosen)
                 : throw new VolumeException(
                     FsError.NotFound,
-                    $"There is no node program {chosen}, which the environment variable {Variable} names. Correct it, "
-                    + "or remove it so that the program is looked for.");
+                    $"The environment variable {Variable} names {chosen}, which does not exist. Correct it, or unset "
+                    + "it to use the default search.");
         }
 
         string own = Path.TrimEndingDirectorySeparator(Path.GetFullPath(ownDirectory));
         var places = ListPlaces(own, "ScoutFs.Service", FileName, searchPath);
         return places.FirstOrDefault(File.Exists) ?? throw new VolumeException(
             FsError.NotFound,
-            $"The node program {FileName}, which mounts volumes, is missing: it is neither in {own} nor in PATH. "
-            + "Install it beside scoutfs; in a source tree \"dotnet build Driver/ScoutFs.Service -c Release\" makes "
-            + "it.");
+            $"The daemon {FileName}, which mounts volumes, is neither in {own} nor in PATH. Install it next to "
+            + "scoutfs. In a source tree, build it with \"dotnet build Driver/ScoutFs.Service -c Release\".");
     }
 
-    /// <summary>Where a program of this product may be: beside this one, in the same build tree, or in PATH.</summary>
+    /// <summary>Candidate paths of a companion program: next to scoutfs, in the same build tree, or in PATH.</summary>
     public static IEnumerable<string> ListPlaces(string ownDirectory, string project, string name, string? searchPath)
     {
-        // A build tree has a directory for each program, and in it one for each configuration.
+        // Build output is laid out as bin/PROJECT/CONFIGURATION.
         string own = Path.TrimEndingDirectorySeparator(ownDirectory);
         string built = Path.GetFullPath(Path.Combine(own, "..", "..", project, Path.GetFileName(own)));
         string[] searched = (searchPath ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);

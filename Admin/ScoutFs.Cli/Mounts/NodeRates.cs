@@ -3,13 +3,13 @@ using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>What a node does per second, from two of its statuses.</summary>
-/// <param name="Operations">Requests of the system.</param>
-/// <param name="ReadBytes">Bytes of files read.</param>
-/// <param name="WrittenBytes">Bytes of files written.</param>
+/// <summary>A node's per-second rates, computed from two status samples.</summary>
+/// <param name="Operations">Filesystem requests from the OS.</param>
+/// <param name="ReadBytes">Bytes of file data read.</param>
+/// <param name="WrittenBytes">Bytes of file data written.</param>
 internal readonly record struct NodeRates(double Operations, double ReadBytes, double WrittenBytes)
 {
-    /// <summary>Rates between two statuses; zero when they are not of one mount, or no time has passed.</summary>
+    /// <summary>Computes the rates. Zero if the samples are from different mounts or no time has passed.</summary>
     public static NodeRates Between(NodeStatus before, NodeStatus after, TimeSpan elapsed)
     {
         double seconds = elapsed.TotalSeconds;

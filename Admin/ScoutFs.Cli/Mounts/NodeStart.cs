@@ -16,28 +16,28 @@ using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>A volume that a node program is to mount.</summary>
+/// <summary>A request for the daemon to mount a volume.</summary>
 /// <param name="Meta">Metadata device.</param>
 /// <param name="Data">Data device.</param>
 /// <param name="MountPoint">Absolute, without symbolic links.</param>
 internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
 {
-    /// <summary>Mount options as typed, each a list separated by commas.</summary>
+    /// <summary>Mount options as typed. Each element is a comma-separated list.</summary>
     public IReadOnlyList<string> Options { get; init; } = [];
 
-    /// <summary>Other nodes may have the volume mounted, too.</summary>
+    /// <summary>True for cluster mode.</summary>
     public bool IsCluster => Options.Any(options => options.Split(',').Contains("cluster"));
 
-    /// <summary>Whoever holds the volume is known to be dead.</summary>
+    /// <summary>The user has confirmed that every holder of the volume is dead.</summary>
     public bool IsTakeOver { get; init; }
 
-    /// <summary>The node ends with this process; else it is a daemon.</summary>
+    /// <summary>The node exits with this process instead of running in the background.</summary>
     public bool IsBound { get; init; }
 
-    /// <summary>Says nothing of its start: several start at once.</summary>
+    /// <summary>Suppresses progress output, for when several nodes start concurrently.</summary>
     public bool IsQuiet { get; init; }
 
-    /// <summary>The node program's command line.</summary>
+    /// <summary>Builds the command line for <c>scoutfsd</c>.</summary>
     public IReadOnlyList<string> ToArguments()
     {
         List<string> arguments =
@@ -46,7 +46,7 @@ internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
             "--mount-point", MountPoint,
         ];
 
-        // Root mounts for everybody, as with any other file system; permissions say who may do what.
+        // A mount by root is visible to all users, like any other filesystem. File permissions control access.
         if (Environment.IsPrivilegedProcess)
             arguments.AddRange(["-o", "allow_other"]);
         foreach (string options in Options)
@@ -57,15 +57,14 @@ internal sealed record NodeRequest(string Meta, string Data, string MountPoint)
     }
 }
 
-/// <summary>Starts a node program and waits until it has mounted its volume, telling meanwhile what it waits
-/// for.</summary>
+/// <summary>Starts the daemon and shows its progress until the volume is mounted.</summary>
 internal static class NodeStart
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Checks what can be checked before anything is started or made.</summary>
-    /// <exception cref="VolumeException">The machine lacks something, the mount point cannot be used, or the volume is
-    /// mounted elsewhere on this machine.</exception>
+    /// <summary>Runs the checks that are possible before anything is started or created.</summary>
+    /// <exception cref="VolumeException">A prerequisite is missing, the mount point is not usable, or the volume is
+    /// mounted elsewhere on this host.</exception>
     public static async Task PrepareAsync(
         CliConsole console, NodeRequest request, CancellationToken cancellationToken)
     {
@@ -81,7 +80,7 @@ internal static class NodeStart
                 string both = status.Cluster is null ? "" : " With -o cluster it can be mounted here as well.";
                 throw new VolumeException(
                     FsError.DeviceBusy,
-                    $"The volume on {meta} is mounted at {status.MountPoint} already. Use it there, or unmount it "
+                    $"The volume on {meta} is already mounted at {status.MountPoint}. Use it there, or unmount it "
                     + $"first: {CliTyping.Program} umount {CliTyping.Quote(status.MountPoint)}{both}");
             }
         }
@@ -90,17 +89,17 @@ internal static class NodeStart
             await RemoveDeadMountAsync(console, mountPoint, cancellationToken);
     }
 
-    /// <summary>Starts a node program and waits until the volume is mounted.</summary>
-    /// <returns>The process; it is the caller's to dispose.</returns>
-    /// <exception cref="AlreadyReportedException">The volume could not be mounted; the node has ended then.</exception>
-    /// <exception cref="OperationCanceledException">It was given up; the node has ended then.</exception>
+    /// <summary>Starts the daemon and waits until the volume is mounted.</summary>
+    /// <returns>The process, which the caller must dispose.</returns>
+    /// <exception cref="AlreadyReportedException">The mount failed. The daemon has exited.</exception>
+    /// <exception cref="OperationCanceledException">The mount was canceled. The daemon has exited.</exception>
     public static async Task<(NodeProcess Process, NodeStartReport Report)> RunAsync(
         CliConsole console, NodeRequest request, CancellationToken cancellationToken)
     {
         string program = NodeProgram.Find();
         cancellationToken.ThrowIfCancellationRequested();
 
-        // What was said so far comes before what is told about the start.
+        // Flush earlier output so that it appears before the progress display.
         if (!request.IsQuiet)
             await console.Output.FlushAsync(cancellationToken);
         var process = Start(program, request);
@@ -143,14 +142,14 @@ internal static class NodeStart
             string reason = Marshal.GetPInvokeErrorMessage(exception.NativeErrorCode);
             throw new VolumeException(
                 CliErrors.ErrorOfNumber(exception.NativeErrorCode),
-                $"The node program {program} cannot be started: {reason}.");
+                $"The daemon {program} cannot be started: {reason}.");
         }
     }
 
     private static async Task RemoveDeadMountAsync(
         CliConsole console, string mountPoint, CancellationToken cancellationToken)
     {
-        // A node that listens but does not answer hangs, and so would a look at its mount.
+        // A node that listens but does not respond is hung, and probing its mount would hang too.
         string socket = NodeSockets.PathOf(NodeSockets.NameOf(mountPoint));
         bool isServed = File.Exists(socket) && NodeSockets.IsListening(socket);
         if (isServed || !MountTable.IsDead(mountPoint))
@@ -159,20 +158,20 @@ internal static class NodeStart
         {
             throw new VolumeException(
                 FsError.DeviceBusy,
-                $"{mountPoint} is still taken by a mount whose program is gone, and it cannot be removed: {fault}. "
-                + $"\"sudo umount -l {mountPoint}\" does it.");
+                $"Cannot remove the stale mount at {mountPoint}, whose daemon has exited: {fault}. Run "
+                + $"\"sudo umount -l {mountPoint}\".");
         }
 
-        console.Note($"Removed what a mount had left on {mountPoint} whose program is gone.");
+        console.Note($"Removed the stale mount at {mountPoint}, whose daemon had exited.");
     }
 
     private static async Task<AlreadyReportedException> CrashAsync(NodeProcess process)
     {
         int exitCode = await process.WaitForExitAsync(CancellationToken.None);
         string words = await process.GetLastWordsAsync();
-        words = words.Length == 0 ? " It said nothing about it; its log may." : $" It said:\n{words}";
+        words = words.Length == 0 ? " It printed no error; check its log." : $" Its output:\n{words}";
         return new AlreadyReportedException(
-            $"The node program ended with code {exitCode} before the volume was mounted.{words}", exitCode: 1);
+            $"The daemon exited with status {exitCode} before the volume was mounted.{words}", exitCode: 1);
     }
 
     /// <summary>Shows what a starting node waits for, until its report arrives or the command is cancelled.</summary>
@@ -206,7 +205,7 @@ internal static class NodeStart
             cancellationToken));
     }
 
-    // Ends with the report, or when it is given up.
+    // Polls until the start report arrives or the command is canceled.
     private static async Task WatchAsync(
         Task report,
         string mountPoint,
@@ -231,8 +230,8 @@ internal static class NodeStart
         }
         catch (Exception exception) when (exception is NodeAdminException or OperationCanceledException)
         {
-            // It does not listen yet.
-            return "starting the node program";
+            // The admin socket is not listening yet.
+            return "starting the daemon";
         }
     }
 }

@@ -8,20 +8,20 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>A node's status in words and as JSON.</summary>
+/// <summary>Formats a node's status as text or JSON.</summary>
 internal static class NodeStatusText
 {
-    /// <summary>Where a volume is mounted, before what is said of it: "/mnt/archive:", "X:".</summary>
+    /// <summary>The mount point as a line prefix: "/mnt/archive:", "X:".</summary>
     public static string LabelOf(NodeStatus status) => status.MountPoint.TrimEnd(':') + ":";
 
-    /// <summary>State and time: "mounted for 3 h 12 min".</summary>
+    /// <summary>State and uptime: "mounted, started 3 h 12 min ago".</summary>
     public static string StateOf(NodeStatus status, DateTimeOffset now)
     {
         string state = status.State switch
         {
             NodeState.Starting => "starting",
             NodeState.Mounted => "mounted",
-            NodeState.Isolated => "CUT OFF from its volume",
+            NodeState.Isolated => "ISOLATED from its volume",
             NodeState.Stopping => "unmounting",
             _ => "in an unknown state",
         };
@@ -29,20 +29,20 @@ internal static class NodeStatusText
         return status.StartedAtMs == 0 || age < TimeSpan.Zero ? state : $"{state}, started {TextOf(age)} ago";
     }
 
-    /// <summary>What a node is in its cluster.</summary>
+    /// <summary>The node's role in its cluster.</summary>
     public static string RoleOf(ClusterStatus cluster) =>
-        cluster.IsLeading ? "leads" : cluster.Role.Length > 0 ? cluster.Role : "no voter";
+        cluster.IsLeading ? "leader" : cluster.Role.Length > 0 ? cluster.Role : "non-voter";
 
-    /// <summary>A number of things, or of things a second.</summary>
+    /// <summary>Formats a count or a rate.</summary>
     public static string Count(double count) => count.ToString("F0", CultureInfo.InvariantCulture);
 
-    /// <summary>Bytes, or bytes a second.</summary>
+    /// <summary>Formats bytes or bytes per second.</summary>
     public static string Size(double bytes) => SizeText.Of((ulong)bytes);
 
-    /// <summary>Everything else, as labels and values.</summary>
-    /// <param name="status">The node.</param>
-    /// <param name="rates">What it does at present; null: not known, only sums are told.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>The status details, as labels and values.</summary>
+    /// <param name="status">The node's status.</param>
+    /// <param name="rates">Current rates, or null to show totals only.</param>
+    /// <param name="now">The current time.</param>
     public static IEnumerable<(string Label, string Value)> RowsOf(
         NodeStatus status, NodeRates? rates, DateTimeOffset now)
     {
@@ -63,15 +63,15 @@ internal static class NodeStatusText
                 yield return ("leader", cluster.Leader);
             foreach (var session in cluster.Sessions)
                 yield return ("session", $"{SessionText.LineOf(session)}, for {Count(session.AgeSeconds)} s");
-            yield return ("locks", $"{Count(cluster.Locks)} held, {Count(cluster.LockWaits)} operations wait for one");
+            yield return ("locks", $"{Count(cluster.Locks)} held, {Count(cluster.LockWaits)} operations waiting");
             foreach (string limit in cluster.Limits)
                 yield return ("limited", limit);
             foreach (var fence in cluster.Fences)
             {
-                yield return ("gone", TextOf(fence));
+                yield return ("unresponsive", TextOf(fence));
                 yield return ("fence", ProgressOf(fence, now));
                 if (IsLastWithItsAdvice(fence, cluster))
-                    yield return ("to do", fence.Advice);
+                    yield return ("next step", fence.Advice);
             }
 
             foreach (var refused in cluster.RefusedLinuxNodes)
@@ -79,7 +79,7 @@ internal static class NodeStatusText
         }
 
         if (activity.WaitingForData > 0)
-            yield return ("waiting", $"{Count(activity.WaitingForData)} operations wait for archived contents");
+            yield return ("waiting", $"{Count(activity.WaitingForData)} operations are waiting for offline data");
         if (status.Space is not { TotalDataBytes: > 0 } space)
             yield break;
         yield return ("free", $"{Size(space.FreeDataBytes)} of {Size(space.TotalDataBytes)}");
@@ -87,7 +87,7 @@ internal static class NodeStatusText
         yield return ("files", Count(space.Inodes));
     }
 
-    /// <summary>The most important of it on one line, for logs.</summary>
+    /// <summary>A one-line summary for logs.</summary>
     public static string LineOf(NodeStatus status, NodeRates rates)
     {
         string waiting = status.Activity?.WaitingForData is > 0 and var count ? $", {count} waiting" : "";
@@ -97,15 +97,15 @@ internal static class NodeStatusText
             + note;
     }
 
-    /// <summary>A mount that must be confirmed dead: "0123456789abcdef at 10.0.0.1, since 12:30:05 (it led
-    /// before)".</summary>
+    /// <summary>Describes a mount that must be fenced: "0123456789abcdef at 10.0.0.1, since 12:30:05 (former
+    /// leader)".</summary>
     public static string TextOf(FenceWait fence)
     {
         string reason = fence.Reason switch
         {
-            "FormerLeader" => "it led before",
-            "MissedRecovery" => "the new leader does not hear of it",
-            _ => "its connection was lost",
+            "FormerLeader" => "former leader",
+            "MissedRecovery" => "did not reconnect to the new leader",
+            _ => "connection lost",
         };
         var since = DateTimeOffset.FromUnixTimeMilliseconds(fence.SinceMs).ToLocalTime();
         return string.Create(
@@ -116,7 +116,7 @@ internal static class NodeStatusText
     public static bool IsLastWithItsAdvice(FenceWait fence, ClusterStatus cluster) =>
         cluster.Fences.Last(other => other.Advice == fence.Advice).Rid == fence.Rid;
 
-    /// <summary>What is done about such a mount: "fence=scsi, for 42 s, tried 5 times. Its last answer."</summary>
+    /// <summary>Describes fencing progress, then the last result: "fence=scsi, for 42 s, tried 5 times."</summary>
     public static string ProgressOf(FenceWait fence, DateTimeOffset now)
     {
         var age = now - DateTimeOffset.FromUnixTimeMilliseconds(fence.SinceMs);
@@ -215,7 +215,7 @@ internal static class NodeStatusText
     }
 
     private static string Flow(double? rate, Func<double, string> text, string sum) =>
-        rate is { } now ? $"{text(now)}/s ({sum} so far)" : $"{sum} so far";
+        rate is { } now ? $"{text(now)}/s ({sum} total)" : $"{sum} total";
 
     private static string TextOf(TimeSpan age) => age switch
     {

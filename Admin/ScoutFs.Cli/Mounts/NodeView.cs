@@ -7,18 +7,18 @@ using Spectre.Console.Rendering;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>A node that is being watched: its last status, and what it did since the one before.</summary>
+/// <summary>A monitored node: its latest status, and its rates since the previous sample.</summary>
 internal sealed class WatchedNode
 {
     private long _lastTime;
 
-    /// <summary>The last status.</summary>
+    /// <summary>The latest status.</summary>
     public NodeStatus? Status { get; private set; }
 
-    /// <summary>What it does per second.</summary>
+    /// <summary>Rates between the last two samples.</summary>
     public NodeRates Rates { get; private set; }
 
-    /// <summary>Takes the next status.</summary>
+    /// <summary>Records a new sample.</summary>
     public void Add(NodeStatus status, TimeProvider time)
     {
         long now = time.GetTimestamp();
@@ -27,10 +27,10 @@ internal sealed class WatchedNode
     }
 }
 
-/// <summary>Draws nodes on a terminal, again and again in the same place.</summary>
+/// <summary>Renders a live display of nodes on a terminal.</summary>
 internal static class NodeView
 {
-    /// <summary>A terminal to draw on, or null where output goes elsewhere or the terminal cannot.</summary>
+    /// <summary>Opens the terminal. Returns null if output is redirected or the terminal lacks ANSI support.</summary>
     public static IAnsiConsole? TryOpen(CliConsole console)
     {
         bool isPlain = Environment.GetEnvironmentVariable("TERM") is "dumb" or "" or null
@@ -45,7 +45,7 @@ internal static class NodeView
         });
     }
 
-    /// <summary>Nodes, one below the other.</summary>
+    /// <summary>Renders the nodes as a vertical list.</summary>
     public static IRenderable Render(IEnumerable<WatchedNode> nodes, DateTimeOffset now, string hint)
     {
         var rows = new List<IRenderable>();

@@ -45,7 +45,7 @@ internal static class ServiceMounts
                 $"{error} (Reported by the ScoutFs service; --no-service mounts under your own account.)", 1);
     }
 
-    /// <summary>Tells the service not to mount there again, and waits until its node has exited.</summary>
+    /// <summary>Stops the service from remounting a mount point, and waits until its node has exited.</summary>
     /// <returns>False if no service supervised the mount point.</returns>
     public static async Task<bool> ReleaseAsync(string mountPoint, CancellationToken cancellationToken)
     {

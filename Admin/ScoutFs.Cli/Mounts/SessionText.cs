@@ -5,10 +5,10 @@ using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>The mounts of a cluster, for people and for scripts.</summary>
+/// <summary>Formats a cluster's sessions as text or JSON.</summary>
 internal static class SessionText
 {
-    /// <summary>All as an array.</summary>
+    /// <summary>Writes the sessions as a JSON array.</summary>
     public static void Write(Utf8JsonWriter writer, IEnumerable<Session> sessions)
     {
         writer.WriteStartArray();
@@ -30,16 +30,16 @@ internal static class SessionText
         writer.WriteEndArray();
     }
 
-    /// <summary>One on a line.</summary>
+    /// <summary>Formats one session as a line.</summary>
     public static string LineOf(Session session)
     {
         string[] parts =
         [
-            session.IsLeading ? "leads" : session.IsVoter ? "votes" : "has no quorum slot",
-            .. session.State == SessionState.Disconnected ? new[] { "has lost its connection" } : [],
-            .. session.IsOwn ? new[] { "this one" } : [],
+            session.IsLeading ? "leader" : session.IsVoter ? "voter" : "non-voter",
+            .. session.State == SessionState.Disconnected ? new[] { "disconnected" } : [],
+            .. session.IsOwn ? new[] { "this node" } : [],
         ];
-        string address = session.Address.Length > 0 ? session.Address : "alone";
+        string address = session.Address.Length > 0 ? session.Address : "standalone";
         return $"{NumberOf(session.Rid)}  {address,-15}  {string.Join(", ", parts)}";
     }
 

@@ -14,7 +14,7 @@ using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary><c>status</c>: what is mounted on this machine, and how it does.</summary>
+/// <summary><c>status</c>: shows the state of the volumes mounted on this host.</summary>
 internal static class StatusCommand
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -24,26 +24,26 @@ internal static class StatusCommand
     {
         var directory = new Argument<string?>("DIR")
         {
-            Description = "Where a volume is mounted. [default: all volumes of this machine]",
+            Description = "Mount point. [default: all volumes on this host]",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var json = CliJson.Option("Print a JSON array of nodes; with --watch one array a line.");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Go on every second until Ctrl-C." };
+        var json = CliJson.Option("Print a JSON array of nodes; with --watch, one array per line.");
+        var watch = new Option<bool>("--watch", "-w") { Description = "Refresh every second until Ctrl-C." };
         var command = new CliCommand(
-            "status", "Shows the volumes that are mounted on this machine: state, activity, free space.")
+            "status", "Shows the state, activity and free space of the volumes mounted on this host.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("status", "All mounted volumes"),
-                new("status --watch /mnt/archive", "What one does, live"),
-                new("status --json", "For programs: numbers are bytes, counts and milliseconds"),
+                new("status", "Show all mounted volumes"),
+                new("status --watch /mnt/archive", "Monitor one volume"),
+                new("status --json", "Print JSON, with numbers in bytes, counts and milliseconds"),
             },
             Notes =
             {
-                "Root sees the volumes of all users, others their own. Exit code 1 with DIR: nothing is mounted there; "
-                + "a volume that is cut off from its devices counts as mounted, and its state says so.",
-                "Exit code 1 also when a node does not answer.",
+                "Root sees the volumes of all users. Other users see only their own.",
+                "The exit code is 1 if nothing is mounted at DIR, or if a node does not respond. An isolated volume "
+                + "counts as mounted, and its state shows the isolation.",
             },
         };
         command.Add(json);
@@ -73,7 +73,7 @@ internal static class StatusCommand
         else if (nodes.Count == 0 && failure is null && hint is not null)
             console.Print("No volume is mounted by this user.");
         else if (nodes.Count == 0 && failure is null)
-            console.Print("No volume is mounted. \"scoutfs up\" mounts one, and creates it the first time.");
+            console.Print("No volume is mounted. Run \"scoutfs up\" to create and mount one.");
         foreach (var status in isJson ? [] : nodes)
             Print(console, status);
         if (hint is not null)
@@ -94,7 +94,7 @@ internal static class StatusCommand
         {
             await terminal.Live(new Text("")).StartAsync(context => RepeatAsync(_ =>
             {
-                context.UpdateTarget(NodeView.Render(watched.Values, console.Time.GetUtcNow(), "Ctrl-C ends this."));
+                context.UpdateTarget(NodeView.Render(watched.Values, console.Time.GetUtcNow(), "Ctrl-C exits."));
                 context.Refresh();
             }));
             return 0;
@@ -114,7 +114,7 @@ internal static class StatusCommand
         });
         return 0;
 
-        // Until it is interrupted, which is how watching ends, or the node that was asked for has ended.
+        // Runs until interrupted, which is the normal exit, or until the requested node exits.
         async Task RepeatAsync(Action<IReadOnlyList<NodeStatus>> show)
         {
             try
@@ -129,7 +129,7 @@ internal static class StatusCommand
             }
             catch (OperationCanceledException)
             {
-                // As asked.
+                // Ctrl-C is the normal way to stop watching.
             }
         }
 
@@ -150,7 +150,7 @@ internal static class StatusCommand
         CliConsole console, string? mountPoint, CancellationToken cancellationToken) =>
         Select(console, await NodeAdminClient.FindAllAsync(cancellationToken), mountPoint);
 
-    // Those that do not answer are told about, and left out.
+    // Nodes that do not respond are reported and skipped.
     private static List<NodeStatus> Select(CliConsole console, IReadOnlyList<FoundNode> found, string? mountPoint)
     {
         foreach (var silent in found.Where(node => node.Status is null))
@@ -166,7 +166,7 @@ internal static class StatusCommand
     }
 
     /// <summary>Connects to the node that serves a resolved mount point.</summary>
-    /// <exception cref="VolumeException">There is none, or it does not answer.</exception>
+    /// <exception cref="VolumeException">No node serves it, or the node does not respond.</exception>
     public static async Task<NodeAdminClient> ConnectAsync(string mountPoint, CancellationToken cancellationToken)
     {
         var found = await NodeAdminClient.FindAllAsync(cancellationToken);
@@ -183,7 +183,7 @@ internal static class StatusCommand
             is { } silent
             ? new VolumeException(
                 FsError.Io,
-                $"The node at {silent.SocketPath} is running but does not answer, so the state of "
+                $"The node at {silent.SocketPath} is running but does not respond, so the state of "
                 + $"{mountPoint ?? "its volume"} is unknown. Check whether its process is stopped or the host is "
                 + "overloaded.")
             : null;
@@ -197,7 +197,7 @@ internal static class StatusCommand
             || hash.Length != 8 || !hash.All(char.IsAsciiHexDigitLower);
     }
 
-    /// <summary>Refuses a directory at which nothing is mounted, or nothing that this user may administer.</summary>
+    /// <summary>The error for a directory with no mount that this user may administer.</summary>
     public static VolumeException NotMounted(string mountPoint)
     {
         if (MountTable.FindOfOtherUser(mountPoint) is { } other)
@@ -213,7 +213,7 @@ internal static class StatusCommand
             FsError.NotFound,
             NodeSockets.FindPrivilegeHint() is { } hint
                 ? $"No volume is mounted at {mountPoint} by this user. {hint}"
-                : $"No volume is mounted at {mountPoint}. \"scoutfs status\" shows those that are.");
+                : $"No volume is mounted at {mountPoint}. Run \"scoutfs status\" to list mounted volumes.");
     }
 
     private static void Print(CliConsole console, NodeStatus status)

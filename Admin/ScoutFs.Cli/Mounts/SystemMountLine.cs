@@ -8,14 +8,14 @@ using ScoutFs.AdminApi;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Command lines of mount(8) and umount(8), which call a program for each type of file system.</summary>
+/// <summary>Translates the helper command lines of mount(8) and umount(8) into scoutfs commands.</summary>
 /// <remarks>
-/// <c>/sbin/mount.scoutfs</c> and <c>/sbin/umount.fuse</c> are links to this program then. They are called as
-/// <c>mount.scoutfs DATA DIR [-sfnv] [-N NAMESPACE] [-o OPTIONS] [-t TYPE]</c> and <c>umount.fuse DIR [-flnrv]
-/// [-N NAMESPACE] [-t TYPE]</c>, and answer with exit codes of their own.
+/// <c>/sbin/mount.scoutfs</c> and <c>/sbin/umount.fuse</c> are symbolic links to scoutfs. They are invoked as
+/// <c>mount.scoutfs DATA DIR [-sfnv] [-N NAMESPACE] [-o OPTIONS] [-t TYPE]</c> and <c>umount.fuse DIR [-flnrv] [-N
+/// NAMESPACE] [-t TYPE]</c>, and return the exit codes of mount(8).
 /// </remarks>
-/// <param name="Arguments">The same command line for this program; null: there is nothing to do.</param>
-/// <param name="Fault">What is wrong with it, or null.</param>
+/// <param name="Arguments">The equivalent scoutfs arguments, or null if there is nothing to do.</param>
+/// <param name="Fault">The usage error, or null.</param>
 internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string? Fault)
 {
     // Exit codes of mount(8).
@@ -27,10 +27,10 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
 
     private static readonly string[] MountNames = ["mount.scoutfs", "mount.fuse.scoutfs"];
 
-    // umount(8) looks for the last when it asks the kernel for the type, which knows no better.
+    // umount(8) runs umount.fuse when it gets the type from the kernel, which reports only "fuse".
     private static readonly string[] UmountNames = ["umount.scoutfs", "umount.fuse.scoutfs", "umount.fuse"];
 
-    // What the kernel changes of a mount by itself.
+    // Options that the kernel applies on remount without involving the daemon.
     private static readonly string[] ChangeableOptions =
     [
         "remount", "ro", "rw", "nosuid", "suid", "nodev", "dev", "noexec", "exec", "nosymfollow", "symfollow", "sync",
@@ -38,19 +38,19 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
         "nostrictatime", "lazytime", "nolazytime",
     ];
 
-    /// <summary>What mount(8) or umount(8) is to do by itself, instead of this program; the program first.</summary>
+    /// <summary>A mount(8) or umount(8) command to run instead of scoutfs, starting with the program name.</summary>
     public IReadOnlyList<string>? PassedOn { get; private init; }
 
-    /// <summary>Reads the command line of this process.</summary>
-    /// <param name="args">As Main has them.</param>
-    /// <returns>Null when this program was called by its own name.</returns>
+    /// <summary>Parses this process's command line.</summary>
+    /// <param name="args">The arguments of Main.</param>
+    /// <returns>Null if scoutfs was not invoked as a helper.</returns>
     public static SystemMountLine? OfProcess(string[] args)
     {
         if (!OperatingSystem.IsLinux())
             return null;
         try
         {
-            // .NET tells the path of the program that a link leads to, not the name that was called.
+            // .NET reports the resolved executable path, not argv[0].
             byte[] line = File.ReadAllBytes("/proc/self/cmdline");
             int end = Array.IndexOf(line, (byte)0);
             return Read(
@@ -65,11 +65,11 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
         }
     }
 
-    /// <summary>Reads a command line.</summary>
-    /// <param name="program">The name or path that was called.</param>
-    /// <param name="args">What follows it.</param>
-    /// <param name="isForeign">Whether another file system is mounted on a directory.</param>
-    /// <returns>Null when it is none of mount(8) or umount(8).</returns>
+    /// <summary>Parses a command line.</summary>
+    /// <param name="program">argv[0].</param>
+    /// <param name="args">The remaining arguments.</param>
+    /// <param name="isForeign">Tests whether a directory is the mount point of another type of filesystem.</param>
+    /// <returns>Null if the program name is not that of a mount or umount helper.</returns>
     public static SystemMountLine? Read(string program, IReadOnlyList<string> args, Func<string, bool> isForeign)
     {
         string name = Path.GetFileName(program);
@@ -98,13 +98,13 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
             if (arg[valued] == 'o')
                 lists.Add(value);
             else if (arg[valued] == 'N')
-                return Wrong($"{name}: -N has no effect on a node. Enter the namespace first: nsenter --mount={value}");
+                return Wrong($"{name}: -N is not supported. Enter the namespace first: nsenter --mount={value}");
         }
 
         return isMount ? ReadMount(name, operands, lists, flags) : ReadUmount(name, operands, flags, isForeign);
     }
 
-    /// <summary>The exit code as mount(8) has them.</summary>
+    /// <summary>Maps a scoutfs exit code to that of mount(8).</summary>
     public static int ExitCodeOf(int exitCode) => exitCode switch
     {
         0 => 0,
@@ -118,7 +118,7 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
         if (operands.Count != 2)
         {
             string count = operands.Count.ToString(CultureInfo.InvariantCulture);
-            return Wrong($"{name}: it takes the data device and a directory, and {count} operands were given.");
+            return Wrong($"{name}: expected the data device and a directory, but got {count} operands.");
         }
 
         var options = lists.SelectMany(list => list.Split(',', StringSplitOptions.RemoveEmptyEntries)).ToList();
@@ -136,7 +136,7 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
                 + operands[1]);
         }
 
-        // -f: all but the mount itself.
+        // -f (fake): do everything except the mount itself.
         if (flags.Contains('f', StringComparison.Ordinal))
             return new SystemMountLine(null, null);
         _ = options.RemoveAll(option => option.StartsWith(MetaOption, StringComparison.Ordinal));
@@ -149,9 +149,9 @@ internal sealed record SystemMountLine(IReadOnlyList<string>? Arguments, string?
         string name, List<string> operands, string flags, Func<string, bool> isForeign)
     {
         if (operands.Count != 1)
-            return Wrong($"{name}: it takes one directory.");
+            return Wrong($"{name}: expected one directory.");
 
-        // Whoever asks for a lazy unmount does not wait for the node.
+        // A lazy unmount must not wait for the node.
         if (flags.Contains('l', StringComparison.Ordinal) || isForeign(operands[0]))
         {
             string[] same = flags.Length == 0 ? [] : ["-" + flags];

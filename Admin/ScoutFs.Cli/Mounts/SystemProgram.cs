@@ -7,11 +7,11 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Programs of the system that do something in place of this one, for its user.</summary>
+/// <summary>Delegates the whole command to a system program.</summary>
 internal static class SystemProgram
 {
-    /// <summary>Runs one with the input and output of this process.</summary>
-    /// <param name="console">Where it is told when there is no such program.</param>
+    /// <summary>Runs a program that inherits this process's standard streams.</summary>
+    /// <param name="console">Receives the error if the program cannot be started.</param>
     /// <param name="command">The program and its arguments.</param>
     /// <returns>Its exit code.</returns>
     public static async Task<int> RunAsync(CliConsole console, IReadOnlyList<string> command)

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary><c>umount</c>: takes a volume off its mount point and leaves it cleanly.</summary>
+/// <summary><c>umount</c>: unmounts a volume cleanly.</summary>
 internal static class UmountCommand
 {
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
@@ -19,20 +19,20 @@ internal static class UmountCommand
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var directory = new Argument<string>("DIR") { Description = "Where the volume is mounted." };
+        var directory = new Argument<string>("DIR") { Description = "Mount point." };
         var force = new Option<bool>("--force", "-f")
         {
-            Description = "Also while programs use it: they get errors, and what they have not written yet is lost.",
+            Description = "Unmount even if the volume is busy. Applications get errors and lose unwritten data.",
         };
         var command = new CliCommand(
             "umount",
-            "Unmounts a volume and returns when everything is on its devices. They may be used elsewhere then.")
+            "Unmounts a volume and returns when all data is on its devices. They can then be used elsewhere.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("umount /mnt/archive", "Unmount; refused while programs use it, with their names"),
-                new("umount --force /mnt/archive", "Unmount in any case"),
+                new("umount /mnt/archive", "Unmount, or list the processes that keep the volume busy"),
+                new("umount --force /mnt/archive", "Unmount even if the volume is busy"),
             },
         };
         command.Add(force);
@@ -77,7 +77,7 @@ internal static class UmountCommand
         {
             throw new VolumeException(
                 FsError.DeviceBusy,
-                $"{exception.Message} The latter is \"umount --force\", and its users get errors.");
+                $"{exception.Message} After \"umount --force\", open files return errors.");
         }
         catch (NodeAdminException)
         {
@@ -87,7 +87,7 @@ internal static class UmountCommand
         }
         catch (OperationCanceledException)
         {
-            console.Note($"The node goes on unmounting {mountPoint} by itself; \"status\" shows whether it has ended.");
+            console.Note($"The node continues to unmount {mountPoint}. Run \"scoutfs status\" to follow it.");
             throw;
         }
 
@@ -97,7 +97,7 @@ internal static class UmountCommand
         return 0;
     }
 
-    // The volume is not mounted, but the service keeps trying: while a disk is away, for example.
+    // The volume is not mounted, but the service keeps retrying, for example while a disk is missing.
     private static async Task<bool> TryStopRetriesAsync(
         CliConsole console, string mountPoint, CancellationToken cancellationToken)
     {
@@ -107,7 +107,7 @@ internal static class UmountCommand
         return true;
     }
 
-    // What the node waits for; one that has just ended waits for nothing.
+    // Returns what the node is waiting for, or an empty string if it has already exited.
     private static async Task<string> DescribeAsync(NodeAdminClient node, CancellationToken cancellationToken)
     {
         try
@@ -131,22 +131,22 @@ internal static class UmountCommand
         {
             throw new VolumeException(
                 FsError.DeviceBusy,
-                $"The node that serves {mountPoint} does not answer. Its log says what it waits for; killed, it leaves "
-                + "a volume that the next mount recovers.");
+                $"The node that serves {mountPoint} does not respond. Check its log for what it is waiting for. If you "
+                + "kill it, the next mount recovers the volume.");
         }
 
         if (!mounted.IsFuse || !MountTable.IsDead(mountPoint))
         {
             throw new VolumeException(
                 FsError.Invalid,
-                $"What is mounted at {mountPoint} ({mounted.FsType}) is served by no node that you may ask. umount(8) "
-                + "unmounts any file system; a volume that another user mounted needs that user, or root.");
+                $"The mount at {mountPoint} ({mounted.FsType}) is not served by a node that you can administer. Use "
+                + "umount(8) for other filesystems. Unmount another user's volume as that user or as root.");
         }
 
         if (await MountTable.RemoveDeadAsync(mountPoint, cancellationToken) is { } fault)
             throw new VolumeException(FsError.DeviceBusy, $"{mountPoint} cannot be unmounted: {fault}.");
         console.Print(
-            $"Unmounted {mountPoint}, whose node was gone. What was synced is safe; the next mount recovers the "
+            $"Unmounted {mountPoint}, whose daemon had exited. Synced data is safe, and the next mount recovers the "
             + "volume.");
         return 0;
     }

@@ -12,7 +12,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary><c>up</c>: from nothing to a mounted volume, until Ctrl-C.</summary>
+/// <summary><c>up</c>: creates a volume if needed and mounts it in the foreground until Ctrl-C.</summary>
 internal static class UpCommand
 {
     /// <summary>The command.</summary>
@@ -20,49 +20,49 @@ internal static class UpCommand
     {
         var directory = new Argument<string?>("DIR")
         {
-            Description = "Where to mount; made if it does not exist. [default: scoutfs in your home directory; on "
-                + "Windows the drive S:]",
+            Description = "Mount point, created if it does not exist. [default: scoutfs in your home directory; S: on "
+                + "Windows]",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var meta = new Option<string?>("--meta")
         {
-            Description = "Metadata device or image file. [default: DIR.meta.img, for a drive scoutfs-S.meta.img in "
+            Description = "Metadata device or image file. [default: DIR.meta.img; for drive S:, scoutfs-S.meta.img in "
                 + "your home directory]",
             HelpName = "META",
         };
         var data = new Option<string?>("--data")
         {
-            Description = "Data device or image file, likewise. [default: DIR.data.img]",
+            Description = "Data device or image file. [default: DIR.data.img, next to the metadata image]",
             HelpName = "DATA",
         };
         var size = CliNumbers.SizeOption("SIZE", "--size");
-        size.Description = "Size of a new volume (suffixes M, G, T). [default: what the disk has room for]";
+        size.Description = "Size of a new volume (suffixes M, G, T). [default: most of the disk's free space]";
         var nodes = new Option<int?>("--nodes")
         {
-            Description = "Nodes that have the volume at the same time, 2 to 15: mounts it at DIR/1, DIR/2 and so on, "
-                + "as if each were a machine. [default DIR: scoutfs-nodes in your home directory]",
+            Description = "Number of nodes, 1 to 15. More than one runs a cluster on this host, mounted at DIR/1, "
+                + "DIR/2 and so on; DIR then defaults to scoutfs-nodes in your home directory. [default: 1]",
             HelpName = "COUNT",
         };
         var options = MountCommand.OptionsOption();
         var takeOver = MountCommand.TakeOverOption();
         var command = new CliCommand(
             "up",
-            "Mounts a volume until Ctrl-C, and creates it the first time. Everything in it is there again with the "
-            + "next \"up\" of the same directory.")
+            "Mounts a volume until Ctrl-C, creating it on first use. The data persists, and the next \"up\" of the "
+            + "same directory mounts it again.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("up", "A volume in your home directory, of the size that its disk has room for"),
-                new("up /mnt/trial --size 100G", "Elsewhere, and of a size of your own"),
-                new("up --nodes 3", "A cluster to try: kill a node, and see the others go on"),
-                new("up /mnt/trial --meta /dev/sdb --data /dev/sdc", "A volume on devices, made by mkfs"),
+                new("up", "Create and mount a volume in your home directory"),
+                new("up /mnt/trial --size 100G", "Choose the mount point and size"),
+                new("up --nodes 3", "Run a three-node cluster on this host to try failover"),
+                new("up /mnt/trial --meta /dev/sdb --data /dev/sdc", "Mount devices that mkfs has formatted"),
             },
             Notes =
             {
-                "A new volume lives in two sparse image files beside DIR. To remove it, stop \"up\" and delete these "
-                + "and DIR. Ctrl-C unmounts cleanly; while programs use the volume it waits for them, and a second "
-                + "Ctrl-C does not. After a crash the next \"up\" recovers the volume by itself.",
+                "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
+                + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
+                + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
                 NodeProgram.Note,
             },
         };
@@ -72,7 +72,7 @@ internal static class UpCommand
         command.Validators.Add(result =>
         {
             if (result.GetValue(meta) is null != result.GetValue(data) is null)
-                result.AddError("--meta and --data belong together; one of them is missing");
+                result.AddError("--meta and --data must be given together");
             if (result.GetValue(nodes) is < 1 or > FormatConstants.QuorumSlots)
                 result.AddError($"--nodes takes 1 to {FormatConstants.QuorumSlots}");
         });
@@ -109,7 +109,7 @@ internal static class UpCommand
         {
             if (running is not null)
             {
-                console.Print($"A volume is mounted at {request.MountPoint} already.");
+                console.Print($"A volume is already mounted at {request.MountPoint}.");
                 PrintTrials(console, request.MountPoint);
                 return 0;
             }
@@ -138,7 +138,7 @@ internal static class UpCommand
         {
             console.Print($"Mounted at {request.MountPoint}");
             console.Print($"  metadata  {images.Meta}");
-            console.Print($"  contents  {images.Data}");
+            console.Print($"  data      {images.Data}");
             PrintTrials(console, request.MountPoint);
             console.Print(string.Empty);
         }
@@ -154,7 +154,7 @@ internal static class UpCommand
         if (OperatingSystem.IsWindows())
         {
             throw new VolumeException(
-                FsError.Unsupported, "Only nodes on Linux can share a volume so far. Leave --nodes out.");
+                FsError.Unsupported, "--nodes is supported on Linux only. Omit it.");
         }
 
         string[] mountPoints = [.. Enumerable.Range(1, images.NodeCount).Select(nr =>
@@ -181,10 +181,10 @@ internal static class UpCommand
 
         void Introduce()
         {
-            console.Print($"{images.NodeCount} nodes have the volume mounted, each as if it were a machine:");
+            console.Print($"{images.NodeCount} nodes have the volume mounted, as if on separate hosts:");
             foreach (string mountPoint in mountPoints)
                 console.Print($"  {mountPoint}");
-            console.Print("What you write in one directory is in the others at once. From another terminal:");
+            console.Print("Changes in one directory are immediately visible in the others. From another terminal:");
             console.Print($"  cp -r /usr/share/doc {CliTyping.Quote(mountPoints[0])}");
             console.Print($"  ls {CliTyping.Quote(mountPoints[1])}");
             console.Print(string.Empty);
@@ -209,7 +209,7 @@ internal static class UpCommand
         return home.Length > 0
             ? Path.Combine(home, countNodes == 1 ? "scoutfs" : "scoutfs-nodes")
             : throw new VolumeException(
-                FsError.Invalid, "You have no home directory here. Say where to mount: \"scoutfs up DIR\".");
+                FsError.Invalid, "You have no home directory. Specify a mount point: \"scoutfs up DIR\".");
     }
 
     private static void RequireFreeDirectory(string mountPoint)
@@ -218,22 +218,21 @@ internal static class UpCommand
         {
             throw new VolumeException(
                 FsError.DeviceBusy,
-                $"Something else is mounted at {mountPoint} ({mounted.FsType}). Unmount it, or name another "
+                $"Another filesystem ({mounted.FsType}) is mounted at {mountPoint}. Unmount it, or choose another "
                 + "directory.");
         }
 
         if (File.Exists(mountPoint))
         {
             throw new VolumeException(
-                FsError.NotDirectory, $"{mountPoint} is a file. Name a directory, or one that does not exist yet.");
+                FsError.NotDirectory, $"{mountPoint} is a file. Specify an empty or new directory.");
         }
 
         if (Directory.Exists(mountPoint) && Directory.EnumerateFileSystemEntries(mountPoint).Any())
         {
             throw new VolumeException(
                 FsError.NotEmpty,
-                $"{mountPoint} has files in it, which the volume would hide. Name an empty directory, or one that does "
-                + "not exist yet.");
+                $"{mountPoint} is not empty, and the mount would hide its files. Specify an empty or new directory.");
         }
     }
 
@@ -247,7 +246,7 @@ internal static class UpCommand
         {
             throw new VolumeException(
                 CliErrors.ErrorOf(exception),
-                $"The directory {path} cannot be made: {exception.Message.TrimEnd('.')}. Name another one.");
+                $"Cannot create the directory {path}: {exception.Message.TrimEnd('.')}. Choose another one.");
         }
     }
 }

@@ -19,28 +19,28 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>The two devices of the volume that <c>up</c> mounts: what is there is used, what is not is made.</summary>
+/// <summary>The two devices that <c>up</c> mounts. They are created as image files if they do not exist.</summary>
 /// <param name="Meta">Metadata device.</param>
 /// <param name="Data">Data device.</param>
 internal sealed record UpImages(string Meta, string Data)
 {
-    // A volume has its names only when it is complete, so that a run that was killed leaves no half one.
+    // Images get their final names only after formatting, so a killed run leaves no partial volume.
     private const string Unfinished = ".new";
 
-    // Enough to notice the warning in time, and little enough to be news.
+    // Warning threshold: early enough to react to, and low enough to be rare.
     private const long MinFreeBytes = 512 << 20;
 
     private const uint Loopback = 0x7f000001;
 
-    // Beyond what services use, and below what the system gives to connections.
+    // Above the common service ports and below the ephemeral port range.
     private const int FirstPort = 15_000;
     private const int LastPort = 32_000;
 
-    /// <summary>Nodes of this machine that are to have the volume at the same time.</summary>
+    /// <summary>Number of nodes on this host that mount the volume concurrently.</summary>
     public int NodeCount { get; init; } = 1;
 
-    /// <summary>Image files beside a mount point, which have its name; those of a drive are in the home directory.
-    /// </summary>
+    /// <summary>Image paths next to a mount point and named after it. A drive letter's images are in the home
+    /// directory.</summary>
     public static UpImages Beside(string mountPoint)
     {
         string place = MountPointPath.IsDrive(mountPoint)
@@ -50,20 +50,20 @@ internal sealed record UpImages(string Meta, string Data)
         return new UpImages(place + ".meta.img", place + ".data.img");
     }
 
-    /// <summary>Warns when the disk that holds image files has next to no room for them to grow; null: it has, or they
-    /// are devices.</summary>
+    /// <summary>Returns a warning if the disk that holds the images is nearly full. Null otherwise, and for block
+    /// devices.</summary>
     public string? FindShortage()
     {
         try
         {
-            // A device has no length here.
+            // FileInfo reports length 0 for a block device.
             if (new FileInfo(Data).Length == 0)
                 return null;
             long freeBytes = FreeBytes();
             return freeBytes > MinFreeBytes
                 ? null
                 : $"The disk that holds {Data} has {SizeText.Of((ulong)freeBytes)} left. When it is full, the "
-                + "volume takes no more changes until there is room again.";
+                + "volume accepts no changes until space is freed.";
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or VolumeException)
         {
@@ -71,11 +71,11 @@ internal sealed record UpImages(string Meta, string Data)
         }
     }
 
-    /// <summary>Makes the volume unless it exists.</summary>
-    /// <param name="console">Where to tell what was made.</param>
-    /// <param name="sizeBytes">Size of a new data image; null: what the disk has room for.</param>
-    /// <param name="cancellationToken">Gives up; nothing is left behind.</param>
-    /// <exception cref="VolumeException">There is something else, half a volume, or no room.</exception>
+    /// <summary>Creates the volume unless it exists.</summary>
+    /// <param name="console">Receives the report of what was created.</param>
+    /// <param name="sizeBytes">Size of a new data image, or null to derive it from the free space.</param>
+    /// <param name="cancellationToken">Cancels the creation and removes partial images.</param>
+    /// <exception cref="VolumeException">The devices hold other data, one is missing, or the disk is full.</exception>
     public async Task PrepareAsync(CliConsole console, ulong? sizeBytes, CancellationToken cancellationToken)
     {
         bool isMetaThere = File.Exists(Meta);
@@ -84,8 +84,8 @@ internal sealed record UpImages(string Meta, string Data)
             var (there, missing) = isMetaThere ? (Meta, Data) : (Data, Meta);
             throw new VolumeException(
                 FsError.DeviceNotFound,
-                $"{there} exists, but {missing} does not; a volume needs both. Bring it back, or remove {there} when "
-                + "nothing on it is needed.");
+                $"{there} exists, but {missing} does not. A volume needs both. Restore the missing file, or remove "
+                + $"{there} if you do not need its data.");
         }
 
         if (!isMetaThere)
@@ -110,11 +110,11 @@ internal sealed record UpImages(string Meta, string Data)
         }
 
         string holds = found.Count == 0
-            ? "holds no volume"
-            : $"holds something else: {CliSignatures.TextOf(found)}";
+            ? "does not contain a volume"
+            : $"contains other data: {CliSignatures.TextOf(found)}";
         throw new VolumeException(
             FsError.ForeignSignature,
-            $"{Meta} {holds}. If nothing on it and on {Data} is needed, this makes a volume of them: "
+            $"{Meta} {holds}. If you do not need the data on it or on {Data}, format them with: "
             + $"{CliTyping.Program} mkfs -A -Q 0,127.0.0.1,5000 {CliTyping.Quote(Meta)} {CliTyping.Quote(Data)}");
     }
 
@@ -129,11 +129,11 @@ internal sealed record UpImages(string Meta, string Data)
             return;
         throw new VolumeException(
             FsError.Invalid,
-            $"The volume on {Meta} was not made for {NodeCount} nodes of this machine. Name another directory, or use "
-            + (slots.Count == 1 ? "it without --nodes." : $"it with --nodes {slots.Count}."));
+            $"The volume on {Meta} was not created for {NodeCount} nodes on this host. Choose another directory, or "
+            + (slots.Count == 1 ? "use it without --nodes." : $"use it with --nodes {slots.Count}."));
     }
 
-    // One node plays all parts; nobody calls it by its address.
+    // A standalone node never uses its slot's address.
     private QuorumSlot[] ChooseSlots()
     {
         if (NodeCount == 1)
@@ -147,7 +147,7 @@ internal sealed record UpImages(string Meta, string Data)
 
         throw new VolumeException(
             FsError.DeviceBusy,
-            $"There are no {NodeCount} free ports between {FirstPort} and {LastPort} on this machine.");
+            $"There are no {NodeCount} consecutive free ports between {FirstPort} and {LastPort} on this host.");
     }
 
     private static bool IsFree(int port)
@@ -164,7 +164,7 @@ internal sealed record UpImages(string Meta, string Data)
         }
     }
 
-    // /dev/shm has ordinary files.
+    // /dev/shm contains regular files.
     private static bool IsAmongDevices(string path) =>
         path.StartsWith("/dev/", StringComparison.Ordinal) && !path.StartsWith("/dev/shm/", StringComparison.Ordinal);
 
@@ -173,12 +173,12 @@ internal sealed record UpImages(string Meta, string Data)
         if (IsAmongDevices(Meta) || IsAmongDevices(Data))
         {
             throw new VolumeException(
-                FsError.DeviceNotFound, $"There are no devices {Meta} and {Data}. Check the paths.");
+                FsError.DeviceNotFound, $"The devices {Meta} and {Data} do not exist. Check the paths.");
         }
 
         var sizes = UpSizes.Choose(FreeBytes(), sizeBytes);
 
-        // Whoever has this file may also remove the other: a second run stops here.
+        // The exclusive open of the metadata image guards both files: a concurrent run fails here.
         var meta = await CreateAsync(Meta + Unfinished, sizes.MetaBytes);
         try
         {
@@ -200,19 +200,18 @@ internal sealed record UpImages(string Meta, string Data)
         }
 
         console.Print(
-            $"Created a volume of {SizeText.Of((ulong)sizes.DataBytes)} in two image files, which take space only as "
-            + "they are filled.");
+            $"Created a volume of {SizeText.Of((ulong)sizes.DataBytes)} in two sparse image files.");
         if (!sizes.IsPromised)
         {
             console.Note(
-                "warning: the disk below has less free than the volume may take. When it is full, the volume stops "
-                + "taking changes until there is room again.");
+                "warning: the volume is larger than the free space on its disk. When the disk is full, the volume "
+                + "accepts no changes until space is freed.");
         }
     }
 
     private static async Task<RawBlockDevice> CreateAsync(string path, long bytes)
     {
-        // Left over by a run that was killed, unless another one is at it.
+        // A killed run left this file behind, unless a concurrent run has it open.
         if (File.Exists(path))
         {
             var old = BlockDevices.Open(path, DeviceOpenOptions.ForWriting);
@@ -227,7 +226,7 @@ internal sealed record UpImages(string Meta, string Data)
         if (made.Device is null)
             throw new VolumeException(made.Error, made.Message);
 
-        // Who can read the image can read every file of the volume.
+        // Read access to an image is read access to every file of the volume.
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return made.Device;
@@ -243,7 +242,7 @@ internal sealed record UpImages(string Meta, string Data)
         catch (Exception exception) when (exception is IOException or ArgumentException)
         {
             throw new VolumeException(
-                CliErrors.ErrorOf(exception), $"There is no directory {directory} for the volume's image files.");
+                CliErrors.ErrorOf(exception), $"The directory {directory} for the image files does not exist.");
         }
     }
 }

@@ -8,33 +8,33 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>One of the nodes that <c>up --nodes</c> runs: whoever kills it sees it come back.</summary>
-/// <param name="console">Where the command writes.</param>
-/// <param name="request">What the node mounts.</param>
+/// <summary>One node of <c>up --nodes</c>. It is restarted if it is killed.</summary>
+/// <param name="console">The command's console.</param>
+/// <param name="request">The mount request.</param>
 internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposable
 {
-    // Long enough to see the others go on without it.
+    // Long enough for the user to watch the other nodes continue without it.
     private static readonly TimeSpan Absence = TimeSpan.FromSeconds(5);
 
     private NodeProcess? _process;
     private NodeAdminClient? _client;
     private ForegroundUnmount? _leaver;
 
-    /// <summary>Where it has the volume mounted.</summary>
+    /// <summary>The node's mount point.</summary>
     public string MountPoint => request.MountPoint;
 
-    /// <summary>What it does.</summary>
+    /// <summary>The node's latest status and rates.</summary>
     public WatchedNode Watched { get; } = new();
 
-    /// <summary>Why it does nothing at present, as a sentence; empty: it runs.</summary>
+    /// <summary>Why the node is not running, or empty if it is.</summary>
     public string Fault { get; private set; } = "";
 
-    /// <summary>Its process; 0: it has none.</summary>
+    /// <summary>The node's PID, or 0 if it has not started.</summary>
     public int ProcessId => _process?.ProcessId ?? 0;
 
-    /// <summary>Mounts.</summary>
+    /// <summary>Starts the node and waits for the mount.</summary>
     /// <exception cref="AlreadyReportedException">The volume could not be mounted.</exception>
-    /// <exception cref="VolumeException">The same, before a node was started.</exception>
+    /// <exception cref="VolumeException">A check failed before the node was started.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         await NodeStart.PrepareAsync(console, request, cancellationToken);
@@ -47,9 +47,9 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         Fault = "";
     }
 
-    /// <summary>Runs it again whenever it was killed.</summary>
-    /// <param name="leaving">Cancelled when the command ends.</param>
-    /// <returns>Its exit code, once it was unmounted, or has ended after <paramref name="leaving"/>.</returns>
+    /// <summary>Restarts the node whenever it exits abnormally.</summary>
+    /// <param name="leaving">Canceled when the command ends.</param>
+    /// <returns>The exit code, after a clean unmount or any exit that follows <paramref name="leaving"/>.</returns>
     public async Task<int> KeepAsync(CancellationToken leaving)
     {
         while (true)
@@ -66,7 +66,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         }
     }
 
-    /// <summary>Asks what it does.</summary>
+    /// <summary>Polls the node's status.</summary>
     public async Task PollAsync()
     {
         if (Fault.Length > 0)
@@ -77,15 +77,15 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         }
         catch (NodeAdminException)
         {
-            // It ends, which its process tells.
+            // The node is exiting, which KeepAsync detects.
         }
     }
 
-    /// <summary>Unmounts as soon as nobody uses it.</summary>
+    /// <summary>Unmounts as soon as the mount is no longer busy.</summary>
     public Task LeaveWhenUnusedAsync(CancellationToken cancellationToken) =>
         Fault.Length == 0 ? _leaver!.LeaveWhenUnusedAsync(cancellationToken) : Task.CompletedTask;
 
-    /// <summary>Unmounts whoever uses it.</summary>
+    /// <summary>Forces the unmount.</summary>
     public Task LeaveAtOnceAsync() => Fault.Length == 0 ? _leaver!.LeaveAtOnceAsync() : Task.CompletedTask;
 
     /// <inheritdoc/>
@@ -95,12 +95,12 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         _process?.Dispose();
     }
 
-    // False: the command ended before the node was back.
+    // Returns false if the command ended before the node was restarted.
     private async Task<bool> RestartAsync(string end, CancellationToken leaving)
     {
         while (true)
         {
-            Fault = end + "; it comes back";
+            Fault = end + "; restarting";
             if (await Task.WhenAny(Task.Delay(Absence, console.Time, leaving)) is { IsCanceled: true })
                 return false;
             try

@@ -9,8 +9,8 @@ using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>Several nodes of this machine on one volume, for whoever wants to see a cluster.</summary>
-/// <remarks>The first interrupt unmounts as soon as nobody uses the volume, the second at once.</remarks>
+/// <summary>Runs a demonstration cluster of several nodes on this host.</summary>
+/// <remarks>The first interrupt unmounts once the volume is idle. The second forces the unmount.</remarks>
 internal sealed class UpNodes : IDisposable
 {
     private static readonly TimeSpan DrawInterval = TimeSpan.FromSeconds(1);
@@ -20,10 +20,10 @@ internal sealed class UpNodes : IDisposable
     private readonly UpNode[] _nodes;
     private readonly Channel<int> _interrupts = Channel.CreateUnbounded<int>();
 
-    /// <summary>Takes nodes that have not started.</summary>
-    /// <param name="console">Where to show them.</param>
-    /// <param name="directory">Holds their mount points.</param>
-    /// <param name="requests">What each of them mounts.</param>
+    /// <summary>Creates the nodes without starting them.</summary>
+    /// <param name="console">Displays the nodes.</param>
+    /// <param name="directory">Parent directory of the mount points.</param>
+    /// <param name="requests">One mount request per node.</param>
     public UpNodes(CliConsole console, string directory, IEnumerable<NodeRequest> requests)
     {
         _console = console;
@@ -31,9 +31,9 @@ internal sealed class UpNodes : IDisposable
         _nodes = [.. requests.Select(request => new UpNode(console, request))];
     }
 
-    /// <summary>Mounts on all nodes, shows them until they are to end, and unmounts.</summary>
-    /// <param name="introduce">Says where they are.</param>
-    /// <param name="cancellationToken">Gives up while they start.</param>
+    /// <summary>Mounts on all nodes, displays them until interrupted, and unmounts.</summary>
+    /// <param name="introduce">Prints the mount points.</param>
+    /// <param name="cancellationToken">Cancels the startup.</param>
     /// <returns>The program's exit code.</returns>
     public async Task<int> RunAsync(Action introduce, CancellationToken cancellationToken)
     {
@@ -59,7 +59,7 @@ internal sealed class UpNodes : IDisposable
             node.Dispose();
     }
 
-    // Together, as none is mounted before more than half are there.
+    // Start concurrently, because no mount completes until there is a quorum.
     private async Task StartAsync(CancellationToken cancellationToken)
     {
         using var failed = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -70,7 +70,7 @@ internal sealed class UpNodes : IDisposable
         }
         catch (Exception)
         {
-            // Those that have started end with this process; the first real reason is the one to tell.
+            // Nodes that did start exit with this process. Report the first real failure, not a cancellation.
             if (starts.FirstOrDefault(static start => start.IsFaulted) is { } start)
                 await start;
             throw;
@@ -136,14 +136,14 @@ internal sealed class UpNodes : IDisposable
         }
 
         var hint = new Text(
-            "Kill a process to see the others go on; it comes back. Ctrl-C unmounts.",
+            "Kill a process to watch the others continue; it is restarted. Ctrl-C unmounts.",
             new Style(decoration: Decoration.Dim));
         return new Rows(table, hint);
     }
 
     private async Task LeaveAsync(Task ended)
     {
-        _console.Note($"Unmounting {_directory}: what is not yet on the devices is written now.");
+        _console.Note($"Unmounting {_directory}: writing pending changes to the devices.");
         var interrupted = NextInterruptAsync();
         using (var timeout = new CancellationTokenSource())
         {
@@ -153,7 +153,7 @@ internal sealed class UpNodes : IDisposable
             await timeout.CancelAsync();
         }
 
-        _console.Note("Unmounting at once: who uses it gets errors.");
+        _console.Note("Forcing the unmount: open files return errors.");
         await Task.WhenAll(_nodes.Select(static node => node.LeaveAtOnceAsync()));
         await ended;
     }
@@ -165,8 +165,8 @@ internal sealed class UpNodes : IDisposable
         string again = $"\"{CliTyping.Program} up --nodes {_nodes.Length} {CliTyping.Quote(_directory)}\"";
         bool isClean = exitCodes.All(static code => code == 0);
         _console.Note(isClean
-            ? $"Unmounted {_directory}. {again} mounts it again, with everything in it."
-            : $"Not all nodes left the volume cleanly. What was synced is safe; {again} recovers it.");
+            ? $"Unmounted {_directory}. Run {again} to mount it again."
+            : $"Not all nodes unmounted cleanly. Synced data is safe; run {again} to recover the volume.");
         return isClean ? 0 : 1;
     }
 }

@@ -12,11 +12,11 @@ using Spectre.Console;
 
 namespace ScoutFs.Cli.Mounts;
 
-/// <summary>A mounted volume in the foreground: shows what it does, and unmounts it in the end.</summary>
+/// <summary>A foreground mount: displays its activity, then unmounts it.</summary>
 /// <remarks>
-/// It ends by an interrupt, a closed terminal, or because somebody else unmounted the volume or killed the node. The
-/// first interrupt unmounts as soon as nobody uses the volume, the second at once, and the third leaves the rest to the
-/// node.
+/// The session ends on an interrupt, when the terminal closes, or when another process unmounts the volume or kills the
+/// node. The first interrupt unmounts once the volume is idle, the second forces the unmount, and the third exits and
+/// lets the node finish.
 /// </remarks>
 internal sealed class UpSession
 {
@@ -35,12 +35,12 @@ internal sealed class UpSession
     private readonly UpImages _images;
     private readonly string _again;
 
-    /// <summary>Takes a node that has just mounted its volume.</summary>
-    /// <param name="console">Where to show it.</param>
-    /// <param name="process">The node.</param>
-    /// <param name="client">Talks to it.</param>
-    /// <param name="mountPoint">Where it is mounted.</param>
-    /// <param name="images">Its devices.</param>
+    /// <summary>Creates a session for a node that has just mounted its volume.</summary>
+    /// <param name="console">Displays the activity.</param>
+    /// <param name="process">The node's process.</param>
+    /// <param name="client">The node's admin client.</param>
+    /// <param name="mountPoint">The mount point.</param>
+    /// <param name="images">The volume's devices.</param>
     public UpSession(
         CliConsole console, NodeProcess process, NodeAdminClient client, string mountPoint, UpImages images)
     {
@@ -55,9 +55,9 @@ internal sealed class UpSession
         _mountPoint = mountPoint;
     }
 
-    /// <summary>Shows the volume until it is to end, then unmounts it.</summary>
-    /// <param name="introduce">Says where it is.</param>
-    /// <param name="cancellationToken">Cancelled by an interrupt that came before this.</param>
+    /// <summary>Displays the volume until the session ends, then unmounts it.</summary>
+    /// <param name="introduce">Prints the mount point.</param>
+    /// <param name="cancellationToken">Canceled by an interrupt that arrived before this call.</param>
     /// <returns>The program's exit code.</returns>
     public async Task<int> RunAsync(Action introduce, CancellationToken cancellationToken)
     {
@@ -69,7 +69,7 @@ internal sealed class UpSession
         var showing = Task.Run(() => ShowAsync(introduce, end), CancellationToken.None);
         _ = await Task.WhenAny(showing, end);
 
-        // A terminal that takes no output is not waited for.
+        // Do not block on a terminal that has stopped accepting output.
         if (await Task.WhenAny(showing, Task.Delay(DrawTimeout, _console.Time, CancellationToken.None)) != showing)
             _console.Output = TextWriter.Null;
         int exitCode = showing.IsCompleted ? await showing : 0;
@@ -79,7 +79,7 @@ internal sealed class UpSession
         return left == 0 ? exitCode : left;
     }
 
-    // Answers the exit code, as far as the output decides.
+    // Returns 141 if standard output was closed, otherwise 0.
     private async Task<int> ShowAsync(Action introduce, Task end)
     {
         try
@@ -94,7 +94,7 @@ internal sealed class UpSession
         }
         catch (IOException exception)
         {
-            // A log on a full disk is no reason to take the volume away.
+            // Keep the volume mounted even if the output goes to a full disk.
             _console.Note(exception.Message);
             await end;
             return 0;
@@ -122,7 +122,7 @@ internal sealed class UpSession
         });
     }
 
-    // Only what is worth a line in a log: when something was done, or is wrong.
+    // Print a line only if there was activity or the status message changed.
     private async Task PrintLinesAsync(Task end)
     {
         ulong operations = 0;
@@ -155,7 +155,7 @@ internal sealed class UpSession
         }
         catch (NodeAdminException exception)
         {
-            // It ends, which the process tells, or it hangs, and this is what there is to show.
+            // Either the node is exiting, which the process wait detects, or it hangs. Show the error.
             if (_node.Status is { } last)
                 _node.Add(new NodeStatus(last) { Message = exception.Message }, _console.Time);
         }
@@ -163,7 +163,7 @@ internal sealed class UpSession
 
     private async Task<int> LeaveAsync(Task<int> ended, Task interrupted)
     {
-        _console.Note($"Unmounting {_mountPoint}: what is not yet on the devices is written now.");
+        _console.Note($"Unmounting {_mountPoint}: writing pending changes to the devices.");
         using (var timeout = new CancellationTokenSource())
         {
             _ = _leaver.LeaveWhenUnusedAsync(timeout.Token);
@@ -172,17 +172,17 @@ internal sealed class UpSession
             await timeout.CancelAsync();
         }
 
-        _console.Note("Unmounting at once: who uses it gets errors. Ctrl-C once more does not wait for the end.");
+        _console.Note("Forcing the unmount: open files return errors. Press Ctrl-C again to exit without waiting.");
         interrupted = NextInterruptAsync();
         _ = _leaver.LeaveAtOnceAsync();
         if (await TellUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
             return ReportEnd(await ended);
-        _console.Note($"Left to the node, process {_process.ProcessId}, which goes on until everything is written. "
-            + "To kill it loses what is not.");
+        _console.Note($"The node, process {_process.ProcessId}, keeps running until all data is written. "
+            + "Killing it loses the unwritten data.");
         return Program.ExitInterrupted;
     }
 
-    // Says what the node waits for when it takes longer, a full disk, say.
+    // Reports what a slow unmount is waiting for, such as a full disk.
     private async Task<Task> TellUntilAsync(Task<Task> end)
     {
         string told = "";
@@ -204,13 +204,13 @@ internal sealed class UpSession
     {
         if (exitCode == 0)
         {
-            _console.Note($"Unmounted {_mountPoint}. \"{_again}\" mounts it again, with everything in it.");
+            _console.Note($"Unmounted {_mountPoint}. Run \"{_again}\" to mount it again.");
             return 0;
         }
 
         _console.Note(
-            $"The node program {NodeProcess.TextOfEnd(exitCode)}, and the volume was not left cleanly. What was synced "
-            + $"is safe; \"{_again}\" recovers it.");
+            $"The daemon {NodeProcess.TextOfEnd(exitCode)}, and the volume was not cleanly unmounted. Synced data "
+            + $"is safe; run \"{_again}\" to recover the volume.");
         return 1;
     }
 }

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>change-format-version</c>: raises the format version of a volume (archive §12.2).</summary>
+/// <summary><c>change-format-version</c>: upgrades the format version of a volume.</summary>
 internal static class ChangeFormatVersionCommand
 {
     /// <summary>The command.</summary>
@@ -23,10 +23,10 @@ internal static class ChangeFormatVersionCommand
         version.Description = "The new version. [default: 2, the latest]";
         var command = new CliCommand(
             "change-format-version",
-            "Raises the format version of a volume. It cannot be lowered again, and every mount must know the new "
-            + "version. The volume must be unmounted everywhere.")
+            "Upgrades the format version of a volume. The upgrade is irreversible, and every node must support the new "
+            + "version. The volume must be unmounted on all nodes.")
         {
-            Examples = { new("change-format-version -F -V 2 /dev/sdb /dev/sdc", "Raise to version 2") },
+            Examples = { new("change-format-version -F -V 2 /dev/sdb /dev/sdc", "Upgrade to version 2") },
         };
         command.Add(offline);
         CliArguments.RequireOffline(command, offline);

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>change-quorum-config</c>: replaces the quorum slots of a volume (archive §12.2).</summary>
+/// <summary><c>change-quorum-config</c>: replaces the quorum slots of a volume.</summary>
 internal static class ChangeQuorumConfigCommand
 {
     /// <summary>The command.</summary>
@@ -19,11 +19,11 @@ internal static class ChangeQuorumConfigCommand
         var offline = CliArguments.Offline();
         var command = new CliCommand(
             "change-quorum-config",
-            "Replaces all quorum slots of a volume. The volume must be unmounted cleanly everywhere.")
+            "Replaces all quorum slots of a volume. The volume must be cleanly unmounted on all nodes.")
         {
             Examples =
             {
-                new("change-quorum-config -F -Q 0,10.0.0.1,5000 -Q 1,10.0.0.2,5000 /dev/sdb", "Two members"),
+                new("change-quorum-config -F -Q 0,10.0.0.1,5000 -Q 1,10.0.0.2,5000 /dev/sdb", "Set two quorum slots"),
             },
         };
         command.Add(offline);

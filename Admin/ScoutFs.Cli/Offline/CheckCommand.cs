@@ -15,7 +15,7 @@ namespace ScoutFs.Cli.Offline;
 /// <summary><c>check</c>: verifies a volume against every invariant of the format.</summary>
 internal static class CheckCommand
 {
-    // Room for the largest volume with few log trees; the checker raises it when there are more.
+    // Enough for the largest volume with few log trees. The checker grows the cache if there are more.
     private const int DefaultCacheMib = 64;
     private const int MinCacheMib = 4;
     private const int MaxCacheMib = 65536;
@@ -28,33 +28,33 @@ internal static class CheckCommand
         var json = CliJson.Option("Print one JSON document instead of text.");
         var cache = new Option<int>("--cache-mib")
         {
-            Description = $"Memory for cached blocks in MiB, {MinCacheMib} to {MaxCacheMib}.",
+            Description = $"Block cache size in MiB, {MinCacheMib} to {MaxCacheMib}.",
             DefaultValueFactory = _ => DefaultCacheMib,
         };
         var findings = new Option<int>("--max-findings")
         {
-            Description = "Findings shown for each invariant; all are counted. 1 to 1000000.",
+            Description = "Maximum findings shown per invariant, 1 to 1000000. All findings are counted.",
             DefaultValueFactory = _ => 100,
         };
         RequireRange(cache, MinCacheMib, MaxCacheMib);
         RequireRange(findings, 1, 1_000_000);
         var command = new CliCommand(
             "check",
-            "Checks a volume against every invariant of the format. Reads only, so that a mounted or crashed volume "
-            + "may be checked, too; then the state of the last commit is.");
+            "Checks a volume against every invariant of the format. The check is read-only. On a mounted or crashed "
+            + "volume, it checks the last committed state.");
         command.Add(meta);
         command.Add(data);
         command.Add(json);
         command.Add(cache);
         command.Add(findings);
-        command.Examples.Add(new CliExample("check /dev/sdb /dev/sdc", "checks a volume"));
-        command.Examples.Add(new CliExample("check meta.img data.img --json", "the same, for programs"));
+        command.Examples.Add(new CliExample("check /dev/sdb /dev/sdc", "Check a volume"));
+        command.Examples.Add(new CliExample("check meta.img data.img --json", "Print the report as JSON"));
         command.Notes.Add(
-            "Exit codes: 0 clean, warnings may be listed; 1 the volume breaks the format; 2 it could not be checked: a "
-            + "device cannot be read, is no volume, is the wrong one, or the volume changed meanwhile.");
+            "Exit codes: 0 clean, possibly with warnings; 1 the volume is corrupt; 2 the check could not run, because "
+            + "a device is unreadable, is not a volume or is the wrong one, or the volume changed during the check.");
         command.Notes.Add(
-            "A finding says which invariant (a number of docs/internals/format.md), in what, where, what is wrong and what it "
-            + "means. Warnings are known deviations of volumes written by Linux, or harmless.");
+            "Each finding gives the invariant (numbered as in docs/internals/format.md), the structure, the location, "
+            + "the problem and its consequence. Warnings are harmless, or known deviations of Linux scoutfs.");
         command.OnRun(
             (parse, console, cancellationToken) => RunAsync(
                 console,
@@ -205,7 +205,7 @@ internal static class CheckCommand
         writer.WriteEndArray();
     }
 
-    // On the caller's thread; Progress<T> would post to the pool and show old numbers late.
+    // Reports synchronously. Progress<T> would post to the thread pool and deliver stale values.
     private sealed class ProgressBar(CliProgress progress) : IProgress<CheckProgress>
     {
         public void Report(CheckProgress value) => progress.Report("checking", value.BlocksDone, value.BlocksTotal);

@@ -8,14 +8,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary>Tells a check of the wrong devices from a check of a damaged volume.</summary>
+/// <summary>Distinguishes mistaken device arguments from a corrupt volume.</summary>
 /// <remarks>
-/// Only intact super blocks are believed: of anything else the check itself says what is wrong with it.
+/// Only valid super blocks are considered. The checker itself reports invalid ones.
 /// </remarks>
 internal static class CheckOperands
 {
-    /// <summary>Refuses two devices that are good but are not the metadata and data device of one volume.</summary>
-    /// <exception cref="VolumeException">What was mistaken, in place of findings that it would lead to.</exception>
+    /// <summary>Rejects two valid devices that are not the metadata and data device of one volume.</summary>
+    /// <exception cref="VolumeException">Describes the mistake, instead of the findings it would cause.</exception>
     public static async Task RequirePairAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {

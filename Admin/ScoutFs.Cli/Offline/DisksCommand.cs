@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>disks</c>: which disks this machine has, and which of them a volume can use.</summary>
+/// <summary><c>disks</c>: lists this host's disks and whether a volume can use them.</summary>
 internal static class DisksCommand
 {
     /// <summary>The command.</summary>
@@ -19,24 +19,24 @@ internal static class DisksCommand
     {
         var name = new Argument<string?>("DISK")
         {
-            Description = "Id or path of one disk. [default: all disks of this machine]",
+            Description = "ID or path of one disk. [default: all disks on this host]",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var json = CliJson.Option("Print a JSON array of disks.");
         var command = new CliCommand(
-            "disks", "Shows the disks of this machine: unique id, size, what they hold, whether a volume can use them.")
+            "disks", "Lists this host's disks: unique ID, size, contents, and whether a volume can use them.")
         {
             Examples =
             {
-                new("disks", "All disks, with the command that mends what keeps one from being used"),
-                new("disks /dev/sdb", "One of them"),
-                new("disks --json", "For programs: sizes are bytes"),
+                new("disks", "List all disks, with the fix for any that cannot be used"),
+                new("disks /dev/sdb", "Show one disk"),
+                new("disks --json", "Print JSON, with sizes in bytes"),
             },
             Notes =
             {
-                "Name a disk by its id in other commands and in the configuration: its path may mean another disk "
-                + "after the next start. A disk without an id has only its path.",
-                "What disks hold is shown to root and administrators only. This command changes nothing.",
+                "Refer to a disk by its ID in other commands and in the configuration, because its path can change "
+                + "after a reboot. Use the path only for a disk that has no ID.",
+                "Only root and administrators can see what a disk contains. This command is read-only.",
             },
         };
         command.Add(json);
@@ -56,19 +56,19 @@ internal static class DisksCommand
         {
             throw new VolumeException(
                 FsError.DeviceNotFound,
-                $"This machine has no disk {name} now. \"{CliTyping.Program} disks\" shows those that are there.");
+                $"Disk {name} was not found on this host. Run \"{CliTyping.Program} disks\" to list the disks.");
         }
 
         if (isJson)
             CliJson.WriteDocument(console, writer => Write(writer, disks));
         else if (disks.Count == 0)
-            console.Print("This machine shows no disks. Volumes can be in image files, too.");
+            console.Print("No disks were found on this host. A volume can also use image files.");
         foreach (var (disk, held) in isJson ? [] : disks)
             Print(console, disk, held);
         return 0;
     }
 
-    /// <summary>Null: it cannot be read, which its fault explains.</summary>
+    /// <summary>Probes a disk for signatures. Returns null if it is unreadable; the disk's fault says why.</summary>
     private static async Task<IReadOnlyList<DeviceSignature>?> FindHeldAsync(
         MachineDisk disk, CancellationToken cancellationToken)
     {
@@ -88,7 +88,7 @@ internal static class DisksCommand
         string verdict = disk.Fault is not null ? "cannot be used"
             : held is null ? "cannot be read"
             : held.Any(CliSignatures.IsScoutFs) ? "has a volume"
-            : held.Count > 0 ? "can be used, but holds something"
+            : held.Count > 0 ? "can be used, but contains data"
             : "free";
         console.Print($"{disk.Path}: {verdict}");
         CliQuorum.PrintField(console, "id", disk.Ids.FirstOrDefault("none"));
@@ -98,9 +98,9 @@ internal static class DisksCommand
         string[] states = [disk.IsOffline ? "offline" : "online", .. disk.IsReadOnly ? new[] { "read-only" } : []];
         CliQuorum.PrintField(console, "state", string.Join(", ", states));
         if (held is not null)
-            CliQuorum.PrintField(console, "holds", held.Count > 0 ? CliSignatures.TextOf(held) : "nothing known");
+            CliQuorum.PrintField(console, "contents", held.Count > 0 ? CliSignatures.TextOf(held) : "no signature");
         if (disk.Fault is not null)
-            CliQuorum.PrintField(console, "why", disk.Fault);
+            CliQuorum.PrintField(console, "reason", disk.Fault);
     }
 
     private static void Write(

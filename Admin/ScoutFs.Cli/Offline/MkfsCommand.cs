@@ -19,7 +19,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>mkfs</c>: creates a volume (archive §12.3).</summary>
+/// <summary><c>mkfs</c>: creates a volume.</summary>
 internal static class MkfsCommand
 {
     /// <summary>The command.</summary>
@@ -29,38 +29,39 @@ internal static class MkfsCommand
         var data = CliArguments.Data();
         var slots = CliQuorum.Option();
         var metaSize = CliNumbers.SizeOption("SIZE", "--max-meta-size", "-m");
-        metaSize.Description = "Use at most this much of the metadata device (suffixes K, M, G, T, P).";
+        metaSize.Description = "Use at most this much of the metadata device (suffixes K, M, G, T, P). [default: all]";
         var dataSize = CliNumbers.SizeOption("SIZE", "--max-data-size", "-d");
-        dataSize.Description = "Use at most this much of the data device.";
+        dataSize.Description = "Use at most this much of the data device. [default: all]";
         var zone = CliNumbers.NumberOption("BLOCKS", "--data-alloc-zone-blocks", "-z");
-        zone.Description = "Zone of 4 KiB blocks that mounts allocate data from separately.";
+        zone.Description = "Size in 4 KiB blocks of the zones that separate the data allocations of mounts. "
+            + "[default: no zones]";
         var version = CliNumbers.NumberOption("VERS", "--format-version", "-V");
         version.Description = "Format version, 1 or 2. [default: 2]";
         var force = new Option<bool>("--force", "-f")
         {
-            Description = "Overwrite whatever the devices hold, even a volume that is mounted elsewhere.",
+            Description = "Overwrite any data on the devices, even a volume that is mounted elsewhere.",
         };
         var small = new Option<bool>("--allow-small-size", "-A")
         {
-            Description = "Allow devices of less than 64 GiB: for trials.",
+            Description = "Allow devices smaller than 64 GiB, for testing.",
         };
         var create = CliNumbers.SizeOption("SIZE", "--create");
         create.Description = "Create both devices as sparse image files of this size. They must not exist.";
-        var json = CliJson.Option("Print what was created as one JSON document.");
+        var json = CliJson.Option("Print the new volume's properties as one JSON document.");
         var command = new CliCommand(
             "mkfs",
-            "Creates a volume on two devices. Everything they hold is lost; devices that hold something recognisable "
-            + "are refused.")
+            "Creates a volume on two devices. All data on them is lost. Devices with a known signature are rejected "
+            + "unless --force is given.")
         {
             Examples =
             {
-                new("mkfs -Q 0,10.0.0.1,5000 /dev/sdb /dev/sdc", "A volume with one quorum member"),
-                new("mkfs --create 64G -Q 0,127.0.0.1,5000 meta.img data.img", "One in new image files"),
+                new("mkfs -Q 0,10.0.0.1,5000 /dev/sdb /dev/sdc", "Create a volume with one quorum member"),
+                new("mkfs --create 64G -Q 0,127.0.0.1,5000 meta.img data.img", "Create a volume in new image files"),
             },
             Notes =
             {
-                "Devices and image files must have 64 GiB or more each, unless -A is given. Image files that --create "
-                + "makes take space only as they are written.",
+                "Each device or image file must be at least 64 GiB, unless -A is given. Images from --create are "
+                + "sparse and use disk space only as they are written.",
             },
         };
         foreach (var option in new Option[] { slots, metaSize, dataSize, zone, version, force, small, create, json })
@@ -87,7 +88,7 @@ internal static class MkfsCommand
         return command;
     }
 
-    /// <summary>Plans a volume with an identity of its own.</summary>
+    /// <summary>Plans a volume with a random fsid and UUID.</summary>
     /// <exception cref="VolumeException">The request does not fit the devices.</exception>
     public static FormatPlan Plan(FormatRequest request, IBlockDevice meta, IBlockDevice data, TimeProvider time)
     {
@@ -116,7 +117,7 @@ internal static class MkfsCommand
     }
 
     /// <summary>Creates a volume. With <c>isQuiet</c>, notes go to standard error only.</summary>
-    /// <exception cref="VolumeException">The devices do not fit the request, hold something, or failed.</exception>
+    /// <exception cref="VolumeException">The devices do not fit the request, contain data, or failed.</exception>
     public static async Task<FormatPlan> FormatAsync(
         CliConsole console,
         string metaPath,
@@ -151,7 +152,7 @@ internal static class MkfsCommand
             ulong least = MetaReserve.MinTotalBlocks * FormatConstants.LargeBlockBytes;
             throw new VolumeException(
                 FsError.TooSmall,
-                $"{metaPath} is too small for the metadata of a volume, which has to keep some in reserve. Give it "
+                $"{metaPath} is too small for a volume's metadata and its reserve. It needs "
                 + $"{SizeText.Of(least)} or more.");
         }
 
@@ -193,19 +194,19 @@ internal static class MkfsCommand
             return;
         throw new VolumeException(
             FsError.ForeignSignature,
-            $"{device.Name} already holds something: {CliSignatures.TextOf(found)}. Check the path; --force overwrites "
-            + "it.");
+            $"{device.Name} already contains data: {CliSignatures.TextOf(found)}. Check the path, or use --force to "
+            + "overwrite it.");
     }
 
-    // A volume leaves most of its devices as they are, so that other programs may still take them for what they were.
+    // mkfs overwrites only a few blocks, so other tools may still recognize old signatures.
     private static void NoteWhatIsLeft(CliConsole console, IBlockDevice device, IReadOnlyList<DeviceSignature> found)
     {
         var left = found.Where(signature => !CliSignatures.IsScoutFs(signature)).ToList();
         if (left.Count == 0)
             return;
         console.Note(
-            $"{device.Name} still has marks of what it held ({CliSignatures.TextOf(left)}), which may mislead other "
-            + $"programs. To remove them, erase it before mkfs: {CliSignatures.EraseAdvice}.");
+            $"{device.Name} still has old signatures ({CliSignatures.TextOf(left)}), which may mislead other "
+            + $"tools. To remove them, erase it before mkfs: {CliSignatures.EraseAdvice}.");
     }
 
     private static void Print(CliConsole console, FormatPlan plan, string metaPath, string dataPath)

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary>The image files that <c>mkfs --create</c> makes. They are deleted again unless mkfs succeeds.</summary>
+/// <summary>The image files of <c>mkfs --create</c>. They are deleted unless mkfs succeeds.</summary>
 internal sealed class MkfsImages : IDisposable
 {
     private readonly List<string> _created = [];
@@ -18,7 +18,7 @@ internal sealed class MkfsImages : IDisposable
         if (Path.Exists(path))
         {
             throw new VolumeException(
-                FsError.Exists, $"{path} already exists. Choose another name, or leave out --create to format it.");
+                FsError.Exists, $"{path} already exists. Choose another name, or omit --create to format it.");
         }
 
         if (sizeBytes > long.MaxValue)
@@ -31,7 +31,7 @@ internal sealed class MkfsImages : IDisposable
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
     }
 
-    /// <summary>The files now hold a volume.</summary>
+    /// <summary>Keeps the files, which now contain a volume.</summary>
     public void Keep() => _created.Clear();
 
     /// <inheritdoc/>

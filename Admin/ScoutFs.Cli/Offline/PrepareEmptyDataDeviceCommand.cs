@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>prepare-empty-data-device</c>: makes an empty device a volume's data device (archive §12.2).</summary>
+/// <summary><c>prepare-empty-data-device</c>: replaces a volume's data device with an empty one.</summary>
 internal static class PrepareEmptyDataDeviceCommand
 {
     /// <summary>The command.</summary>
@@ -19,22 +19,22 @@ internal static class PrepareEmptyDataDeviceCommand
         var meta = CliArguments.Meta();
         var data = new Argument<string?>("DATA")
         {
-            Description = "The new data device; may be left out with --check.",
+            Description = "The new data device. Optional with --check.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var check = new Option<bool>("--check", "-c")
         {
-            Description = "Only say whether it could be done.",
+            Description = "Only check whether the data device can be replaced.",
         };
         var command = new CliCommand(
             "prepare-empty-data-device",
-            "Makes an empty device the data device of a volume without file contents. The volume must be unmounted "
-            + "cleanly, and everything on its old data device released.")
+            "Replaces the data device of a volume that has no online data. The volume must be cleanly unmounted, and "
+            + "all data on the old device must be released.")
         {
             Examples =
             {
-                new("prepare-empty-data-device -c /dev/sdb", "Can the volume take a new data device?"),
-                new("prepare-empty-data-device /dev/sdb /dev/sdd", "Give it one"),
+                new("prepare-empty-data-device -c /dev/sdb", "Check whether the data device can be replaced"),
+                new("prepare-empty-data-device /dev/sdb /dev/sdd", "Replace it with /dev/sdd"),
             },
         };
         command.Add(check);
@@ -74,7 +74,7 @@ internal static class PrepareEmptyDataDeviceCommand
             "Errors were found that must be addressed before a new empty data device could be prepared and used.");
     }
 
-    // The device of this very volume may be prepared again: its contents were found to be nothing.
+    // The volume's own data device may be prepared again, because the checks ensure that it holds no file data.
     private static async Task RequireNothingToLoseAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
@@ -92,7 +92,7 @@ internal static class PrepareEmptyDataDeviceCommand
 
         throw new VolumeException(
             FsError.ForeignSignature,
-            $"{data.Name} already holds something: {CliSignatures.TextOf(found)}. Check the path; if nothing of it is "
+            $"{data.Name} already contains data: {CliSignatures.TextOf(found)}. Check the path. If the data is not "
             + $"needed, erase it first: {CliSignatures.EraseAdvice}. For a ScoutFs device, write zeros over its "
             + "first MiB.");
     }

@@ -13,7 +13,7 @@ namespace ScoutFs.Cli.Offline;
 /// <summary><c>print</c>: shows every structure of a volume's metadata.</summary>
 internal static class PrintCommand
 {
-    // How names of structures begin.
+    // Prefixes of structure names.
     private static readonly string[] Heads =
     [
         "super", "quorum", "fs_root", "logs_root", "log_trees", "log_merge", "merge", "mounted_clients", "srch",
@@ -26,37 +26,37 @@ internal static class PrintCommand
         var meta = CliArguments.Meta();
         var skip = new Option<bool>("--skip-likely-huge", "-S")
         {
-            Description = "Leave out what is large: items of fs_root and log trees, free extents, entries.",
+            Description = "Skip large structures: fs_root and log tree items, free extents, and entries.",
         };
         var tree = new Option<string?>("--tree")
         {
             HelpName = "NAME",
-            Description = $"Only structures whose name starts with this: {string.Join(", ", Heads)}.",
+            Description = $"Print only structures whose name starts with NAME: {string.Join(", ", Heads)}.",
         };
         var zone = CliNumbers.NumberOption("ZONE", "--zone");
-        zone.Description = "Only items of this zone, for example 16 for everything of inodes.";
+        zone.Description = "Print only items in this key zone, for example 16 for all filesystem items.";
         var ino = CliNumbers.NumberOption("N", "--ino");
-        ino.Description = "Only items that belong to this inode.";
+        ino.Description = "Print only items that belong to this inode.";
         var layout = new Option<bool>("--layout")
         {
-            Description = "Also where items and values lie in their blocks, the links between them, leaf hashes.",
+            Description = "Also print the offsets of items and values in their blocks, item links and leaf hashes.",
         };
-        var json = CliJson.Option("Print one JSON object a line for each structure.");
+        var json = CliJson.Option("Print one JSON object per structure, one per line.");
         var command = new CliCommand(
             "print",
-            "Shows every structure of a volume's metadata as it is on the device, each version of an item in its tree. "
-            + "Goes on past damage.")
+            "Prints a volume's on-disk metadata structures. Every version of an item appears in its own tree. "
+            + "Printing continues past corruption.")
         {
             Examples =
             {
                 new("print -S meta.img", "The super block, quorum blocks and small trees"),
-                new("print --tree log_trees --ino 1042 meta.img", "What the logs hold of an inode"),
+                new("print --tree log_trees --ino 1042 meta.img", "An inode's items in the log trees"),
             },
             Notes =
             {
-                "The layout of the text may change; programs read --json.",
-                "With --zone or --ino only items are printed. Exit code 1: something could not be read, and stands "
-                + "among the output as a problem.",
+                "The text format may change. Scripts should use --json.",
+                "With --zone or --ino, only items are printed. The exit code is 1 if a structure could not be read; "
+                + "it then appears in the output as a problem record.",
             },
         };
         tree.CompletionSources.Add(Heads);
@@ -64,7 +64,7 @@ internal static class PrintCommand
         {
             string name = result.GetValueOrDefault<string?>() ?? string.Empty;
             if (!Array.Exists(Heads, head => IsPrefix(head, name) || IsPrefix(name, head)))
-                result.AddError($"'{name}' is the start of no structure's name: {string.Join(", ", Heads)}");
+                result.AddError($"no structure name starts with '{name}'; choose from {string.Join(", ", Heads)}");
         });
         zone.Validators.Add(result =>
         {
@@ -98,7 +98,7 @@ internal static class PrintCommand
         ExceptionDispatchInfo? outputFailure = null;
         long problems = 0;
 
-        // Where the records themselves scroll by there is no need of progress, and no place for it.
+        // Show no progress bar while the records scroll on the same terminal.
         return await CliProgress.RunAsync(console, isShown: !console.IsOutputTerminal, async progress =>
         {
             try
@@ -128,7 +128,7 @@ internal static class PrintCommand
             }
             catch (Exception exception)
             {
-                // The dump holds a block while it tells of it, and must be left where it lets go of it.
+                // Do not throw through the dumper, which holds a block during this callback. Cancel it instead.
                 outputFailure = ExceptionDispatchInfo.Capture(exception);
                 stop.Cancel();
             }

@@ -6,19 +6,19 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary><c>tour</c>: unpacks the sample volume and shows the commands at work on it.</summary>
+/// <summary><c>tour</c>: unpacks the sample volume and demonstrates commands on it.</summary>
 internal static class TourCommand
 {
-    // What the tour shows, in order: a sentence, and the command line after the device names were filled in.
+    // Each step is a caption and a command line. META and DATA are replaced with the image paths.
     private static readonly (string Text, string[] Arguments)[] Steps =
     [
-        ("What does it hold? The first level of the tree:", ["volume", "tree", "META", "DATA", "--depth", "1"]),
-        ("Everything about one file: attributes, other names, where its blocks are:",
+        ("List the top level of the tree:", ["volume", "tree", "META", "DATA", "--depth", "1"]),
+        ("Show a file's attributes, hard links and extents:",
             ["volume", "stat", "META", "DATA", "/hard/orig"]),
-        ("Its contents:", ["volume", "cat", "META", "DATA", "/hard/orig"]),
-        ("Which files are larger than 1 MiB?",
+        ("Print its contents:", ["volume", "cat", "META", "DATA", "/hard/orig"]),
+        ("Find files larger than 1 MiB:",
             ["volume", "find", "META", "DATA", "--size", "+1M"]),
-        ("Is the volume sound? Every invariant of the format is checked:", ["check", "META", "DATA"]),
+        ("Check the volume against every invariant of the format:", ["check", "META", "DATA"]),
     ];
 
     /// <summary>The command.</summary>
@@ -26,15 +26,15 @@ internal static class TourCommand
     {
         var directory = new Argument<string?>("DIR")
         {
-            Description = "Where to put the sample's two image files. [default: a new temporary directory]",
+            Description = "Directory for the sample's two image files. [default: a new temporary directory]",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new CliCommand(
             "tour",
-            "Shows what this program does, on a sample volume that Linux scoutfs wrote. Needs about 30 MiB of disk.")
+            "Demonstrates scoutfs on a sample volume written by Linux scoutfs. Needs about 30 MiB of disk space.")
         {
             IsTextOnly = true,
-            Examples = { new("tour ./sample", "Take the tour and keep the sample in a directory of your own") },
+            Examples = { new("tour ./sample", "Take the tour and keep the sample in ./sample") },
         };
         command.Add(directory);
         command.OnRun((parse, console, cancellationToken) =>
@@ -47,9 +47,9 @@ internal static class TourCommand
     {
         var sample = await TourSample.OpenAsync(console, directory, cancellationToken);
         console.Print(
-            "This sample volume was written by Linux scoutfs. Like every volume it has two devices, here image");
+            "This sample volume was written by Linux scoutfs. Like every volume, it has a metadata device and a");
         console.Print(
-            "files: metadata in the first, file contents in the second. They are as large as disks, but sparse.");
+            "data device. Here they are sparse image files, which use far less space than their size.");
         console.Print($"  META     {sample.Meta}");
         console.Print($"  DATA     {sample.Data}");
         console.Print($"  scoutfs  {CliTyping.Program}");
@@ -69,14 +69,14 @@ internal static class TourCommand
             if (exitCode != 0)
                 return exitCode;
 
-            // The file does not end its last line.
+            // The file has no trailing newline.
             if (arguments[1] == "cat")
                 console.Print(string.Empty);
         }
 
         console.Print(string.Empty);
         console.Print(
-            "Every command explains itself with --help. The sample stays where it is; to try something, for example:");
+            "Use --help with any command for details. The sample is kept, so you can try more, for example:");
         console.Print(
             $"$ {CliTyping.Program} volume export {CliTyping.Quote(sample.Meta)} {CliTyping.Quote(sample.Data)} /links "
             + "./links");

@@ -11,14 +11,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline;
 
-/// <summary>The two image files of the tour's sample volume in a directory of the user.</summary>
+/// <summary>The two image files of the tour's sample volume.</summary>
 /// <remarks>
-/// Either both are there complete or none is: they are unpacked beside their place and then moved. Files that are there
-/// already are used when they are this sample, and never changed.
+/// The images are unpacked into a temporary subdirectory and then renamed, so either both are complete or neither
+/// exists. Existing files are reused if they are this sample, and are never modified.
 /// </remarks>
 internal sealed class TourSample
 {
-    /// <summary>The sample's uuid, by which its files are known again.</summary>
+    /// <summary>The sample's UUID, which identifies existing images.</summary>
     public const string Uuid = "f61304f0-4a77-4d3b-8709-64074ef05c80";
 
     private const string PackedName = "g1-basic.packed";
@@ -39,9 +39,9 @@ internal sealed class TourSample
 
     /// <summary>Finds the sample in a directory, or unpacks it there.</summary>
     /// <param name="console">Shows progress.</param>
-    /// <param name="directory">The directory, made if it does not exist; null for a new temporary one.</param>
-    /// <param name="cancellationToken">Stops the unpacking; what was made is removed.</param>
-    /// <exception cref="VolumeException">Something else has the names of the sample.</exception>
+    /// <param name="directory">The directory, created if needed. Null for a new temporary directory.</param>
+    /// <param name="cancellationToken">Cancels unpacking and removes partial files.</param>
+    /// <exception cref="VolumeException">Other files have the sample's names.</exception>
     public static async Task<TourSample> OpenAsync(
         CliConsole console, string? directory, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal sealed class TourSample
         if (File.Exists(directory))
         {
             throw new VolumeException(
-                FsError.NotDirectory, $"{directory} is a file. Name a directory for the sample.");
+                FsError.NotDirectory, $"{directory} is a file. Specify a directory for the sample.");
         }
 
         return Directory.CreateDirectory(directory).FullName;
@@ -88,8 +88,8 @@ internal sealed class TourSample
             return beside;
         throw new VolumeException(
             FsError.NotFound,
-            $"The sample volume {PackedName} is not beside the program ({AppContext.BaseDirectory}). Build it from a "
-            + "clone.");
+            $"The sample volume {PackedName} is missing from {AppContext.BaseDirectory}. Build scoutfs from source to "
+            + "get it.");
     }
 
     private async Task UnpackAsync(CliConsole console, string packed, CancellationToken cancellationToken)
@@ -130,7 +130,7 @@ internal sealed class TourSample
             throw new VolumeException(
                 FsError.Exists,
                 $"{Meta} and {Data} are not the tour's sample: {exception.Message} Nothing was changed. Remove both if "
-                + "they are of no use to you, or name another directory for the tour.",
+                + "you do not need them, or choose another directory for the tour.",
                 exception.Fault);
         }
     }

@@ -2,25 +2,25 @@ using System.Collections.Immutable;
 
 namespace ScoutFs.Cli.Setup;
 
-/// <summary>One rule of the Windows firewall, and the commands of netsh for it.</summary>
+/// <summary>A Windows Firewall rule and the netsh commands that manage it.</summary>
 /// <param name="Protocol">"TCP" or "UDP".</param>
 internal sealed record FirewallRule(string Protocol)
 {
-    /// <summary>Nodes vote by UDP and do everything else by TCP, on the same port.</summary>
+    /// <summary>Nodes use UDP for elections and TCP for everything else, on the same port.</summary>
     public static ImmutableArray<FirewallRule> All { get; } = [new("TCP"), new("UDP")];
 
-    /// <summary>Fails when there is no such rule.</summary>
+    /// <summary>The command that shows the rule. It fails if the rule does not exist.</summary>
     public ImmutableArray<string> Show => [.. Command("show"), Name];
 
     private string Name => $"name=ScoutFS cluster ({Protocol})";
 
-    /// <summary>The one command that makes a change, so that a refused change leaves the rule as it was.</summary>
+    /// <summary>Builds a single command for a change, so that a failure leaves the rule unchanged.</summary>
     /// <param name="change">"add", "remove", or "repair": add the rule if it is missing, and otherwise keep the ports,
     /// addresses and profiles that an administrator has set.</param>
     /// <param name="exists">Whether <see cref="Show"/> succeeded.</param>
-    /// <param name="program">The only program that the rule is for.</param>
-    /// <param name="ports">As netsh takes them: "5000,5002-5004"; null: any, since a volume says what its ports
-    /// are, and the program listens on no others.</param>
+    /// <param name="program">The executable that the rule applies to.</param>
+    /// <param name="ports">In netsh syntax: "5000,5002-5004". Null allows any port, since the daemon listens only on
+    /// the ports in its volumes' quorum slots.</param>
     /// <returns>Empty if there is nothing to do.</returns>
     public ImmutableArray<string> Change(string change, bool exists, string program, string? ports)
     {
@@ -28,7 +28,7 @@ internal sealed record FirewallRule(string Protocol)
         // interconnects are such networks. Nodes authenticate each other with certificates.
         string[] settings =
         [
-            "description=Lets other nodes of a cluster reach the volumes that this one has mounted.",
+            "description=Allows other cluster nodes to connect to the ScoutFS node on this host.",
             "dir=in",
             "action=allow",
             "enable=yes",

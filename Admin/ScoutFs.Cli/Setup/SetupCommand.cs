@@ -14,14 +14,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Setup;
 
-/// <summary><c>setup</c>: what the installer of Windows asks this program to do with the system. Administrators may
-/// repeat any of it.</summary>
+/// <summary><c>setup</c>: the system changes that the Windows installer requests. Administrators can safely repeat
+/// them.</summary>
 internal static class SetupCommand
 {
     /// <summary>Name of the Windows service.</summary>
     public const string ServiceName = "ScoutFs";
 
-    // A node that is forced gives up on devices that do not answer long before.
+    // A forced unmount times out on unresponsive devices well before this.
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
@@ -30,28 +30,28 @@ internal static class SetupCommand
     {
         var firewall = new Option<string>("--firewall")
         {
-            Description = "Rules that let other nodes of a cluster reach the volumes of this one. repair adds missing "
-                + "rules and keeps the ports of existing ones.",
+            Description = "Change the firewall rules that let other cluster nodes connect. repair adds missing rules "
+                + "and keeps the ports of existing ones.",
             HelpName = "add|remove|repair",
         };
         _ = firewall.AcceptOnlyFromAmong("add", "remove", "repair");
         var ports = new Option<string>("--ports")
         {
-            Description = "With --firewall add: only these ports, those that mkfs was given with -Q; otherwise any.",
+            Description = "With --firewall add, allow only these ports (those given to mkfs -Q). [default: any]",
             HelpName = "LIST",
         };
         var configuration = new Option<string>("--configuration")
         {
-            Description = "Copy this file to where the service looks for its configuration, unless there is one.",
+            Description = "Install this file as the service's configuration, unless one exists.",
             HelpName = "FILE",
         };
         var restart = new Option<bool>("--restart-service")
         {
-            Description = "Let Windows start the service again 5, 30 and 60 seconds after it has failed.",
+            Description = "Make Windows restart the service 5, 30 and 60 seconds after a failure.",
         };
         var stop = new Option<bool>("--stop-service")
         {
-            Description = "Stop the service, and return when it has left all volumes.",
+            Description = "Stop the service, and wait until it has unmounted all volumes.",
         };
         var command = new CliCommand("setup", "Prepares Windows for the service, as the installer does.")
         {
@@ -59,12 +59,12 @@ internal static class SetupCommand
             IsTextOnly = true,
             Examples =
             {
-                new("setup --firewall add --ports 5000", "Let other nodes in, on port 5000 alone"),
-                new("setup --stop-service", "Leave all volumes, as before an upgrade"),
+                new("setup --firewall add --ports 5000", "Allow other nodes on port 5000 only"),
+                new("setup --stop-service", "Unmount all volumes, for example before an upgrade"),
             },
             Notes =
             {
-                "Needs the rights of an administrator.",
+                "Requires administrator privileges.",
                 "--configuration and --restart-service also secure the service's folder: whatever other users could "
                 + "have written there is renamed to NAME.untrusted-ID.",
             },
@@ -79,7 +79,7 @@ internal static class SetupCommand
             if (result.GetValue(ports) is not null && result.GetValue(firewall) != "add")
                 result.AddError("--ports needs --firewall add");
             else if (!result.Children.Any())
-                result.AddError("nothing to do is given; see --help");
+                result.AddError("no action was specified; see --help");
         });
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -87,7 +87,7 @@ internal static class SetupCommand
             {
                 throw new VolumeException(
                     FsError.Unsupported,
-                    "\"scoutfs setup\" changes the firewall and the services of Windows; this system is another one.");
+                    "\"scoutfs setup\" configures the firewall and the services of Windows, and runs only there.");
             }
 
             if (parse.GetValue(stop))
@@ -109,13 +109,13 @@ internal static class SetupCommand
     /// <param name="file">The file to copy; null: none.</param>
     internal static void PrepareFolder(CliConsole console, string target, string? file)
     {
-        // First, so that a wrong name changes nothing. The copy does not get the source's owner or ACL.
+        // Read first, so that a wrong name changes nothing. The copy does not get the source's owner or ACL.
         byte[]? contents = file is null ? null : File.ReadAllBytes(file);
         MachineFolder.Secure(Path.GetDirectoryName(target)!, console.Note);
         if (contents is null)
             return;
         if (File.Exists(target))
-            console.Note($"{target} stays as it is; {file} was not copied.");
+            console.Note($"{target} already exists; {file} was not copied.");
         else
             TrustedPaths.WriteNewFile(target, "configuration file", contents);
     }
@@ -127,7 +127,7 @@ internal static class SetupCommand
         int processId = service?.ProcessId ?? 0;
         if (processId == 0)
             return;
-        console.Note($"The service {ServiceName} leaves its volumes. It ends when everything is on the disks.");
+        console.Note($"The service {ServiceName} is unmounting its volumes. It stops when all data is on disk.");
         using var limit = new CancellationTokenSource(StopLimit, console.Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
@@ -135,24 +135,24 @@ internal static class SetupCommand
             while (service!.Stop())
                 await Task.Delay(PollInterval, console.Time, either.Token);
 
-            // Its files are in use until its process is gone, too.
+            // The service's files stay in use until its process has exited.
             using var process = Process.GetProcessById(processId);
             await process.WaitForExitAsync(either.Token);
         }
         catch (ArgumentException)
         {
-            // There is no such process any more.
+            // The process has already exited.
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested)
         {
             throw new VolumeException(
                 FsError.DeviceBusy,
-                $"The service {ServiceName} was told to end and has not in {StopLimit.TotalMinutes} minutes. It goes "
-                + "on by itself; \"scoutfs status\" says what its volumes wait for.");
+                $"The service {ServiceName} did not stop within {StopLimit.TotalMinutes} minutes and is still "
+                + "stopping. Run \"scoutfs status\" to see what its volumes are waiting for.");
         }
     }
 
-    // The table of Windows Installer for this has never worked as documented.
+    // Use sc.exe, because the MsiServiceConfigFailureActions table does not work as documented.
     private static Task RestartAfterFailureAsync(CancellationToken cancellationToken) =>
         SystemTool.RunAsync(
             [

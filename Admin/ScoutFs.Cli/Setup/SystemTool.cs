@@ -15,9 +15,9 @@ namespace ScoutFs.Cli.Setup;
 /// <summary>Runs tools of the operating system, and others by their full path, and captures their output.</summary>
 internal static class SystemTool
 {
-    /// <summary>Runs one.</summary>
-    /// <param name="command">Its file name, and its arguments.</param>
-    /// <param name="cancellationToken">Stops waiting for it.</param>
+    /// <summary>Runs a tool and requires it to succeed.</summary>
+    /// <param name="command">The file name, followed by the arguments.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="VolumeException">It failed, or cannot be started.</exception>
     public static async Task RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
@@ -26,21 +26,21 @@ internal static class SystemTool
         {
             throw new VolumeException(
                 FsError.Io,
-                $"\"{string.Join(' ', command)}\" failed with exit code {exitCode}: {output} Administrators may run it "
-                + "by hand.");
+                $"\"{string.Join(' ', command)}\" failed with exit code {exitCode}: {output} Try running it manually "
+                + "as an administrator.");
         }
     }
 
-    /// <summary>Runs one that may fail.</summary>
-    /// <returns>Its exit code and all that it said, in one line.</returns>
+    /// <summary>Runs a tool that may fail.</summary>
+    /// <returns>The exit code, and the combined output as one line.</returns>
     /// <exception cref="VolumeException">It cannot be started.</exception>
     public static async Task<(int ExitCode, string Output)> TryRunAsync(
         IReadOnlyList<string> command, CancellationToken cancellationToken)
     {
-        // By its full path: the installer runs this with all rights, and programs are looked for in other places first.
+        // Use the full path: the installer runs this elevated, and Windows searches other directories before System32.
         string path = OperatingSystem.IsWindows() ? Path.Combine(Environment.SystemDirectory, command[0]) : command[0];
 
-        // The tool's own console has the OEM code page, while that of this process has UTF-8.
+        // The tool's console uses the OEM code page, whereas ours uses UTF-8.
         bool isOem = OperatingSystem.IsWindows() && path != command[0];
         var encoding = (isOem ? CodePagesEncodingProvider.Instance.GetEncoding((int)GetOEMCP()) : null)
             ?? Encoding.UTF8;

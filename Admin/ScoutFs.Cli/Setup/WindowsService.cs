@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Setup;
 
-/// <summary>A service of Windows, to be stopped.</summary>
+/// <summary>A handle for querying and stopping a Windows service.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed partial class WindowsService : IDisposable
 {
@@ -23,12 +23,12 @@ internal sealed partial class WindowsService : IDisposable
 
     private WindowsService(nint manager, nint service) => (_manager, _service) = (manager, service);
 
-    /// <summary>The process that it runs in; 0 when it does not run.</summary>
+    /// <summary>The service's PID, or 0 if it is not running.</summary>
     public int ProcessId => QueryServiceStatusEx(_service, 0, out var status, Marshal.SizeOf<Status>(), out _)
         ? status.ProcessId
         : throw Failure();
 
-    /// <summary>Opens a service; null when there is none of that name.</summary>
+    /// <summary>Opens a service. Returns null if it does not exist.</summary>
     /// <exception cref="VolumeException">This user may not stop it.</exception>
     public static WindowsService? Open(string name)
     {
@@ -43,8 +43,8 @@ internal sealed partial class WindowsService : IDisposable
         return failure is null ? null : throw failure;
     }
 
-    /// <summary>Tells it to end. May be said again and again, until it has.</summary>
-    /// <returns>False when it does not run.</returns>
+    /// <summary>Sends a stop request. Can be repeated until the service has stopped.</summary>
+    /// <returns>False if the service is not running.</returns>
     public bool Stop()
     {
         if (ControlService(_service, StopControl, out _))
@@ -53,7 +53,7 @@ internal sealed partial class WindowsService : IDisposable
         {
             ErrorServiceNotActive => false,
 
-            // It starts or ends just now.
+            // The service is starting or stopping.
             ErrorServiceCannotAcceptControl => true,
             _ => throw Failure(),
         };

@@ -6,14 +6,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Operands that several commands have, named and explained the same everywhere.</summary>
+/// <summary>Operands shared by several commands, with consistent names and help.</summary>
 internal static class CliArguments
 {
     /// <summary>The metadata device.</summary>
     public static Argument<string> Meta() => new("META")
     {
-        Description = "Metadata device: a block device or an image file (on Windows a disk's unique id, which "
-            + "\"scoutfs disks\" shows, or \\\\.\\PhysicalDriveN).",
+        Description = "Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID "
+            + "from \"scoutfs disks\", or as \\\\.\\PhysicalDriveN.",
     };
 
     /// <summary>The data device.</summary>
@@ -23,21 +23,21 @@ internal static class CliArguments
     };
 
     /// <summary>
-    /// Refuses empty operands, which is what a shell makes of a variable that is not set: no path is empty, and to take
-    /// it for the working directory or the root would be a guess.
+    /// Rejects empty operands, which usually come from an unset shell variable. Treating one as the working directory
+    /// or the root would be a guess.
     /// </summary>
     public static void RefuseEmpty(CommandResult result)
     {
         foreach (var operand in result.Children.OfType<ArgumentResult>())
         {
-            // Which operand it is among several in one, only the command knows.
+            // Commands validate multi-value operands themselves, since only they can name each value.
             bool isOne = operand.Argument.Arity.MaximumNumberOfValues == 1;
             if (isOne && operand.Tokens.Any(token => token.Value.Length == 0))
                 result.AddError(EmptyMessage(operand.Argument.Name));
         }
     }
 
-    /// <summary>Refuses names that are no UTF-8.</summary>
+    /// <summary>Rejects arguments that are not valid UTF-8.</summary>
     public static void RefuseOtherBytes(CommandResult result)
     {
         var tokens = result.Children.SelectMany(child => child switch
@@ -49,7 +49,7 @@ internal static class CliArguments
         foreach (var token in tokens.Where(token => NameText.HasOtherBytes(token.Value)))
         {
             result.AddError(
-                $"'{token.Value}' is no UTF-8, which this command needs; rename it, or name a symbolic link to it");
+                $"'{token.Value}' is not valid UTF-8, which this command needs; rename it, or use a symbolic link");
         }
     }
 
@@ -65,26 +65,27 @@ internal static class CliArguments
         addresses.Validators.Add(result =>
         {
             foreach (var token in result.Tokens.Where(token => !QuorumSlot.TryParseAddress(token.Value, out _)))
-                result.AddError(token.Value.Length == 0 ? EmptyMessage(name) : $"'{token.Value}' is no IPv4 address");
+                result.AddError(
+                    token.Value.Length == 0 ? EmptyMessage(name) : $"'{token.Value}' is not an IPv4 address");
         });
         return addresses;
     }
 
-    /// <summary>What to say of an empty operand.</summary>
-    public static string EmptyMessage(string name) => $"{name} is empty; a word is missing there";
+    /// <summary>The error message for an empty operand.</summary>
+    public static string EmptyMessage(string name) => $"{name} is empty; specify a value";
 
-    /// <summary>The flag by which the user says that nobody has the volume mounted.</summary>
+    /// <summary>The flag with which the user confirms that the volume is not mounted.</summary>
     public static Option<bool> Offline() => new("--offline", "-F")
     {
-        Description = "Says that the volume is not mounted anywhere; required.",
+        Description = "Confirm that the volume is not mounted anywhere. Required.",
         Required = true,
     };
 
-    /// <summary>Refuses command lines without that flag: the library takes an absent one for false.</summary>
+    /// <summary>Enforces that flag. System.CommandLine treats a missing required flag as false.</summary>
     public static void RequireOffline(Command command, Option<bool> offline) =>
         command.Validators.Add(result =>
         {
             if (!result.GetValue(offline))
-                result.AddError("--offline (-F) is required; it says that the volume is not mounted anywhere");
+                result.AddError("--offline (-F) is required to confirm that the volume is not mounted anywhere");
         });
 }

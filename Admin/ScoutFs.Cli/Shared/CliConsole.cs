@@ -10,23 +10,23 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cli.Shared;
 
 /// <summary>Why a command failed.</summary>
-/// <param name="Error">What kind of failure it is; null: only the message says.</param>
-/// <param name="Message">Full sentences.</param>
+/// <param name="Error">The error code, or null if there is only a message.</param>
+/// <param name="Message">The error message, in full sentences.</param>
 internal sealed record CliFailure(FsError? Error, string Message);
 
-/// <summary>Where a command writes: text and bytes of the result, diagnostics, progress.</summary>
+/// <summary>A command's output streams: results as text or bytes, diagnostics and progress.</summary>
 /// <remarks>
-/// It travels with the command line as the library's invocation configuration. <see cref="OutputBytes"/> and
-/// <see cref="InvocationConfiguration.Output"/> are one stream; flush the text before writing bytes.
+/// Commands receive it as System.CommandLine's invocation configuration. <see cref="OutputBytes"/> and
+/// <see cref="InvocationConfiguration.Output"/> share one stream, so flush the text before writing bytes.
 /// </remarks>
 internal sealed class CliConsole : InvocationConfiguration
 {
     /// <summary>Creates a console over streams.</summary>
     /// <param name="outputBytes">Standard output.</param>
     /// <param name="error">Standard error.</param>
-    /// <param name="isOutputTerminal">Output is read by a person as it comes.</param>
-    /// <param name="isErrorTerminal">Diagnostics go to a terminal, where progress may be drawn.</param>
-    /// <param name="time">Time of progress lines, and of what is written into new volumes.</param>
+    /// <param name="isOutputTerminal">Standard output is a terminal.</param>
+    /// <param name="isErrorTerminal">Standard error is a terminal, which can show progress.</param>
+    /// <param name="time">Clock for progress and for the timestamps of new volumes.</param>
     public CliConsole(
         Stream outputBytes, TextWriter error, bool isOutputTerminal, bool isErrorTerminal, TimeProvider time)
     {
@@ -41,15 +41,15 @@ internal sealed class CliConsole : InvocationConfiguration
         };
         Error = error;
 
-        // Failures have their own report, and signals are the program's.
+        // scoutfs handles exceptions and signals itself.
         EnableDefaultExceptionHandler = false;
         ProcessTerminationTimeout = null;
     }
 
-    /// <summary>Standard output as bytes, for names and contents that are no text.</summary>
+    /// <summary>Standard output as bytes, for raw names and file data.</summary>
     public Stream OutputBytes { get; }
 
-    /// <summary>Output is read by a person as it comes.</summary>
+    /// <summary>Standard output is a terminal.</summary>
     public bool IsOutputTerminal { get; }
 
     /// <summary>Progress may be drawn on standard error.</summary>
@@ -61,30 +61,29 @@ internal sealed class CliConsole : InvocationConfiguration
     /// <summary>Opens standard input.</summary>
     public Func<Stream> OpenInput { get; init; } = Console.OpenStandardInput;
 
-    /// <summary>Told how far long work is, instead of a bar on standard error: what is being done, units done, and all
-    /// units of it, 0 when that is not known. Any thread.</summary>
+    /// <summary>If set, receives progress instead of the bar on standard error: the phase, units done, and total units
+    /// (0 if unknown). May be called on any thread.</summary>
     public Action<string, long, long>? ShowProgress { get; init; }
 
-    /// <summary>The command line, whose words messages may quote.</summary>
+    /// <summary>The command-line arguments, which messages may quote.</summary>
     public IReadOnlyList<string> Arguments { get; set; } = [];
 
-    /// <summary>How the command failed; null while it has not.</summary>
+    /// <summary>The command's failure, or null if it has not failed.</summary>
     public CliFailure? Failure { get; private set; }
 
-    /// <summary>Called when the first signal asks the program to end.</summary>
+    /// <summary>Called when a termination signal arrives.</summary>
     public Action? ToldToEnd { get; init; }
 
     /// <summary>
-    /// Set by a command that ends in steps of its own: gets the number of each interrupt (Ctrl-C, SIGTERM, a closed
-    /// terminal), from 1.
-    /// Otherwise the first one cancels the command, and the next ends the program at once.
+    /// Set by a command that shuts down in stages. Receives the count of each interrupt (Ctrl-C, SIGTERM, SIGHUP),
+    /// starting at 1. If null, the first interrupt cancels the command and the second terminates the process.
     /// </summary>
     public Action<int>? Interrupted { get; set; }
 
     /// <summary>The console of this process.</summary>
     public static CliConsole OfProcess()
     {
-        // Set there as well, by which those who draw on it know that it may be a terminal.
+        // Replace Console.Error too, so that Spectre.Console recognizes the writer as a possible terminal.
         var diagnostics = new CliDiagnostics(Console.OpenStandardError());
         Console.SetError(new StreamWriter(diagnostics, new UTF8Encoding(false)) { AutoFlush = true });
         return new CliConsole(
@@ -101,10 +100,10 @@ internal sealed class CliConsole : InvocationConfiguration
     /// <summary>Writes a line of the result to standard output.</summary>
     public void Print(string line) => Output.WriteLine(Escape(line));
 
-    /// <summary>Says on standard error why the command fails.</summary>
-    /// <param name="error">What kind of failure it is; null: only the message says.</param>
-    /// <param name="message">Full sentences.</param>
-    /// <param name="line">What is written, where scripts look for something of its own; null: the message.</param>
+    /// <summary>Records the command's failure and reports it on standard error.</summary>
+    /// <param name="error">The error code, or null if there is only a message.</param>
+    /// <param name="message">The error message, in full sentences.</param>
+    /// <param name="line">Text to print instead of the message, where scripts expect a specific format.</param>
     public void Refuse(FsError? error, string message, string? line = null)
     {
         Failure = new CliFailure(error, message);
@@ -114,7 +113,7 @@ internal sealed class CliConsole : InvocationConfiguration
     /// <summary>Writes a note, warning or diagnostic to standard error, as a line of its own.</summary>
     public void Note(string sentence) => Error.WriteLine(Escape(sentence));
 
-    // A message may have several lines, but a newline in a name from the command line must not begin one.
+    // Messages may span lines, but a newline inside a quoted argument must be escaped.
     private string Escape(string text) => NameText.EscapeLines(Arguments
         .Where(static word => word.Contains('\n', StringComparison.Ordinal) && !string.IsNullOrWhiteSpace(word))
         .Aggregate(text, static (all, word) => all.Replace(word, NameText.Escape(word), StringComparison.Ordinal)));

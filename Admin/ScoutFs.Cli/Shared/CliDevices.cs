@@ -6,16 +6,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Opens the devices that a command line names; failures are the user's sentences.</summary>
+/// <summary>Opens the devices named on the command line, with user-facing error messages.</summary>
 internal static class CliDevices
 {
-    /// <summary>Opens a device to read it, shared with everybody.</summary>
+    /// <summary>Opens a device for shared reading.</summary>
     /// <exception cref="VolumeException">It cannot be opened.</exception>
     public static Task<IBlockDevice> OpenForReadingAsync(string path, CancellationToken cancellationToken) =>
         OpenAsync(path, DeviceOpenOptions.ForReading, cancellationToken);
 
-    /// <summary>Opens a device to change it, as the only one who does.</summary>
-    /// <exception cref="VolumeException">It cannot be opened, or another program holds it.</exception>
+    /// <summary>Opens a device for exclusive writing.</summary>
+    /// <exception cref="VolumeException">It cannot be opened, or another process holds it.</exception>
     public static Task<IBlockDevice> OpenForWritingAsync(string path, CancellationToken cancellationToken) =>
         OpenAsync(path, DeviceOpenOptions.ForWriting, cancellationToken);
 

@@ -5,11 +5,11 @@ using System.Threading;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Standard error that does not keep a command from ending: a volume must be left cleanly also when nobody
-/// is there to read about it.</summary>
+/// <summary>A standard error stream that cannot block shutdown, so that volumes are unmounted cleanly even if it is not
+/// being read.</summary>
 /// <remarks>
-/// A terminal that was closed fails every write, and one that was stopped (Ctrl-S, a window that hangs) takes none. So
-/// a thread writes. Others wait for it, but no longer than a moment once the program was told to end.
+/// Writes to a closed terminal fail, and writes to a stopped one (Ctrl-S, a hung window) block. A dedicated thread
+/// therefore does the writing. Callers wait for it, but for at most one second after a termination signal.
 /// </remarks>
 internal sealed class CliDiagnostics : Stream
 {
@@ -19,7 +19,7 @@ internal sealed class CliDiagnostics : Stream
 
     private readonly Stream _inner;
 
-    // The latch of everything below.
+    // Also the lock that guards the fields below.
     private readonly Queue<byte[]> _waiting = new();
     private Thread? _writer;
     private long _countTaken;
@@ -49,7 +49,7 @@ internal sealed class CliDiagnostics : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <summary>The program was told to end.</summary>
+    /// <summary>Limits how long writers wait from now on. Called on a termination signal.</summary>
     public void Hurry()
     {
         lock (_waiting)
@@ -86,7 +86,7 @@ internal sealed class CliDiagnostics : Stream
     /// <inheritdoc/>
     public override void Flush()
     {
-        // Written already.
+        // Writes are not buffered.
     }
 
     /// <inheritdoc/>
@@ -116,7 +116,7 @@ internal sealed class CliDiagnostics : Stream
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {
-                // Nobody is there to read it.
+                // The terminal or pipe is closed. Drop the output.
             }
 
             lock (_waiting)

@@ -7,8 +7,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Numbers of errors as Linux has them, and what the C library says of each; also on Windows, as scripts
-/// compare them.</summary>
+/// <summary>Linux errno values and their strerror(3) texts. Used on Windows too, because scripts compare
+/// them.</summary>
 internal static class CliErrno
 {
     public const int NotPermitted = 1;
@@ -30,7 +30,7 @@ internal static class CliErrno
     /// <summary>Text and number: "Stale file handle (116)".</summary>
     public static string Describe(int errno) => $"{TextOf(errno)} ({errno})";
 
-    /// <summary>The C library's text.</summary>
+    /// <summary>The strerror(3) text.</summary>
     public static string TextOf(int errno) => Texts.GetValueOrDefault(errno)
         ?? (OperatingSystem.IsLinux() ? Marshal.GetPInvokeErrorMessage(errno) : $"Unknown error {errno}");
 }

@@ -14,23 +14,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>A failure that another program has told in full: no errno is known, and none is added.</summary>
+/// <summary>A failure whose complete message comes from another process. No errno line is added.</summary>
 internal sealed class AlreadyReportedException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What happened and what to do, full sentences.</param>
-    /// <param name="exitCode">How this program ends.</param>
+    /// <param name="message">The problem and the next step, in full sentences.</param>
+    /// <param name="exitCode">The exit code of scoutfs.</param>
     public AlreadyReportedException(string message, int exitCode)
         : base(message) => ExitCode = exitCode;
 
-    /// <summary>How this program ends.</summary>
+    /// <summary>The exit code of scoutfs.</summary>
     public int ExitCode { get; }
 }
 
-/// <summary>How commands fail (archive §12.1): diagnostics, then one line with errno, on standard error.</summary>
+/// <summary>Reports failures on standard error like Linux scoutfs: diagnostics, then one errno line.</summary>
 internal static class CliErrors
 {
-    // Numbers and texts of Linux, also on Windows: scripts compare them.
+    // Linux errno values and texts, on Windows too, because scripts compare them.
     private static readonly FrozenDictionary<FsError, (int Number, string Text)> Table =
         new Dictionary<FsError, (int, string)>
         {
@@ -77,13 +77,13 @@ internal static class CliErrors
             [FsError.AgentError] = (5, "Input/output error"),
         }.ToFrozenDictionary();
 
-    /// <summary>errno of a code, as on Linux; total, which a test proves.</summary>
+    /// <summary>The Linux errno for an error code. A test verifies that every code has one.</summary>
     public static int NumberOf(FsError error) => Table[error].Number;
 
-    /// <summary>The C library's text of that errno.</summary>
+    /// <summary>The strerror(3) text for an error code.</summary>
     public static string TextOf(FsError error) => Table[error].Text;
 
-    /// <summary>The code of an errno of Linux; an input or output error when there is none of that meaning.</summary>
+    /// <summary>Maps a Linux errno to an error code, or to an I/O error if none matches.</summary>
     public static FsError ErrorOfNumber(int number) => number switch
     {
         1 => FsError.NotPermitted,
@@ -102,7 +102,7 @@ internal static class CliErrors
         _ => FsError.Io,
     };
 
-    /// <summary>The code of a failure: of a volume, a node, or what .NET throws for files.</summary>
+    /// <summary>Maps a volume, node or .NET file exception to an error code.</summary>
     public static FsError ErrorOf(Exception exception) => exception switch
     {
         VolumeException volume => volume.Error,
@@ -162,7 +162,7 @@ internal static class CliErrors
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // From files on this side: what is exported, packed or unpacked.
+            // From local files, during export, pack or unpack.
             error = ErrorOf(exception);
             console.Refuse(error, MessageOf(exception));
         }
@@ -178,18 +178,16 @@ internal static class CliErrors
         return exitCode;
     }
 
-    /// <summary>
-    /// Reports what no command foresees, a fault of this program, in one line that says all a report of it needs.
-    /// </summary>
+    /// <summary>Reports an internal error in one line, with the details needed for a bug report.</summary>
     public static void ReportFault(CliConsole console, string name, Exception exception)
     {
-        string place = exception.StackTrace?.Split('\n')[0].Trim() ?? "at an unknown place";
+        string place = exception.StackTrace?.Split('\n')[0].Trim() ?? "at an unknown location";
         string text = MessageOf(exception).ReplaceLineEndings(" ");
-        console.Refuse(error: null, $"scoutfs: {name} failed by a fault of this program, please report it: "
+        console.Refuse(error: null, $"scoutfs: {name} failed with an internal error, please report it: "
             + $"{exception.GetType().Name} {place}: {text}");
     }
 
-    /// <summary>What an exception of .NET says, without the name of the parameter that .NET adds.</summary>
+    /// <summary>An exception's message, without the parameter name that .NET appends.</summary>
     public static string MessageOf(Exception exception)
     {
         string message = exception.Message;
@@ -197,8 +195,8 @@ internal static class CliErrors
         return end < 0 ? message : message[..end];
     }
 
-    /// <summary>Writes what is still in the output's buffer.</summary>
-    /// <returns>The exit code given; 141 when nobody reads the output any more, 1 when it cannot be written.</returns>
+    /// <summary>Flushes standard output.</summary>
+    /// <returns>The given exit code, 141 on a broken pipe, or 1 instead of 0 on any other write error.</returns>
     public static async Task<int> FlushAsync(CliConsole console, int exitCode)
     {
         try
@@ -217,8 +215,8 @@ internal static class CliErrors
         }
     }
 
-    /// <summary>Reports a command line that cannot be understood (archive §12.1).</summary>
-    /// <returns>64, or 1 without a known command.</returns>
+    /// <summary>Reports a usage error.</summary>
+    /// <returns>64, or 1 if the command is missing or unknown.</returns>
     public static int ReportUsage(RootCommand root, ParseResult parse, string[] args, CliConsole console)
     {
         var command = parse.CommandResult.Command;
@@ -250,7 +248,7 @@ internal static class CliErrors
         return Program.ExitUsage;
     }
 
-    /// <summary>Reports a wrong command line of a command of Linux, in its words.</summary>
+    /// <summary>Reports a usage error in the format of Linux scoutfs.</summary>
     public static void ReportLinuxUsage(string name, string message, CliConsole console)
     {
         console.Refuse(FsError.Invalid, message, $"{name}: {message}");
@@ -258,8 +256,8 @@ internal static class CliErrors
     }
 
     /// <summary>
-    /// The first option that the command does not have. The library takes such a word for an operand; a file whose name
-    /// looks like an option is named behind a lone --.
+    /// Finds the first unknown option, which System.CommandLine parses as an operand. A file name that looks like an
+    /// option must follow --.
     /// </summary>
     public static string? FindUnknownOption(ParseResult parse, string[] args)
     {
@@ -274,7 +272,7 @@ internal static class CliErrors
 
     private static async Task<int> FailAsLinuxAsync(string name, CliConsole console, LinuxFailureException failure)
     {
-        // Ours says what to do; that of Linux is there for scripts.
+        // Print our advice first, then the Linux scoutfs message that scripts expect.
         string[] lines = [.. new[] { failure.Advice, failure.Message }.Where(static line => line.Length > 0)];
         if (lines.Length > 0)
             console.Refuse(ErrorOfNumber(failure.Errno), lines[0], string.Join('\n', lines));
@@ -325,11 +323,11 @@ internal static class CliErrors
             return parse.Errors.Select(error => error.Message).Distinct();
         string known = string.Join(", ", command.Subcommands.Where(c => !c.Hidden).Select(c => c.Name));
         if (parse.UnmatchedTokens.Count == 0)
-            return [$"a command is missing; there are {known}"];
+            return [$"a command is missing; choose from {known}"];
         string typed = parse.UnmatchedTokens[0];
         string? line = CliHabits.FindMeant(root, command, typed);
         string meant = line is null ? string.Empty : $". Did you mean \"{line}\"?";
-        return [$"unrecognized command: '{typed}'; there are {known}{meant}"];
+        return [$"unrecognized command: '{typed}'; choose from {known}{meant}"];
     }
 
     private static bool IsLong(string option) => option.StartsWith("--", StringComparison.Ordinal);
@@ -351,17 +349,6 @@ internal static class CliErrors
     {
         writer.WriteLine("Usage: scoutfs COMMAND [OPTIONS] [OPERANDS]");
         writer.WriteLine();
-        writer.WriteLine("Commands:");
-        int width = root.Subcommands.Max(command => command.Name.Length);
-        foreach (var command in root.Subcommands.Where(command => !command.Hidden))
-            writer.WriteLine($"  {command.Name.PadRight(width)}  {FirstSentence(command.Description)}");
-        writer.WriteLine();
-        writer.WriteLine("\"scoutfs COMMAND --help\" explains a command and shows examples.");
-    }
-
-    private static string FirstSentence(string? text)
-    {
-        int end = text?.IndexOf(". ", StringComparison.Ordinal) ?? -1;
-        return end < 0 ? text ?? string.Empty : text![..(end + 1)];
+        CliCommandGroups.Write(root, writer);
     }
 }

@@ -5,12 +5,12 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Command lines as people are used to from other programs, and what they may have meant by others.</summary>
+/// <summary>Accepts common aliases for help and version, and suggests corrections for mistyped commands.</summary>
 internal static class CliHabits
 {
     private const string Help = "--help";
 
-    /// <summary>Other words for help and version, as this program has them.</summary>
+    /// <summary>Rewrites aliases such as "help" and "-v" to --help and --version.</summary>
     /// <param name="args">The command line.</param>
     public static string[] Translate(string[] args) => args switch
     {
@@ -20,10 +20,10 @@ internal static class CliHabits
         _ => args,
     };
 
-    /// <summary>The command line that one may mean who types a command that does not exist.</summary>
-    /// <param name="root">All commands.</param>
-    /// <param name="group">Where it was looked for.</param>
-    /// <param name="typed">The word.</param>
+    /// <summary>Suggests the closest match for an unknown command.</summary>
+    /// <param name="root">The root command.</param>
+    /// <param name="group">The command under which the name was typed.</param>
+    /// <param name="typed">The unknown name.</param>
     /// <returns>"scoutfs volume ls", or null.</returns>
     public static string? FindMeant(Command root, Command group, string typed)
     {

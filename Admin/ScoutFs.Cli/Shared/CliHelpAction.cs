@@ -1,15 +1,17 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using System.IO;
+using System.Linq;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Prints the library's help, then the command's notes and examples.</summary>
+/// <summary>Prints the grouped command list, or a command's standard help with its notes and examples.</summary>
 internal sealed class CliHelpAction : SynchronousCommandLineAction
 {
     private readonly HelpAction _plain;
 
-    /// <summary>Wraps the library's help.</summary>
+    /// <summary>Wraps System.CommandLine's help action.</summary>
     public CliHelpAction(HelpAction plain) => _plain = plain;
 
     /// <inheritdoc/>
@@ -18,10 +20,16 @@ internal sealed class CliHelpAction : SynchronousCommandLineAction
     /// <inheritdoc/>
     public override int Invoke(ParseResult parseResult)
     {
+        var output = parseResult.InvocationConfiguration.Output;
+        if (parseResult.CommandResult.Command is RootCommand root)
+        {
+            WriteRootHelp(root, output);
+            return 0;
+        }
+
         int exitCode = _plain.Invoke(parseResult);
         if (parseResult.CommandResult.Command is not CliCommand command)
             return exitCode;
-        var output = parseResult.InvocationConfiguration.Output;
         foreach (string note in command.Notes)
         {
             output.WriteLine(note);
@@ -40,4 +48,25 @@ internal sealed class CliHelpAction : SynchronousCommandLineAction
         output.WriteLine();
         return exitCode;
     }
+
+    // Uses the layout of the standard help, which the man page generator parses.
+    private static void WriteRootHelp(RootCommand root, TextWriter output)
+    {
+        output.WriteLine("Description:");
+        foreach (string line in (root.Description ?? "").Split('\n'))
+            CliCommandGroups.WriteWrapped(output, "  ", line);
+        output.WriteLine();
+        output.WriteLine("Usage:");
+        output.WriteLine("  scoutfs [command] [options]");
+        output.WriteLine();
+        output.WriteLine("Options:");
+        int width = root.Options.Max(option => NamesOf(option).Length);
+        foreach (var option in root.Options)
+            CliCommandGroups.WriteEntry(output, NamesOf(option).PadRight(width), option.Description ?? "");
+        output.WriteLine();
+        CliCommandGroups.Write(root, output);
+    }
+
+    private static string NamesOf(Option option) =>
+        string.Join(", ", option.Aliases.Append(option.Name).OrderBy(name => name.Length));
 }

@@ -5,18 +5,18 @@ using System.Text.Json;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Output for programs: <c>--json</c>.</summary>
-/// <remarks>64 bit numbers are JSON numbers, to be read as integers.</remarks>
+/// <summary>Machine-readable output for <c>--json</c>.</summary>
+/// <remarks>64-bit values are written as JSON numbers, which consumers must parse as integers.</remarks>
 internal static class CliJson
 {
-    // Output goes to programs and files, never into HTML, so only what JSON itself asks for is escaped.
+    // The output is never embedded in HTML, so escape only what JSON requires.
     private static readonly JsonWriterOptions Indented =
         new() { Indented = true, NewLine = "\n", Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private static readonly JsonWriterOptions OneLine = Indented with { Indented = false };
 
     /// <summary>The option <c>--json</c>.</summary>
-    /// <param name="description">What is printed then.</param>
+    /// <param name="description">The option's help text.</param>
     public static Option<bool> Option(string description) => new("--json") { Description = description };
 
     /// <summary>Writes one indented document and a line feed to standard output.</summary>
@@ -27,7 +27,7 @@ internal static class CliJson
     public static void WriteLine(CliConsole console, Action<Utf8JsonWriter> write) =>
         Write(console, OneLine, write);
 
-    /// <summary>A writer of one-line values over any stream, for loops that must not allocate one a value.</summary>
+    /// <summary>Creates a single-line writer over a stream, which loops can reuse to avoid allocations.</summary>
     public static Utf8JsonWriter LineWriter(System.IO.Stream stream) => new(stream, OneLine);
 
     private static void Write(CliConsole console, JsonWriterOptions options, Action<Utf8JsonWriter> write)

@@ -4,7 +4,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Numbers and sizes on command lines (archive §12.1).</summary>
+/// <summary>Options that take numbers and sizes in the syntax of Linux scoutfs.</summary>
 internal static class CliNumbers
 {
     /// <summary>An option that takes a number.</summary>

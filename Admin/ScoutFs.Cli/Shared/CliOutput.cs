@@ -6,12 +6,12 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Whoever read standard output went away, as "head" does after ten lines: no reason to go on.</summary>
+/// <summary>The reader of standard output closed the pipe (EPIPE), as head(1) does. The command should stop.</summary>
 internal sealed class OutputClosedException : Exception
 {
     /// <summary>Creates the exception.</summary>
     public OutputClosedException()
-        : base("Nobody reads the output any more.")
+        : base("Standard output is closed.")
     {
     }
 
@@ -28,16 +28,15 @@ internal sealed class OutputClosedException : Exception
     }
 }
 
-/// <summary>Standard output that fails once, and tells why.</summary>
+/// <summary>A standard output stream that throws on its first write error.</summary>
 /// <remarks>
-/// The stream of .NET's console drops what cannot be written to a closed pipe, so that a long print would go on to the
-/// end of the volume for nobody. Here such a write throws <see cref="OutputClosedException"/>, any other failure (a
-/// full disk) <see cref="IOException"/>. What is written after the first failure, while the command winds up, is
-/// dropped.
+/// .NET's console stream ignores EPIPE, so a long print would run to completion with no reader. This stream throws
+/// <see cref="OutputClosedException"/> for EPIPE and <see cref="IOException"/> for other errors, such as ENOSPC. Later
+/// writes, while the command unwinds, are dropped.
 /// </remarks>
 internal sealed class CliOutput : Stream
 {
-    // EPIPE, which is what .NET gives as the result of the exception.
+    // EPIPE. .NET reports the errno as the exception's HResult.
     private const int BrokenPipe = 32;
 
     private readonly Stream _inner;
@@ -71,7 +70,7 @@ internal sealed class CliOutput : Stream
         if (OperatingSystem.IsWindows())
             return new CliOutput(Console.OpenStandardOutput());
 
-        // A file keeps the console's stream, which shares its position with other programs that write there.
+        // For a seekable file, use the console stream: it shares the file offset with other writers.
         const int StandardOutput = 1;
         try
         {
@@ -81,7 +80,7 @@ internal sealed class CliOutput : Stream
         }
         catch (Exception exception) when (exception is IOException or ArgumentException or UnauthorizedAccessException)
         {
-            // Standard output may be closed, or anything at all.
+            // Standard output may be closed, or of a type that FileStream rejects.
             return new CliOutput(Console.OpenStandardOutput());
         }
     }

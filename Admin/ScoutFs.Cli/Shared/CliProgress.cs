@@ -5,15 +5,15 @@ using Spectre.Console;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Progress of a long command: a bar on standard error when that is a terminal, else nothing;
-/// or whatever the console does with it.</summary>
-/// <remarks>Thread safe. Reporting is cheap enough to be done for every block.</remarks>
+/// <summary>Reports a long command's progress: to the console's callback if it has one, otherwise as a bar if standard
+/// error is a terminal.</summary>
+/// <remarks>Thread-safe. Reporting is cheap enough to call for every block.</remarks>
 internal sealed class CliProgress
 {
     private readonly System.Threading.Lock _latch = new();
     private readonly ProgressContext? _bars;
 
-    // Guarded by _latch.
+    // Guarded by _lock.
     private ProgressTask? _bar;
     private string _phase = string.Empty;
 
@@ -23,8 +23,8 @@ internal sealed class CliProgress
         (_bars, _show) = (bars, show);
 
     /// <summary>Runs work that reports progress.</summary>
-    /// <param name="console">Whose standard error to use.</param>
-    /// <param name="isShown">False: nothing is shown (when results go to the same terminal, say).</param>
+    /// <param name="console">Provides standard error.</param>
+    /// <param name="isShown">False suppresses the bar, for example when results go to the same terminal.</param>
     /// <param name="work">The work.</param>
     public static async Task<T> RunAsync<T>(CliConsole console, bool isShown, Func<CliProgress, Task<T>> work)
     {
@@ -40,10 +40,10 @@ internal sealed class CliProgress
             .StartAsync(context => work(new CliProgress(context)));
     }
 
-    /// <summary>Tells how far the work is.</summary>
-    /// <param name="phase">What is being done, without markup.</param>
+    /// <summary>Reports progress.</summary>
+    /// <param name="phase">The name of the current phase, without markup.</param>
     /// <param name="done">Units done in this phase.</param>
-    /// <param name="total">Units of this phase; 0: not known.</param>
+    /// <param name="total">Total units of this phase, or 0 if unknown.</param>
     public void Report(string phase, long done, long total)
     {
         _show?.Invoke(phase, done, total);

@@ -9,12 +9,12 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>What asks this program to end: Ctrl-C, SIGTERM, and a terminal that closes (a lost ssh).</summary>
+/// <summary>Handles termination signals: SIGINT (Ctrl-C), SIGTERM and SIGHUP (a closed terminal).</summary>
 /// <remarks>
-/// The first cancels the command, which leaves its volume cleanly; the next ends the program at once. A terminal that
-/// closes is told by the system, by the shell and by whoever waits for either, so that never counts as the next; nor
-/// does what comes within the same moment, as a Ctrl-C that also reaches whatever runs this program. A command may
-/// answer in steps of its own, see <see cref="CliConsole.Interrupted"/>.
+/// The first signal cancels the command, which unmounts cleanly. The second terminates the process immediately. SIGHUP
+/// never counts as a second signal, because the kernel, the shell and wrappers may each send one. Neither does a signal
+/// within 300 ms of the previous one, such as a Ctrl-C that the parent forwards. A command can handle signals itself
+/// through <see cref="CliConsole.Interrupted"/>.
 /// </remarks>
 internal sealed class CliSignals : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class CliSignals : IDisposable
     private int _count;
     private long _last;
 
-    /// <summary>Listens until it is disposed.</summary>
+    /// <summary>Registers the handlers, which stay active until disposal.</summary>
     public CliSignals(CliConsole console)
     {
         _console = console;
@@ -43,14 +43,14 @@ internal sealed class CliSignals : IDisposable
     /// <summary>Cancelled by the first signal.</summary>
     public CancellationToken Token => _interrupt.Token;
 
-    /// <summary>Whether the program was started to outlive its terminal, as nohup does.</summary>
+    /// <summary>True if SIGHUP is ignored, as under nohup.</summary>
     /// <param name="status">Lines of /proc/self/status.</param>
     public static bool IsHangUpIgnored(IEnumerable<string> status)
     {
         const string Label = "SigIgn:";
         string? line = status.FirstOrDefault(line => line.StartsWith(Label, StringComparison.Ordinal));
 
-        // The first bit is that of the first signal, SIGHUP.
+        // Bit 0 is signal 1, SIGHUP.
         return line is not null && ulong.TryParse(
             line.AsSpan(Label.Length).Trim(),
             NumberStyles.AllowHexSpecifier,
@@ -66,8 +66,8 @@ internal sealed class CliSignals : IDisposable
         _interrupt.Dispose();
     }
 
-    /// <summary>Answers a signal.</summary>
-    /// <param name="context">Which, and whether the system is to do nothing more about it.</param>
+    /// <summary>Handles a signal.</summary>
+    /// <param name="context">The signal, and whether to suppress its default action.</param>
     internal void Take(PosixSignalContext context)
     {
         int count;
@@ -94,12 +94,12 @@ internal sealed class CliSignals : IDisposable
             return;
         }
 
-        // A second one is not waited for: the system then does what it always does.
+        // On the second signal, let the default action terminate the process.
         if (count > 1)
             return;
         context.Cancel = true;
         _ = _interrupt.CancelAsync();
-        _console.Note("Interrupted: stopping cleanly. Interrupt again to stop at once.");
+        _console.Note("Interrupted: stopping cleanly. Interrupt again to stop immediately.");
     }
 
     /// <summary>Windows is closing the console, logging off or shutting down, and allows a few seconds.</summary>

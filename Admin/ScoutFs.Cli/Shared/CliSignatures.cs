@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>What devices hold before a command writes to them.</summary>
+/// <summary>Detects existing signatures on a device before a command overwrites it.</summary>
 internal static class CliSignatures
 {
     /// <summary>How to erase partition tables and other filesystems on this operating system.</summary>
@@ -18,7 +18,7 @@ internal static class CliSignatures
         ? "bring the disk online, run \"Clear-Disk -Number N -RemoveData -RemoveOEM\", and take it offline again"
         : "run \"wipefs -a\"";
 
-    /// <summary>Finds what a device holds.</summary>
+    /// <summary>Probes a device for known signatures.</summary>
     /// <exception cref="VolumeException">It cannot be read.</exception>
     public static async Task<IReadOnlyList<DeviceSignature>> FindAsync(
         IBlockDevice device, CancellationToken cancellationToken)
@@ -28,14 +28,14 @@ internal static class CliSignatures
             ? probed.Found
             : throw new VolumeException(
                 probed.Error,
-                $"Cannot read {device.Name} to see what it holds: {FsErrorTable.TextOf(probed.Error)}.");
+                $"Cannot read {device.Name} to check for existing data: {FsErrorTable.TextOf(probed.Error)}.");
     }
 
-    /// <summary>True for the mark of a scoutfs volume, of either device.</summary>
+    /// <summary>True for the signature of a scoutfs metadata or data device.</summary>
     public static bool IsScoutFs(DeviceSignature signature) =>
         signature.Name.StartsWith("scoutfs ", System.StringComparison.Ordinal);
 
-    /// <summary>Names signatures for a sentence.</summary>
+    /// <summary>Formats signatures for a message.</summary>
     public static string TextOf(IEnumerable<DeviceSignature> found) =>
         string.Join(", ", found.Select(signature => string.Create(
             CultureInfo.InvariantCulture, $"{signature.Name} at byte {signature.OffsetBytes}")));

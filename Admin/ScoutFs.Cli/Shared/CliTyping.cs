@@ -4,15 +4,15 @@ using System.Linq;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Command lines in messages, as they can be typed.</summary>
+/// <summary>Formats command lines in messages so that they can be pasted into a shell.</summary>
 internal static class CliTyping
 {
-    /// <summary>This program: by its name where the shell finds it, else by its path, since one that was just built is
-    /// in no search path.</summary>
+    /// <summary>How to invoke scoutfs: by name if it is in PATH, otherwise by full path, as for a fresh
+    /// build.</summary>
     public static string Program { get; } = OfProgram(
         Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "scoutfs.exe" : "scoutfs"));
 
-    /// <summary>A path as a word of a command line.</summary>
+    /// <summary>Quotes a path for the shell, if needed.</summary>
     public static string Quote(string path) => path.All(letter => char.IsAsciiLetterOrDigit(letter)
         || letter > '\x7f' || "/\\:.,_-+@%=".Contains(letter, StringComparison.Ordinal))
         ? path
@@ -20,7 +20,7 @@ internal static class CliTyping
             ? $"\"{path}\""
             : $"'{path.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
-    /// <summary>A program by its name where the shell finds it, else by its path.</summary>
+    /// <summary>Returns a program's name if PATH resolves to it, otherwise its quoted path.</summary>
     public static string OfProgram(string path)
     {
         string file = Path.GetFileName(path);

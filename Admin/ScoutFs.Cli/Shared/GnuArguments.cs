@@ -5,20 +5,20 @@ using System.Linq;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>Command lines as programs of Linux read them: <c>-V5</c>, <c>-Us</c>, <c>--data=5</c> for
-/// <c>--data-version</c>, values that begin with a dash, and its complaints.</summary>
-/// <remarks>The library reads them otherwise, and scripts depend on this. So they are put into an order that it cannot
-/// misunderstand: every option in full with its value, a lone --, operands.</remarks>
+/// <summary>Parses arguments like getopt_long(3): <c>-V5</c>, <c>-Us</c>, abbreviations such as <c>--data=5</c> for
+/// <c>--data-version</c>, values that begin with a dash, and the same error messages.</summary>
+/// <remarks>Scripts depend on this syntax, and System.CommandLine differs. The arguments are therefore rewritten into
+/// an unambiguous form: each option in full with its value, then --, then the operands.</remarks>
 internal static class GnuArguments
 {
     private const string End = "--";
     private const string Help = "--help";
 
-    /// <summary>Arranges the words behind a command's name.</summary>
+    /// <summary>Normalizes the arguments that follow a command's name.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="words">What was typed.</param>
-    /// <param name="arranged">The same for the library.</param>
-    /// <returns>Null, or what is wrong, as getopt_long(3) says it.</returns>
+    /// <param name="words">The arguments as typed.</param>
+    /// <param name="arranged">The equivalent arguments for System.CommandLine.</param>
+    /// <returns>Null, or an error message in the format of getopt_long(3).</returns>
     public static string? TryArrange(Command command, IReadOnlyList<string> words, out string[] arranged)
     {
         var options = new List<string>();
@@ -111,7 +111,7 @@ internal static class GnuArguments
 
     private static bool IsFlag(Option option) => option.ValueType == typeof(bool);
 
-    // The last one counts.
+    // If an option is repeated, the last occurrence wins.
     private static void Add(List<string> options, Option option, string value)
     {
         string start = option.Name + "=";

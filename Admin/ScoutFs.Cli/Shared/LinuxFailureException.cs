@@ -2,15 +2,14 @@ using System;
 
 namespace ScoutFs.Cli.Shared;
 
-/// <summary>A command of Linux's scoutfs(8) fails: what that program says comes last on standard error, as scripts look
-/// for it there, and what helps a person before it.</summary>
+/// <summary>A failure of a command that mirrors Linux scoutfs(8). Our advice is printed first, and the Linux message
+/// last, where scripts expect it.</summary>
 internal sealed class LinuxFailureException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="errno">Number of the error on Linux.</param>
-    /// <param name="line">What the program of Linux says of it, before the line that all failures have; empty:
-    /// nothing.</param>
-    /// <param name="advice">What happened and what to do, full sentences; empty: the line says enough.</param>
+    /// <param name="errno">The Linux errno.</param>
+    /// <param name="line">The message that Linux scoutfs prints before the final errno line, or empty.</param>
+    /// <param name="advice">The problem and the next step, in full sentences, or empty.</param>
     public LinuxFailureException(int errno, string line, string advice = "")
         : base(line)
     {
@@ -18,18 +17,18 @@ internal sealed class LinuxFailureException : Exception
         Advice = advice;
     }
 
-    /// <summary>Number of the error on Linux.</summary>
+    /// <summary>The Linux errno.</summary>
     public int Errno { get; }
 
-    /// <summary>What happened and what to do; or empty.</summary>
+    /// <summary>The problem and the next step, or empty.</summary>
     public string Advice { get; }
 }
 
-/// <summary>A command line has all its parts, but they do not fit together.</summary>
+/// <summary>A usage error: the arguments parse, but are inconsistent.</summary>
 internal sealed class CliUsageException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="message">What is wrong, without the command's name.</param>
+    /// <param name="message">The error message, without the command's name.</param>
     public CliUsageException(string message)
         : base(message)
     {

@@ -10,46 +10,46 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary><c>volume export</c>: copies a subtree out of a volume, or describes it.</summary>
+/// <summary><c>volume export</c>: copies a subtree out of a volume, or prints its manifest.</summary>
 internal static class ExportCommand
 {
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
         var command = new CliCommand(
-            "export", "Copies a subtree out of the volume; with --manifest prints what is in it instead.")
+            "export", "Copies a subtree out of the volume, or prints its manifest.")
         {
             Examples =
             {
                 new("volume export meta.img data.img ./copy", "Copy everything into the new directory copy"),
                 new("volume export meta.img data.img /some/file ./file", "Copy one file"),
-                new("volume export --manifest meta.img data.img > manifest.jsonl", "Attributes, hashes of all paths"),
+                new("volume export --manifest meta.img data.img > manifest.jsonl", "List attributes and hashes"),
             },
             Notes =
             {
-                "DEST becomes the copy of PATH. It must not exist, or be an empty directory; nothing is overwritten. "
-                + "Copied are contents with their holes, mode, times, owner (as root), extended attributes, symbolic "
-                + "and hard links, fifos, sockets and device nodes; what the system or user cannot make is counted in "
-                + "a note. On Windows there is no place for mode, owner and extended attributes, and characters that "
-                + "Windows does not allow in names are replaced as the mounted volume shows them.",
-                "Files whose contents are offline (archived elsewhere) are left out and the exit code is 1, unless "
-                + "--offline-as-holes is given. Damaged paths are left out and named; the exit code is 1 then, too.",
-                "A manifest has one JSON object a path, sorted bytewise by path, with attributes, times in "
-                + "nanoseconds, SHA-256 of contents and extended attributes.",
+                "DEST becomes the copy of PATH. It must be a new path or an empty directory; nothing is overwritten. "
+                + "The copy preserves file data, holes, mode, timestamps, owner (as root), extended attributes, "
+                + "symbolic and hard links, FIFOs, sockets and device nodes. Anything that the OS or the user cannot "
+                + "create is counted in a note. On Windows, mode, owner and extended attributes are not copied, and "
+                + "characters that are invalid in names are mapped as on a mounted volume.",
+                "Offline files are skipped and the exit code is 1, unless --offline-as-holes is given. Corrupt paths "
+                + "are reported and skipped, and the exit code is also 1.",
+                "A manifest has one JSON object per path, sorted bytewise, with attributes, timestamps in "
+                + "nanoseconds, the SHA-256 of the file data, and extended attributes.",
             },
         };
         var operands = new VolumeOperands(command, pathDescription: null);
         var paths = new Argument<string[]>("[PATH] DEST")
         {
-            Description = "Top of the subtree, the root by default, and the place for the copy (not with --manifest).",
+            Description = "Subtree to copy (default: /) and its destination. Omit DEST with --manifest.",
             Arity = new ArgumentArity(0, 2),
         };
         var isManifest = new Option<bool>("--manifest") { Description = "Print a manifest instead of copying." };
         var offlineAsHoles = new Option<bool>("--offline-as-holes")
         {
-            Description = "Copy offline files with holes where their contents would be.",
+            Description = "Copy offline files, with holes in place of their offline data.",
         };
-        var isJson = CliJson.Option("Print what was done as one JSON object.");
+        var isJson = CliJson.Option("Print the summary as one JSON object.");
         command.Add(paths);
         command.Add(isManifest);
         command.Add(offlineAsHoles);
@@ -68,7 +68,7 @@ internal static class ExportCommand
             if (result.GetValue(isManifest) && count > 1)
                 result.AddError("--manifest takes no DEST, only PATH");
             if (!result.GetValue(isManifest) && count == 0)
-                result.AddError("DEST is missing: where to put the copy");
+                result.AddError("DEST is missing: specify where to put the copy");
         });
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -132,7 +132,7 @@ internal static class ExportCommand
         return session.ExitCode;
     }
 
-    // What is stored: for a file its own blocks, for the whole volume all that are not free, else not known.
+    // Estimates the bytes to copy: a file's online blocks, all allocated blocks for the root, otherwise 0 (unknown).
     private static long ExpectedBytes(VolumeSession session, in ResolvedPath top)
     {
         const ulong BlockBytes = FormatConstants.SmallBlockBytes;
@@ -149,7 +149,7 @@ internal static class ExportCommand
         static long Saturate(ulong blocks) => (long)Math.Min(blocks, long.MaxValue / BlockBytes) * (long)BlockBytes;
     }
 
-    /// <summary>Reports where it is called; the progress of .NET would do so later, on another thread.</summary>
+    /// <summary>Reports synchronously. .NET's <c>Progress</c> would report later, on another thread.</summary>
     private sealed class ImmediateProgress(CliProgress progress, long totalBytes) : IProgress<WalkProgress>
     {
         public void Report(WalkProgress value) => progress.Report("Reading", value.Bytes, totalBytes);

@@ -13,11 +13,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>Copies a subtree of a volume to a place on this machine.</summary>
+/// <summary>Copies a subtree of a volume to a local filesystem.</summary>
 /// <remarks>
-/// One flow of control does everything in the order of the walk. It runs ahead by up to <see cref="MaxAhead"/> paths
-/// and starts to read small files there, and reads large ones several pieces ahead, so that the device is busy while
-/// this side writes.
+/// A single task writes everything in walk order. To keep the device busy during writes, it prefetches small files up
+/// to <see cref="MaxAhead"/> paths ahead and reads large files several chunks ahead.
 /// </remarks>
 internal sealed class ExportCopier
 {
@@ -26,7 +25,7 @@ internal sealed class ExportCopier
     private const int PieceBytes = 2 << 20;
     private const int PiecesAhead = 4;
 
-    // Names to remember until their other names come. Beyond this, links are copied as files of their own.
+    // Limit on inodes tracked for hard links. Beyond it, further links are copied as separate files.
     private const int MaxFirstNames = 1_000_000;
 
     private readonly VolumeSession _session;
@@ -40,15 +39,15 @@ internal sealed class ExportCopier
     private readonly Dictionary<ulong, FirstName> _firstNames = [];
     private int _topPathBytes;
 
-    // Depth of a directory that could not be made; what is below is left out.
+    // Depth of a directory that could not be created. Everything below it is skipped.
     private int _skippedDepth = int.MaxValue;
 
     /// <summary>Creates a copier.</summary>
     /// <param name="session">The volume.</param>
-    /// <param name="target">The place.</param>
-    /// <param name="progress">Told about every path and piece.</param>
+    /// <param name="target">The destination.</param>
+    /// <param name="progress">Updated after every path and chunk.</param>
     /// <param name="totalBytes">Bytes expected, 0 if not known.</param>
-    /// <param name="offlineAsHoles">Copy files whose contents are archived elsewhere, with holes there.</param>
+    /// <param name="offlineAsHoles">Copy offline files, with holes in place of their offline extents.</param>
     public ExportCopier(
         VolumeSession session, ExportTarget target, CliProgress progress, long totalBytes, bool offlineAsHoles)
     {
@@ -59,20 +58,20 @@ internal sealed class ExportCopier
         _offlineAsHoles = offlineAsHoles;
     }
 
-    /// <summary>What was done so far.</summary>
+    /// <summary>Running totals.</summary>
     public ExportSummary Summary { get; } = new();
 
     /// <summary>Copies a subtree.</summary>
-    /// <exception cref="ExportException">The place takes no more.</exception>
-    /// <exception cref="OperationCanceledException">It was interrupted; the file in work has been removed.</exception>
+    /// <exception cref="ExportException">A fatal error occurred at the destination.</exception>
+    /// <exception cref="OperationCanceledException">The copy was canceled. The partial file was removed.</exception>
     public async Task CopyAsync(ResolvedPath top, CancellationToken cancellationToken)
     {
         bool isDirectory = (top.Inode.Mode & FileMode.TypeMask) == FileMode.Directory;
         if (!isDirectory && _target.Destination.EndsWith('/'))
         {
             throw new ExportException(
-                $"{_target.Destination} names a directory, and {NameText.Printable(top.Path)} is none. Name the new "
-                + "file.",
+                $"{_target.Destination} names a directory, but {NameText.Printable(top.Path)} is not one. Specify a "
+                + "file name.",
                 FsError.NotDirectory,
                 isFatal: true);
         }
@@ -184,7 +183,7 @@ internal sealed class ExportCopier
         Summary.SkippedCount++;
         string path = NameText.Printable(step.Path);
         _session.ReportProblem(new VolumeException(
-            failure.Error, $"{path} is left out or incomplete: {failure.Message}", failure.Fault));
+            failure.Error, $"{path} is skipped or incomplete: {failure.Message}", failure.Fault));
     }
 
     private async Task LeaveAsync(Step step, CancellationToken cancellationToken)
@@ -287,10 +286,9 @@ internal sealed class ExportCopier
 
     private static VolumeException OfflineFailure() => new(
         FsError.Offline,
-        "its contents are offline (archived elsewhere). Stage it on a mounted volume first, or copy it with "
-        + "--offline-as-holes.");
+        "the file is offline. Stage it on a mounted volume first, or copy it with --offline-as-holes.");
 
-    // Only what is stored is written, so that holes stay holes.
+    // Write only the allocated runs, to preserve holes.
     private void WriteRuns(FilePiece piece, ReadOnlySpan<byte> bytes)
     {
         foreach (var run in piece.Runs)
@@ -360,15 +358,15 @@ internal sealed class ExportCopier
         }
         catch (VolumeException)
         {
-            // Leads nowhere, or out of the volume: then it is of the common kind.
+            // The link dangles or points outside the volume. Treat it as a link to a file.
             return false;
         }
     }
 
-    /// <summary>Where an inode with several names was made first, and how many names are still to come.</summary>
+    /// <summary>The first exported path of a hard-linked inode, and the number of links not yet seen.</summary>
     private readonly record struct FirstName(byte[] Path, uint CountMissing);
 
-    /// <summary>A path ahead of the copy, with its contents if they are few.</summary>
+    /// <summary>A queued path, with its prefetched data if it is a small file.</summary>
     private sealed class Step
     {
         public WalkVisit Visit { get; private set; }
@@ -389,7 +387,7 @@ internal sealed class ExportCopier
 
         public Memory<byte> Buffer { get; private set; }
 
-        /// <summary>Fills <see cref="Buffer"/>; null when the contents are to be read later.</summary>
+        /// <summary>The prefetch into <see cref="Buffer"/>, or null if the data is read later.</summary>
         public Task? Read { get; set; }
 
         public ReadOnlySpan<byte> Name => Path.AsSpan(Path.AsSpan().LastIndexOf((byte)'/') + 1);

@@ -4,18 +4,18 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>Names of a volume as Windows can have them, and back: the map is one to one.</summary>
+/// <summary>One-to-one mapping between volume names and valid Windows names.</summary>
 /// <remarks>
-/// Characters that Windows does not allow become U+F000 + code, as Cygwin, WSL and the mounted volume show them; a
-/// final dot or space likewise. Characters of that range that the volume itself holds become escapes of their bytes, so
-/// that two names never become one.
+/// Characters that Windows forbids, and a trailing dot or space, map to U+F000 + code, as in Cygwin, WSL and a mounted
+/// volume. If a volume name already contains such a private-use character, its bytes are escaped so that two names
+/// never collide.
 /// </remarks>
 internal static class ExportNames
 {
     private const char MapOffset = '\uf000';
     private const string Forbidden = "\"*:<>?|\\";
 
-    /// <summary>A name as Windows has it.</summary>
+    /// <summary>Maps a volume name to a Windows name.</summary>
     public static string ToWindows(ReadOnlySpan<byte> name)
     {
         string decoded = NameText.Decode(name);
@@ -38,7 +38,7 @@ internal static class ExportNames
     }
 
     /// <summary>The inverse of <see cref="ToWindows"/>.</summary>
-    /// <returns>False for text that no name can have.</returns>
+    /// <returns>False if the text cannot be encoded as a name.</returns>
     public static bool TryFromWindows(string text, out byte[] name)
     {
         var decoded = new StringBuilder(text.Length);
@@ -47,8 +47,7 @@ internal static class ExportNames
         return NameText.TryEncode(decoded.ToString(), out name);
     }
 
-    /// <summary>The target of a link as Windows has it; null when it leads to a place that Windows has no name for.
-    /// </summary>
+    /// <summary>Maps a symbolic link target to Windows. Returns null if it is empty or absolute.</summary>
     public static string? TargetToWindows(ReadOnlySpan<byte> target)
     {
         if (target.Length == 0 || target[0] == '/')
@@ -66,7 +65,7 @@ internal static class ExportNames
         return text.ToString();
     }
 
-    // Whether the map could have made a character.
+    // True if the mapping can produce this character.
     private static bool IsImage(char unit)
     {
         int code = unit - MapOffset;

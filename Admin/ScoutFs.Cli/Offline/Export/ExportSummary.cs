@@ -6,25 +6,25 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>What an export did, and what it could not copy.</summary>
+/// <summary>Totals of an export, including what it could not copy.</summary>
 internal sealed class ExportSummary
 {
-    // What could not be copied, by kind: a volume can hold it a million times.
+    // Counted by kind, because the same loss can occur millions of times.
     private readonly SortedDictionary<string, long> _losses = new(System.StringComparer.Ordinal);
 
-    /// <summary>Paths that were made.</summary>
+    /// <summary>Paths created.</summary>
     public long PathCount { get; set; }
 
-    /// <summary>Bytes of contents that were written.</summary>
+    /// <summary>Bytes of file data written.</summary>
     public long ByteCount { get; set; }
 
-    /// <summary>Paths that were left out.</summary>
+    /// <summary>Paths skipped.</summary>
     public long SkippedCount { get; set; }
 
-    /// <summary>Counts something that this system or user cannot copy.</summary>
+    /// <summary>Counts something that this OS or user cannot copy. The kind is a key in the JSON output.</summary>
     public void AddLoss(string kind) => _losses[kind] = _losses.GetValueOrDefault(kind) + 1;
 
-    /// <summary>Prints what was lost, then the sum.</summary>
+    /// <summary>Prints the losses, then the totals.</summary>
     public void Print(CliConsole console, string destination, bool isJson)
     {
         foreach (var (kind, count) in _losses)
@@ -49,7 +49,7 @@ internal sealed class ExportSummary
 
         string skipped = SkippedCount == 0
             ? string.Empty
-            : string.Create(CultureInfo.InvariantCulture, $", {SkippedCount} left out");
+            : string.Create(CultureInfo.InvariantCulture, $", {SkippedCount} skipped");
         console.Print(string.Create(
             CultureInfo.InvariantCulture,
             $"Copied {PathCount} paths with {ByteCount} bytes to {destination}{skipped}."));

@@ -6,8 +6,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>A path of the copy could not be made or described.</summary>
-/// <remarks>Fatal ones (no space left, say) end the export; after others it goes on beside the path.</remarks>
+/// <summary>An export failed to create a path or set its attributes.</summary>
+/// <remarks>A fatal error, such as ENOSPC, aborts the export. Any other error skips the path.</remarks>
 internal sealed class ExportException : IOException
 {
     /// <summary>Creates the exception.</summary>
@@ -18,94 +18,93 @@ internal sealed class ExportException : IOException
         IsFatal = isFatal;
     }
 
-    /// <summary>Why, as far as that matters.</summary>
+    /// <summary>The error code.</summary>
     public FsError Error { get; }
 
-    /// <summary>Nothing else will work either.</summary>
+    /// <summary>The export cannot continue.</summary>
     public bool IsFatal { get; }
 }
 
-/// <summary>Where an export writes to: a place in a file system of this machine.</summary>
+/// <summary>The destination of an export in a local filesystem.</summary>
 /// <remarks>
-/// <para>It is a cursor: there is a directory that things are made in, and a node in hand (the file or directory being
-/// made) that attributes are given to. Names are those of the volume, usable ones
-/// (<see cref="DirectoryEntry.IsUsableName"/>).</para>
-/// <para>Invariants: 1. nothing that exists is changed or overwritten; 2. nothing is made outside of the top, whatever
-/// names and links the volume holds: links that were made are never followed.</para>
-/// <para>Failures are <see cref="ExportException"/>. Not thread safe.</para>
+/// <para>The target is a cursor with a current directory, where entries are created, and a current node, which receives
+/// attributes. Names are volume names and must be valid (<see cref="DirectoryEntry.IsUsableName"/>).</para>
+/// <para>Invariants: 1. Nothing that already exists is modified or overwritten. 2. Nothing is created outside the
+/// destination, whatever names and links the volume contains: exported symbolic links are never followed.</para>
+/// <para>Methods throw <see cref="ExportException"/> on failure. Not thread-safe.</para>
 /// </remarks>
 internal abstract class ExportTarget : IDisposable
 {
-    /// <summary>Where the user wants the copy.</summary>
+    /// <summary>The destination path as typed.</summary>
     public abstract string Destination { get; }
 
-    /// <summary>Links must be told whether they lead to a directory.</summary>
+    /// <summary>True if creating a symbolic link requires knowing whether its target is a directory.</summary>
     public virtual bool AsksForLinkKind => false;
 
-    /// <summary>Opens the place for a copy on this system.</summary>
-    /// <param name="destination">Path of the copy; its parent exists, it does not.</param>
+    /// <summary>Opens the implementation for this OS.</summary>
+    /// <param name="destination">Path of the copy. Its parent must exist.</param>
     public static ExportTarget Open(string destination) => OperatingSystem.IsLinux()
         ? new ExportTargetLinux(destination)
         : new ExportTargetPortable(destination);
 
-    /// <summary>Makes a directory, takes it in hand and goes into it.</summary>
-    /// <param name="name">Its name; at the top that of the destination.</param>
-    /// <param name="isTop">The top itself: may exist if it is empty.</param>
+    /// <summary>Creates a directory and makes it the current directory and node.</summary>
+    /// <param name="name">Its name. The top level uses the destination's name instead.</param>
+    /// <param name="isTop">True for the destination itself, which may already exist if it is empty.</param>
     public abstract void EnterDirectory(ReadOnlySpan<byte> name, bool isTop);
 
-    /// <summary>Takes the directory that was entered last in hand again, to give it its attributes.</summary>
+    /// <summary>Makes the current directory the current node again, to set its attributes.</summary>
     public abstract void TakeDirectory();
 
-    /// <summary>Goes back to the directory above.</summary>
+    /// <summary>Returns to the parent directory.</summary>
     public abstract void LeaveDirectory();
 
-    /// <summary>Makes a file and takes it in hand.</summary>
+    /// <summary>Creates a file and makes it the current node.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="sizeBytes">Its size; everything not written is a hole.</param>
     public abstract void CreateFile(ReadOnlySpan<byte> name, ulong sizeBytes);
 
-    /// <summary>Writes into the file in hand.</summary>
+    /// <summary>Writes to the current file.</summary>
     public abstract void Write(ReadOnlySpan<byte> bytes, ulong offsetBytes);
 
-    /// <summary>Makes a symbolic link and takes it in hand.</summary>
+    /// <summary>Creates a symbolic link and makes it the current node.</summary>
     /// <param name="name">Its name.</param>
-    /// <param name="target">Where it leads.</param>
+    /// <param name="target">The link target.</param>
     /// <param name="isToDirectory">See <see cref="AsksForLinkKind"/>.</param>
     public abstract void CreateSymlink(ReadOnlySpan<byte> name, ReadOnlySpan<byte> target, bool isToDirectory);
 
-    /// <summary>Makes a fifo, socket or device node and takes it in hand.</summary>
-    /// <returns>False when this system has no such thing.</returns>
+    /// <summary>Creates a FIFO, socket or device node and makes it the current node.</summary>
+    /// <returns>False if this OS or user cannot create one.</returns>
     public abstract bool TryCreateSpecial(ReadOnlySpan<byte> name, in InodeItem inode);
 
-    /// <summary>Makes another name for something made before; nothing is in hand afterwards.</summary>
-    /// <param name="firstPath">Path of the first name below the top, names separated by slashes.</param>
-    /// <param name="name">The other name.</param>
-    /// <returns>False when that is not possible here.</returns>
+    /// <summary>Creates a hard link to an exported path. There is no current node afterward.</summary>
+    /// <param name="firstPath">The existing path, relative to the destination and separated by slashes.</param>
+    /// <param name="name">The name of the new link.</param>
+    /// <returns>False if the link cannot be created.</returns>
     public abstract bool TryLink(ReadOnlySpan<byte> firstPath, ReadOnlySpan<byte> name);
 
-    /// <summary>Gives the node in hand its owner, as far as this user may: before its extended attributes, some of
-    /// which the system takes away from what changes owner.</summary>
-    /// <param name="inode">Where to take it from.</param>
-    /// <returns>Null, or why not.</returns>
+    /// <summary>Sets the current node's owner, if permitted. Call this before setting xattrs, because chown(2) clears
+    /// some of them.</summary>
+    /// <param name="inode">The source inode.</param>
+    /// <returns>Null, or the reason for the failure.</returns>
     public virtual string? SetOwner(in InodeItem inode) => null;
 
-    /// <summary>Gives the node in hand an extended attribute.</summary>
-    /// <returns>Null, or why not.</returns>
+    /// <summary>Sets an extended attribute on the current node.</summary>
+    /// <returns>Null, or the reason for the failure.</returns>
     public abstract string? TrySetXattr(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value);
 
-    /// <summary>Gives the node in hand mode and times, as far as this user may; after the owner.</summary>
-    /// <param name="inode">Where to take them from.</param>
+    /// <summary>Sets the current node's mode and timestamps, if permitted. Call this after setting the owner.</summary>
+    /// <param name="inode">The source inode.</param>
     /// <returns>Null, or what could not be set.</returns>
     public abstract string? SetAttributes(in InodeItem inode);
 
-    /// <summary>Does what had to wait until nothing is made any more.</summary>
+    /// <summary>Applies changes that were deferred until all paths exist.</summary>
     /// <returns>Null, or what could not be done.</returns>
     public virtual string? Complete() => null;
 
-    /// <summary>Lets go of the node in hand, which is complete.</summary>
+    /// <summary>Closes the current node, which is complete.</summary>
     public abstract void CloseNode();
 
-    /// <summary>Removes the file or link in hand, which is incomplete. Does nothing when none is.</summary>
+    /// <summary>Removes the current file or link, which is incomplete. Does nothing if there is none.</summary>
     public abstract void AbandonNode();
 
     /// <inheritdoc/>
@@ -118,15 +117,15 @@ internal abstract class ExportTarget : IDisposable
     /// <summary>Closes everything.</summary>
     protected abstract void Dispose(bool isDisposing);
 
-    /// <summary>What to say when the place has a limit for the size of files below that of a file.</summary>
+    /// <summary>The error for a file that exceeds the destination filesystem's size limit.</summary>
     protected static ExportException TooLargeFailure(string shownPath, ulong sizeBytes) => new(
-        $"{shownPath} has {sizeBytes} bytes, holes included, which is more than the file system of the copy allows "
-        + "for one file. Copy it to another one (xfs allows 8 EiB, NTFS 16 TiB, ext4 16 TiB).",
+        $"{shownPath} has {sizeBytes} bytes, including holes, which exceeds the destination's maximum file size. "
+        + "Copy it to another filesystem (XFS allows 8 EiB, NTFS 16 TiB, ext4 16 TiB).",
         FsError.Invalid);
 
-    /// <summary>What to say when the destination is there already.</summary>
+    /// <summary>The error for a destination that already exists.</summary>
     protected ExportException ExistsFailure() => new(
-        $"{Destination} exists already. Nothing is overwritten: name a new path, or an empty directory for the copy of "
+        $"{Destination} already exists and is not overwritten. Specify a new path, or an empty directory when copying "
         + "a directory.",
         FsError.Exists,
         isFatal: true);

@@ -15,25 +15,25 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>Writes a copy on Linux: names are bytes, and everything is made relative to open directories.</summary>
+/// <summary>Linux export target. It uses byte names and the *at(2) system calls.</summary>
 /// <remarks>
-/// One directory is open at a time besides the top's parent, so that neither depth nor the length of paths is limited;
-/// the way back leads over "..". Links are never followed, as every open of a directory says so.
+/// Only the current directory and the destination's parent are open, so neither depth nor path length is limited. It
+/// returns to a parent by opening "..". Every directory is opened with O_NOFOLLOW.
 /// </remarks>
 internal sealed class ExportTargetLinux : ExportTarget
 {
     private static readonly byte[] Up = [(byte)'.', (byte)'.', 0];
 
-    // Permission of its owner to go through a directory.
+    // S_IXUSR.
     private const uint OwnerMayEnter = 0x40;
 
     private readonly SafeFileHandle _base;
 
-    // From the base to the directory, with a slash behind each name, and how long that was one above.
+    // The current directory relative to _base, with a slash after each name, and that path's length at each ancestor.
     private readonly List<byte> _wayTo = [];
     private readonly Stack<int> _way = new();
 
-    // Directories that get their modes in the end, what is below them first.
+    // Directories whose mode is set at the end, children first.
     private readonly List<(byte[] Path, uint Mode)> _closed = [];
     private readonly byte[] _topName;
     private readonly bool _isRoot = ExportNative.EffectiveUser() == 0;
@@ -48,7 +48,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         Destination = destination;
         string path = destination.TrimEnd('/');
 
-        // These have no name of their own to make; everything else stays relative, whatever the way here is called.
+        // These have no final name to create. Keep other paths relative, so the working directory's name is irrelevant.
         if (Path.GetFileName(path) is "" or "." or "..")
             path = Path.GetFullPath(destination).TrimEnd('/');
         if (path.Length == 0)
@@ -74,7 +74,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         byte[] path = NameIn(name);
         bool isNew = ExportNative.MakeDirectoryAt(_directory, path, 0x1c0) == 0;
         if (!isNew && (!isTop || Marshal.GetLastPInvokeError() != ExportNative.ErrorExists))
-            throw Failure($"make directory {Shown(path)}");
+            throw Failure($"create directory {Shown(path)}");
         SetDirectory(isNew ? Open(path) : OpenEmpty(path));
         _way.Push(_wayTo.Count);
         _wayTo.AddRange([.. path[..^1], (byte)'/']);
@@ -105,7 +105,7 @@ internal sealed class ExportTargetLinux : ExportTarget
             | ExportNative.OpenNoFollow | ExportNative.OpenCloseOnExec;
         int fd = ExportNative.OpenAt(_directory, path, flags, 0x180);
         if (fd < 0)
-            throw CreateFailure(path, "make file");
+            throw CreateFailure(path, "create file");
         _node = new SafeFileHandle(fd, ownsHandle: true);
         _nodeName = path;
         SetLength(sizeBytes);
@@ -132,7 +132,7 @@ internal sealed class ExportTargetLinux : ExportTarget
     {
         byte[] path = NameIn(name);
         if (ExportNative.MakeSymlinkAt(Terminated(target), _directory, path) != 0)
-            throw CreateFailure(path, "make symbolic link");
+            throw CreateFailure(path, "create symbolic link");
         _nodeName = path;
     }
 
@@ -143,7 +143,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         ulong major = inode.Rdev >> 20;
         ulong minor = inode.Rdev & 0xfffff;
 
-        // The C library's form of a device number.
+        // glibc's dev_t encoding, as in makedev(3).
         ulong device = ((major & 0xfffff000) << 32) | ((major & 0xfff) << 8) | ((minor & 0xffffff00) << 12)
             | (minor & 0xff);
         uint mode = (inode.Mode & FileMode.TypeMask) | 0x180;
@@ -151,7 +151,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         {
             if (Marshal.GetLastPInvokeError() == ExportNative.ErrorNotPermitted)
                 return false;
-            throw CreateFailure(path, "make device node, fifo or socket");
+            throw CreateFailure(path, "create device node, FIFO or socket");
         }
 
         _nodeName = path;
@@ -195,14 +195,14 @@ internal sealed class ExportTargetLinux : ExportTarget
         string? fault = null;
         uint mode = inode.Mode & FileMode.PermissionMask;
 
-        // Set-id bits mean the owner: without that they must not be given to someone else's file.
+        // Without the original owner, setuid and setgid would grant another user's privileges.
         if (!_hasOwner && (mode & 0xc00) != 0)
         {
             mode &= ~0xc00u;
             fault ??= "set-id bits: the owner was not copied";
         }
 
-        // Whoever is not root could not go back from it, nor link to what is in it.
+        // Defer this mode: without search permission, only root could open ".." or link to the directory's files.
         if (_node == _directory && !_isRoot && (mode & OwnerMayEnter) == 0)
         {
             _closed.Add(([.. _wayTo, 0], mode));
@@ -278,18 +278,18 @@ internal sealed class ExportTargetLinux : ExportTarget
     {
         Seconds = time.Sec,
 
-        // Greater numbers have meanings of their own here.
+        // Larger values are invalid or mean UTIME_NOW or UTIME_OMIT.
         Nanoseconds = Math.Min(time.Nsec.Value, 999_999_999),
     };
 
-    // At the top the copy has the name that the user wants.
+    // The top level uses the destination's name.
     private byte[] NameIn(ReadOnlySpan<byte> name) => _directory == _base ? _topName : Terminated(name);
 
     private void SetLength(ulong sizeBytes)
     {
         try
         {
-            // Beyond what .NET can say, which no file system of Linux holds either: the call below would fail as well.
+            // Clamp to long. No Linux filesystem supports larger files, so the call still fails for them.
             RandomAccess.SetLength(_node!, (long)Math.Min(sizeBytes, long.MaxValue));
         }
         catch (ArgumentException)
@@ -300,13 +300,13 @@ internal sealed class ExportTargetLinux : ExportTarget
         {
             var error = CliErrors.ErrorOf(exception);
             throw new ExportException(
-                $"Cannot make {Shown(_nodeName!)} {sizeBytes} bytes large: {exception.Message}",
+                $"Cannot set the size of {Shown(_nodeName!)} to {sizeBytes} bytes: {exception.Message}",
                 error,
                 isFatal: error is FsError.NoSpace or FsError.Io);
         }
     }
 
-    // The system sets other times without a word. Those of this age and of the next years every one holds.
+    // The kernel silently clamps unsupported timestamps. Every filesystem supports 1970 to 2038.
     private bool HasTimes(ExportNative.NativeTime[] times)
     {
         if (times.All(time => time.Seconds is >= 0 and <= int.MaxValue))
@@ -366,7 +366,7 @@ internal sealed class ExportTargetLinux : ExportTarget
             isFatal || isEverywhere);
     }
 
-    // Extended attributes of links are set by path; the open directory has one.
+    // lsetxattr(2) needs a path, so reach the open directory through /proc/self/fd.
     private byte[] PathInHand() => Terminated(
         [.. Encoding.ASCII.GetBytes($"/proc/self/fd/{_directory.DangerousGetHandle()}/"),
         .. _nodeName.AsSpan(0, _nodeName!.Length - 1)]);

@@ -12,11 +12,11 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Export;
 
-/// <summary>Writes a copy with what .NET offers everywhere; made for Windows.</summary>
+/// <summary>Export target that uses portable .NET APIs. Intended for Windows.</summary>
 /// <remarks>
-/// Copied are contents, holes, times, symbolic and hard links (where Windows allows them). There is no place for mode,
-/// owner, extended attributes, fifos, sockets and device nodes. Paths are absolute with the prefix that switches off
-/// Windows' own rules for names and lengths.
+/// It copies file data, holes, timestamps, and symbolic and hard links where Windows permits. It cannot copy mode,
+/// owner, extended attributes, FIFOs, sockets or device nodes. Paths use the extended-length prefix, which disables
+/// Win32 name normalization and MAX_PATH.
 /// </remarks>
 internal sealed class ExportTargetPortable : ExportTarget
 {
@@ -39,7 +39,7 @@ internal sealed class ExportTargetPortable : ExportTarget
         if (!Directory.Exists(parent))
         {
             throw new ExportException(
-                $"There is no directory {parent} to put the copy into.", FsError.NotFound, isFatal: true);
+                $"The destination's parent directory {parent} does not exist.", FsError.NotFound, isFatal: true);
         }
 
         bool isPlain = OperatingSystem.IsWindows() && !full.StartsWith(@"\\", StringComparison.Ordinal);
@@ -101,7 +101,8 @@ internal sealed class ExportTargetPortable : ExportTarget
         catch (IOException exception)
         {
             throw new ExportException(
-                $"Cannot make {path} {sizeBytes} bytes large: {exception.Message}", CliErrors.ErrorOf(exception));
+                $"Cannot set the size of {path} to {sizeBytes} bytes: {exception.Message}",
+                CliErrors.ErrorOf(exception));
         }
     }
 
@@ -127,7 +128,7 @@ internal sealed class ExportTargetPortable : ExportTarget
         if (text is null)
         {
             throw new ExportException(
-                $"{path}: a link to {NameText.Printable(target)} leads nowhere on Windows.", FsError.Unsupported);
+                $"{path}: the link target {NameText.Printable(target)} is not valid on Windows.", FsError.Unsupported);
         }
 
         Try(path, () => _ = isToDirectory
@@ -161,7 +162,7 @@ internal sealed class ExportTargetPortable : ExportTarget
     /// <inheritdoc/>
     public override string? SetAttributes(in InodeItem inode)
     {
-        // Links keep the time of their making: .NET would change what they lead to.
+        // Skip symbolic links, because .NET would set the timestamps of their targets.
         if ((inode.Mode & FileMode.TypeMask) == FileMode.Symlink)
             return null;
         try
@@ -218,7 +219,7 @@ internal sealed class ExportTargetPortable : ExportTarget
     private static bool IsThere(string path) => new FileInfo(path) is { Exists: true } or { LinkTarget: not null }
         || Directory.Exists(path);
 
-    // Windows counts 100 ns since 1601 and cannot store the first of them.
+    // FILETIME counts 100 ns units since 1601, and the value 0 cannot be set.
     private static DateTime? Time(in Timespec time) => time.Sec.Value is > -11644473600 and < 253402300799
         ? DateTime.UnixEpoch.AddSeconds(time.Sec).AddTicks(Math.Min(time.Nsec.Value, 999_999_999) / 100)
         : null;
@@ -233,12 +234,12 @@ internal sealed class ExportTargetPortable : ExportTarget
             or ArgumentException or NotSupportedException)
         {
             throw new ExportException(
-                $"Cannot make {path}: {CliErrors.MessageOf(exception)}", CliErrors.ErrorOf(exception));
+                $"Cannot create {path}: {CliErrors.MessageOf(exception)}", CliErrors.ErrorOf(exception));
         }
     }
 
     private static ExportException TwiceFailure(string path) => new(
-        $"{path} was made already: another name of the directory differs only in what does not count here (case, say).",
+        $"{path} collides with another name in its directory, for example one that differs only in case.",
         FsError.Exists);
 
     private string PathOf(ReadOnlySpan<byte> name)

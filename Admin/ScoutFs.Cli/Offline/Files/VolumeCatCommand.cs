@@ -30,8 +30,7 @@ internal static class VolumeCatCommand
             },
             Notes =
             {
-                "Holes are written as zeros. A file with contents that are offline (archived elsewhere) is refused "
-                + "before anything is written.",
+                "Holes are written as zeros. If the file has offline data, the command fails before writing anything.",
             },
         };
         var operands = new VolumeOperands(command, "The file.");
@@ -52,9 +51,9 @@ internal static class VolumeCatCommand
         string path = NameText.Printable(file.Path);
         uint type = file.Inode.Mode & FileMode.TypeMask;
         if (type == FileMode.Directory)
-            throw new VolumeException(FsError.IsDirectory, $"{path} is a directory; \"volume ls\" lists it.");
+            throw new VolumeException(FsError.IsDirectory, $"{path} is a directory. List it with \"volume ls\".");
         if (type != FileMode.Regular)
-            throw new VolumeException(FsError.Invalid, $"{path} is no regular file and has no contents.");
+            throw new VolumeException(FsError.Invalid, $"{path} is not a regular file.");
         if (file.Inode.OfflineBlocks.Value != 0)
         {
             throw new VolumeException(

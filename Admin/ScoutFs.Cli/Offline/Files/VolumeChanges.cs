@@ -13,7 +13,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>What commands have in common that change paths of a volume one after the other.</summary>
+/// <summary>Shared code for commands that modify a list of paths in a volume.</summary>
 internal static class VolumeChanges
 {
     /// <summary>PATH..., one or more.</summary>
@@ -53,15 +53,15 @@ internal static class VolumeChanges
             }
 
             if (text.Length == 0 || mode > FileMode.PermissionMask)
-                result.AddError($"'{text}' is no mode: it is octal, 0 to 7777, for example 0750");
+                result.AddError($"'{text}' is not a valid mode: use octal 0 to 7777, for example 0750");
             return mode;
         },
     };
 
-    /// <summary>The user, as the owner of what is created now.</summary>
+    /// <summary>The current user and time, for new inodes.</summary>
     public static Creator CreatorOf(VolumeMount mount) => new(User().Uid, User().Gid, mount.Fs.Now);
 
-    /// <summary>Gives a new volume to the user: users mount for themselves, and must be able to write there.</summary>
+    /// <summary>Makes the current user the owner of a new volume's root, so that the user can write to it.</summary>
     public static FormatRequest ForUser(FormatRequest request)
     {
         if (!OperatingSystem.IsWindows())
@@ -74,7 +74,7 @@ internal static class VolumeChanges
     private static (uint Uid, uint Gid) User() =>
         OperatingSystem.IsWindows() ? default : (ExportNative.EffectiveUser(), ExportNative.EffectiveGroup());
 
-    /// <summary>Mounts the volume and changes paths; one that fails is reported, and the others are changed.</summary>
+    /// <summary>Mounts the volume and changes each path. A failure is reported and does not stop the others.</summary>
     /// <returns>Exit code.</returns>
     public static Task<int> RunAsync(
         CliConsole console,
@@ -96,7 +96,7 @@ internal static class VolumeChanges
                 }
                 catch (VolumeException failure) when (failure.Error is not (FsError.Isolated or FsError.NoSpace))
                 {
-                    // The last is reported with its errno, as that of a command that does one thing.
+                    // Throw the last failure, so that it is reported with its errno like that of a single path.
                     if (only is not null)
                         console.Note(only.Message);
                     only = failure;

@@ -5,7 +5,7 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume</c>: what is in a volume. Commands that only read open it, the others mount it.</summary>
+/// <summary><c>volume</c>: accesses files without an OS mount. Commands that write mount in-process.</summary>
 internal static class VolumeCommands
 {
     /// <summary>Creates the group.</summary>
@@ -13,8 +13,8 @@ internal static class VolumeCommands
     {
         var group = new CliCommand(
             "volume",
-            "Works with what is in a volume, without a mount of the system. Lists, searches and copies out; copies in, "
-            + "makes, moves and removes.")
+            "Reads and changes the files in a volume without mounting it. Lists, searches, exports, imports, creates, "
+            + "moves and removes files.")
         {
             Examples =
             {
@@ -24,10 +24,10 @@ internal static class VolumeCommands
             },
             Notes =
             {
-                "Paths start at the root of the volume; the leading slash may be left out. Symbolic links inside a "
-                + "path are followed while they are relative. --ino N names an inode by its number instead.",
-                "import, mkdir, put, mv, rm, setxattr and windows change the volume: they mount it in this process. "
-                + "All others write nothing to it.",
+                "Paths are relative to the volume's root, and the leading slash is optional. Relative symbolic links "
+                + "within a path are followed. --ino N selects an inode by number instead.",
+                "import, mkdir, put, mv, rm, setxattr and windows modify the volume by mounting it in this process. "
+                + "The other commands are read-only.",
             },
         };
         group.Add(VolumeLsCommand.Create());

@@ -11,10 +11,10 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>Inodes and paths as the commands of the group print them.</summary>
+/// <summary>Formats inodes and paths for the <c>volume</c> commands.</summary>
 internal static class VolumeEntryText
 {
-    /// <summary>Mode as <c>ls -l</c> has it, with a last character for contents that are archived elsewhere.</summary>
+    /// <summary>Formats the mode like <c>ls -l</c>, with an extra character for the offline state.</summary>
     /// <returns>"-rw-r--r-- ", "-rw-r--r--o" (offline), "-rw-r--r--p" (partly offline).</returns>
     public static string Mode(in InodeItem inode)
     {
@@ -40,7 +40,7 @@ internal static class VolumeEntryText
         return new string(text);
     }
 
-    /// <summary>A time in UTC with seconds, or seconds since 1970 where no calendar reaches.</summary>
+    /// <summary>Formats a UTC time to the second, or as seconds since 1970 if it is outside the calendar.</summary>
     public static string Time(in Timespec time) => Calendar(time) is { } date
         ? date.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture)
         : FormattableString.Invariant($"@{time.Sec.Value}");
@@ -49,7 +49,7 @@ internal static class VolumeEntryText
     public static string FullTime(in Timespec time) => FormattableString.Invariant(
         $"{Time(time)}.{time.Nsec.Value:d9}{(Calendar(time) is null ? string.Empty : " UTC")}");
 
-    /// <summary>A path as text: for a terminal printable, for a pipe the bytes themselves.</summary>
+    /// <summary>Writes a path: escaped on a terminal, raw bytes otherwise.</summary>
     public static void WritePath(CliConsole console, ReadOnlySpan<byte> path)
     {
         if (console.IsOutputTerminal)
@@ -62,7 +62,7 @@ internal static class VolumeEntryText
         console.OutputBytes.Write(path);
     }
 
-    /// <summary>The members that every listing in JSON has.</summary>
+    /// <summary>Writes the members common to all JSON listings.</summary>
     public static void WriteMembers(JsonLine line, ReadOnlySpan<byte> path, ulong ino, in InodeItem inode)
     {
         line.Member("path", path);
@@ -107,7 +107,7 @@ internal static class VolumeEntryText
             text[at] = text[at] == 'x' ? withExecute : without;
     }
 
-    // The calendar of .NET knows the years 1 to 9999.
+    // DateTimeOffset covers the years 1 to 9999.
     private static DateTimeOffset? Calendar(in Timespec time) =>
         time.Sec.Value is >= -62135596800 and <= 253402300799
             ? DateTimeOffset.FromUnixTimeSeconds(time.Sec.Value)

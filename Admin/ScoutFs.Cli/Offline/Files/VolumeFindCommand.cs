@@ -20,15 +20,16 @@ internal static class VolumeFindCommand
             {
                 new("volume find --name '*.log' meta.img data.img /var", "By name"),
                 new("volume find --type f --size +1G --offline meta.img data.img", "Large archived files"),
-                new("volume find --mtime -7d meta.img data.img", "Changed in the last week"),
-                new("volume find --xattr 'scoutfs.*' -0 meta.img data.img | xargs -0 …", "Names with any bytes"),
+                new("volume find --mtime -7d meta.img data.img", "Modified in the last week"),
+                new("volume find --xattr 'scoutfs.*' -0 meta.img data.img | xargs -0 …", "Pass any name to xargs"),
             },
             Notes =
             {
-                "Everything given must hold. SIZE is in bytes or has a suffix K, M, G, T, P: +SIZE is more, -SIZE "
-                + "less, SIZE exactly that many bytes. AGE is a number with s, m, h or d (days, also without): +AGE is "
-                + "older, -AGE younger. WHEN is a date and time like 2026-11-25 or 2026-11-25T12:30:00Z, in UTC.",
-                "On a terminal, bytes that cannot be shown appear as \\xNN; into a pipe paths are written as they are.",
+                "A path must match all conditions. SIZE is in bytes, with an optional suffix K, M, G, T or P: +SIZE "
+                + "means larger, -SIZE smaller, and SIZE exactly that size. AGE is a number with the unit s, m, h or d "
+                + "(default): +AGE means older and -AGE newer. WHEN is a UTC date or time, such as 2026-11-25 or "
+                + "2026-11-25T12:30:00Z.",
+                "On a terminal, unprintable bytes appear as \\xNN. Redirected output contains the raw paths.",
             },
         };
         var operands = new VolumeOperands(command, "Where to search.");
@@ -68,7 +69,7 @@ internal static class VolumeFindCommand
         }
     }
 
-    // The back references lead from the inode to its paths, without a search.
+    // Back references give the inode's paths without a tree walk.
     private static async Task FindInodeAsync(
         VolumeSession session,
         ParseResult parse,
@@ -90,7 +91,7 @@ internal static class VolumeFindCommand
         }
     }
 
-    /// <summary>Prints what was found.</summary>
+    /// <summary>Prints matches.</summary>
     private sealed class Output(CliConsole console, bool isJson, bool endsWithNul)
     {
         private static readonly byte[] Nul = [0];

@@ -9,68 +9,68 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>The options of <c>volume find</c> and what they ask for.</summary>
+/// <summary>Parses the options of <c>volume find</c> into search criteria.</summary>
 internal sealed class VolumeFindOptions
 {
     private readonly Option<string?> _name = new("--name", "-n")
     {
         HelpName = "GLOB",
-        Description = "The last name matches: *, ?, [a-z] as in shells.",
+        Description = "Match the last path component against a shell pattern (*, ?, [a-z]).",
     };
 
     private readonly Option<string?> _type = new("--type")
     {
         HelpName = "f|d|l|p|s|c|b",
-        Description = "File, directory, symbolic link, fifo, socket, character or block device.",
+        Description = "Match a type: file, directory, symbolic link, FIFO, socket, character or block device.",
     };
 
     private readonly Option<SizeRange?> _size = new("--size")
     {
         HelpName = "SIZE",
-        Description = "The size in bytes.",
+        Description = "Match the size in bytes.",
         CustomParser = ParseSize,
     };
 
     private readonly Option<AgeLimit?> _mtime = new("--mtime")
     {
         HelpName = "AGE",
-        Description = "How long ago the contents were changed.",
+        Description = "Match the time since the last modification.",
         CustomParser = ParseAge,
     };
 
     private readonly Option<DateTimeOffset?> _newer = new("--newer")
     {
         HelpName = "WHEN",
-        Description = "The contents were changed at this time or later.",
+        Description = "Match files modified at or after this time.",
         CustomParser = ParseWhen,
     };
 
     private readonly Option<DateTimeOffset?> _older = new("--older")
     {
         HelpName = "WHEN",
-        Description = "The contents were changed before this time.",
+        Description = "Match files modified before this time.",
         CustomParser = ParseWhen,
     };
 
     private readonly Option<string?> _xattr = new("--xattr")
     {
         HelpName = "GLOB",
-        Description = "Has an extended attribute with such a name, hidden ones included.",
+        Description = "Match the name of an extended attribute, including hidden ones.",
     };
 
     private readonly Option<bool> _offline = new("--offline")
     {
-        Description = "Has contents that are archived elsewhere, at least in part.",
+        Description = "Match files that are fully or partly offline.",
     };
 
     private readonly Option<bool> _online = new("--online")
     {
-        Description = "Is a regular file without such contents.",
+        Description = "Match regular files with no offline data.",
     };
 
     private readonly Option<bool> _preallocated = new("--preallocated")
     {
-        Description = "Holds space past its end that an application preallocated.",
+        Description = "Match files with space preallocated past EOF.",
     };
 
     /// <summary>Adds the options to a command.</summary>
@@ -87,19 +87,19 @@ internal sealed class VolumeFindOptions
         command.Validators.Add(result =>
         {
             if (result.GetValue(_offline) && result.GetValue(_online))
-                result.AddError("--offline and --online exclude each other");
+                result.AddError("--offline and --online are mutually exclusive");
             if (result.GetValue(EndsWithNul) && result.GetValue(IsJson))
-                result.AddError("--print0 and --json exclude each other");
+                result.AddError("--print0 and --json are mutually exclusive");
             if (result.GetValue(MaxDepth) < 0)
                 result.AddError("--max-depth takes a number of levels, 0 or more");
         });
     }
 
-    /// <summary>Levels below the start.</summary>
+    /// <summary>Maximum depth below the starting path.</summary>
     public Option<int?> MaxDepth { get; } = new("--max-depth")
     {
         HelpName = "N",
-        Description = "Levels below PATH to look at.",
+        Description = "Descend at most N levels below PATH. [default: unlimited]",
     };
 
     /// <summary>Paths end with NUL.</summary>
@@ -108,10 +108,10 @@ internal sealed class VolumeFindOptions
         Description = "End every path with NUL instead of a line feed, for xargs -0.",
     };
 
-    /// <summary>Output for programs.</summary>
-    public Option<bool> IsJson { get; } = CliJson.Option("Print one JSON object a path.");
+    /// <summary>JSON output.</summary>
+    public Option<bool> IsJson { get; } = CliJson.Option("Print one JSON object per path.");
 
-    /// <summary>What the command line asks for.</summary>
+    /// <summary>Builds the search criteria from the command line.</summary>
     /// <param name="parse">The command line.</param>
     /// <param name="time">The clock that ages are counted from.</param>
     public FindCriteria Read(ParseResult parse, TimeProvider time)
@@ -188,7 +188,7 @@ internal sealed class VolumeFindOptions
         if (!isSigned || !ulong.TryParse(
             digits.AsSpan(1), NumberStyles.None, CultureInfo.InvariantCulture, out ulong count))
         {
-            result.AddError($"invalid age: '{text}' (+7d is older than seven days, -12h younger than twelve hours)");
+            result.AddError($"invalid age: '{text}' (+7d is older than seven days, -12h newer than twelve hours)");
             return null;
         }
 

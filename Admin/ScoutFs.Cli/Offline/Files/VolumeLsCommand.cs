@@ -16,30 +16,30 @@ internal static class VolumeLsCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("ls", "Lists the entries of a directory, hidden files included.")
+        var command = new CliCommand("ls", "Lists the entries of a directory, including hidden files.")
         {
             Examples =
             {
                 new("volume ls meta.img data.img", "List the root directory"),
-                new("volume ls -l meta.img data.img /some/dir", "With attributes, one entry a line"),
-                new("volume ls --json meta.img data.img /some/dir", "One JSON object an entry"),
+                new("volume ls -l meta.img data.img /some/dir", "List entries with their attributes"),
+                new("volume ls --json meta.img data.img /some/dir", "Print one JSON object per entry"),
             },
             Notes =
             {
-                "With -l a line has mode, links, owner, group, size in bytes, mtime in UTC and name. After the mode, o "
-                + "marks files whose contents are offline (archived elsewhere) and p those that are so in part.",
-                "On a terminal, bytes that cannot be shown appear as \\xNN; into a pipe names are written as they are.",
+                "With -l, each line shows mode, link count, UID, GID, size in bytes, mtime in UTC and name. After the "
+                + "mode, o marks an offline file and p a partly offline one.",
+                "On a terminal, unprintable bytes appear as \\xNN. Redirected output contains the raw names.",
             },
         };
-        var operands = new VolumeOperands(command, "What to list. A file is listed itself.");
+        var operands = new VolumeOperands(command, "The directory or file to list.");
         var isLong = new Option<bool>("--long", "-l") { Description = "Show attributes." };
         var withIno = new Option<bool>("--inode", "-i") { Description = "Show inode numbers first." };
         var isItself = new Option<bool>("--directory", "-d") { Description = "List the directory itself." };
         var isUnsorted = new Option<bool>("--unsorted", "-U")
         {
-            Description = "In the order of the directory instead of sorted by name; faster.",
+            Description = "List in directory order instead of by name, which is faster.",
         };
-        var isJson = CliJson.Option("Print one JSON object an entry.");
+        var isJson = CliJson.Option("Print one JSON object per entry.");
         foreach (Option option in (Option[])[isLong, withIno, isItself, isUnsorted, isJson])
             command.Add(option);
         command.OnRun(async (parse, console, cancellationToken) =>

@@ -8,28 +8,28 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume mkdir</c>: makes directories.</summary>
+/// <summary><c>volume mkdir</c>: creates directories.</summary>
 internal static class VolumeMkdirCommand
 {
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("mkdir", "Makes directories in the volume.")
+        var command = new CliCommand("mkdir", "Creates directories in the volume.")
         {
             Examples =
             {
-                new("volume mkdir meta.img data.img /inbox", "One directory"),
-                new("volume mkdir -p meta.img data.img /a/b/c /a/d", "With all directories above them"),
+                new("volume mkdir meta.img data.img /inbox", "Create one directory"),
+                new("volume mkdir -p meta.img data.img /a/b/c /a/d", "Create directories and their parents"),
             },
             Notes = { VolumeMountOperands.MountNote },
         };
         var operands = new VolumeMountOperands(command);
-        var paths = VolumeChanges.PathsArgument("Directories to make.");
+        var paths = VolumeChanges.PathsArgument("Directories to create.");
         var withParents = new Option<bool>("--parents", "-p")
         {
-            Description = "Make missing directories above, too; it is no error that one exists.",
+            Description = "Create missing parent directories, and ignore directories that already exist.",
         };
-        var mode = VolumeChanges.ModeOption("Permissions of the new directories, 0755 by default.");
+        var mode = VolumeChanges.ModeOption("Permissions of the new directories, in octal. [default: 0755]");
         command.Add(paths);
         command.Add(withParents);
         command.Add(mode);
@@ -56,14 +56,14 @@ internal static class VolumeMkdirCommand
         if (withParents && place.IsDirectory)
             return;
         if (place.Found is not null)
-            throw new VolumeException(FsError.Exists, $"{place.ShownPath} exists already.");
+            throw new VolumeException(FsError.Exists, $"{place.ShownPath} already exists.");
         var creator = VolumeChanges.CreatorOf(mount);
         var (error, _, _) = await mount.Fs.CreateAsync(
             place.Directory, place.Name, FileMode.Directory | permissions, 0, default, creator, cancellationToken);
-        mount.Require(error, $"make directory {place.ShownPath}");
+        mount.Require(error, $"create directory {place.ShownPath}");
     }
 
-    // From the top down; what exists, also through links, is passed through.
+    // Creates missing ancestors from the root down, following symbolic links in the existing ones.
     private static async Task MakeAboveAsync(
         VolumeMount mount, byte[] path, uint permissions, CancellationToken cancellationToken)
     {

@@ -14,10 +14,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>A volume mounted in this process for one command, which changes it.</summary>
+/// <summary>An in-process mount for a single command that modifies the volume.</summary>
 /// <remarks>
-/// Failures are <see cref="VolumeException"/> with a sentence; a cancelled call throws
-/// <see cref="OperationCanceledException"/>. Any thread.
+/// Failures throw <see cref="VolumeException"/> with a user-facing message. Cancellation throws
+/// <see cref="OperationCanceledException"/>. Thread-safe.
 /// </remarks>
 internal sealed class VolumeMount : IPathNodes
 {
@@ -31,17 +31,17 @@ internal sealed class VolumeMount : IPathNodes
         Paths = new PathLookup(this);
     }
 
-    /// <summary>The operations of the file system.</summary>
+    /// <summary>The filesystem operations.</summary>
     public FileSystem Fs => _node.Fs;
 
-    /// <summary>Its paths.</summary>
+    /// <summary>Resolves paths in the volume.</summary>
     public PathLookup Paths { get; }
 
-    /// <summary>Mounts a volume, works, and unmounts it cleanly, also when the work fails or is interrupted.</summary>
-    /// <param name="console">Where to say what is wrong.</param>
-    /// <param name="operands">Which volume, and whether an old holder is known to be dead.</param>
-    /// <param name="work">The work.</param>
-    /// <param name="cancellationToken">Interrupts it.</param>
+    /// <summary>Mounts a volume, runs an action, and unmounts cleanly even on failure or cancellation.</summary>
+    /// <param name="console">Receives warnings.</param>
+    /// <param name="operands">The devices, and whether to take over from a previous holder.</param>
+    /// <param name="work">The action.</param>
+    /// <param name="cancellationToken">Cancels the mount and the action.</param>
     public static async Task<T> RunAsync<T>(
         CliConsole console,
         VolumeMountOperands.Values operands,
@@ -57,7 +57,7 @@ internal sealed class VolumeMount : IPathNodes
             meta, data, options, console.Time, prng, cancellationToken);
         if (node is null)
         {
-            // Other failures may leave traces that cannot be taken back, which is as good as a crash.
+            // Other failures may leave state on the volume, as a crash does, so the record must remain.
             if (error is FsError.VolumeInUse or FsError.Invalid)
                 record.Forget();
             if (error == FsError.Cancelled)
@@ -83,7 +83,7 @@ internal sealed class VolumeMount : IPathNodes
             catch (Exception failure) when (failure is VolumeException or OperationCanceledException
                 or System.IO.IOException or UnauthorizedAccessException)
             {
-                // What the work says matters more; what was done before it failed is committed here.
+                // Commit what was done before the failure. The action's error takes priority over an unmount error.
                 if (await node.UnmountAsync() == FsError.None)
                     record.Forget();
                 else
@@ -93,8 +93,8 @@ internal sealed class VolumeMount : IPathNodes
         }
     }
 
-    /// <summary>Recovers a volume that only killed programs of this machine hold.</summary>
-    /// <returns>False: somebody else does, and nothing was changed.</returns>
+    /// <summary>Recovers a volume whose only holders are dead processes of this host.</summary>
+    /// <returns>False if it has another holder. Nothing is changed in that case.</returns>
     public static async Task<bool> TryRecoverAsync(
         CliConsole console, string metaPath, string dataPath, CancellationToken cancellationToken)
     {
@@ -109,7 +109,7 @@ internal sealed class VolumeMount : IPathNodes
         }
     }
 
-    /// <summary>Finds what a path as typed leads to.</summary>
+    /// <summary>Resolves a path from the command line.</summary>
     public ValueTask<ResolvedPath> FindAsync(string path, bool followsLast, CancellationToken cancellationToken) =>
         Paths.ResolveAsync(VolumePlace.Encode(path), followsLast, cancellationToken);
 
@@ -141,35 +141,35 @@ internal sealed class VolumeMount : IPathNodes
     }
 
     /// <summary>Throws unless an operation succeeded.</summary>
-    /// <param name="error">Its outcome.</param>
-    /// <param name="verb">What it was to do: "create /a/b".</param>
+    /// <param name="error">The operation's result.</param>
+    /// <param name="verb">The operation, for the message: "create /a/b".</param>
     public void Require(FsError error, string verb)
     {
         if (error != FsError.None)
             throw Failure(error, verb);
     }
 
-    /// <summary>The exception of an operation that failed.</summary>
+    /// <summary>Builds the exception for a failed operation.</summary>
     public Exception Failure(FsError error, string verb) => error switch
     {
         FsError.Cancelled => new OperationCanceledException(),
         FsError.Isolated => new VolumeException(
             error,
-            $"Cannot {verb}: the volume on {_metaPath} was cut off ({_node.IsolationReason}). "
+            $"Cannot {verb}: the volume on {_metaPath} was isolated ({_node.IsolationReason}). "
             + NextMount),
         FsError.NoSpace => new VolumeException(
             error,
             $"Cannot {verb}: no space is left on the volume of {_metaPath}. Remove files, or use larger devices."),
         FsError.Corrupt or FsError.Stale => new VolumeException(
-            error, $"Cannot {verb}: {FsErrorTable.TextOf(error)}. \"scoutfs check\" tells what is wrong with it."),
+            error, $"Cannot {verb}: {FsErrorTable.TextOf(error)}. Run \"scoutfs check\" for details."),
         FsError.NotPermitted => new VolumeException(
             error, $"Cannot {verb}: the file is under retention and cannot be changed."),
         FsError.Offline => new VolumeException(
-            error, $"Cannot {verb}: its contents are archived elsewhere. Stage it on a mounted volume first."),
+            error, $"Cannot {verb}: the file is offline. Stage it on a mounted volume first."),
         _ => new VolumeException(error, $"Cannot {verb}: {FsErrorTable.TextOf(error)}."),
     };
 
-    // Commits are tried again for ever; whoever waits must know for what.
+    // Commits are retried indefinitely, so report why the command is blocked.
     private static void TellRetries(CliConsole console, StandaloneNode node, IBlockDevice meta, IBlockDevice data)
     {
         string told = "";
@@ -180,21 +180,21 @@ internal sealed class VolumeMount : IPathNodes
                 return;
             told = trouble;
             console.Note(
-                $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); trying again every few seconds."
+                $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); retrying every few seconds."
                 + trouble);
         };
     }
 
     private const string NextMount =
-        "What was committed last is safe, and the next command on this machine recovers the volume.";
+        "Committed data is safe, and the next command on this host recovers the volume.";
 
     private static string RefusalOf(FsError error, string message, VolumeMountOperands.Values operands)
     {
         if (error != FsError.VolumeInUse)
             return message;
-        return $"{message} Nothing was changed on {operands.Meta}. When you know that the holder is dead and stays so "
-            + "(a crashed machine, say), --take-over recovers the volume and goes on. A holder that is alive would "
-            + "be destroying the volume together with this command.";
+        return $"{message} Nothing was changed on {operands.Meta}. If every holder is down and will stay down, for "
+            + "example after a host crash, use --take-over to recover the volume. Taking over from a running holder "
+            + "corrupts the volume.";
     }
 
     private async ValueTask UnmountAsync()

@@ -3,21 +3,21 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>META DATA and --take-over, as every command has them that changes a volume by mounting it.</summary>
+/// <summary>META, DATA and --take-over, shared by the commands that mount a volume in-process.</summary>
 internal sealed class VolumeMountOperands
 {
-    /// <summary>Said by every command of these in its help.</summary>
+    /// <summary>Help text shared by these commands.</summary>
     public const string MountNote =
-        "The volume is mounted in this process while the command runs, and unmounted cleanly at its end, also when it "
-        + "fails or is interrupted. What a program of this machine left that was killed is recovered. Any other volume "
-        + "that is mounted, or was not unmounted cleanly, is refused with who holds it; --take-over says that this "
-        + "holder is dead, and recovers what it had committed.";
+        "The command mounts the volume in this process and unmounts it cleanly, even after a failure or an interrupt. "
+        + "A volume left by a killed process on this host is recovered automatically. If the volume is otherwise in "
+        + "use or was not cleanly unmounted, the command fails and names the holder. Use --take-over only if that "
+        + "holder is down; it recovers what the holder had committed.";
 
     private readonly Argument<string> _meta = CliArguments.Meta();
     private readonly Argument<string> _data = CliArguments.Data();
     private readonly Option<bool> _takeOver = new("--take-over")
     {
-        Description = "Says that whoever holds the volume is dead and stays so; recovers the volume first.",
+        Description = "Confirm that every holder of the volume is down and will stay down, and recover the volume.",
     };
 
     /// <summary>Adds the operands to a command.</summary>
@@ -28,7 +28,7 @@ internal sealed class VolumeMountOperands
         command.Add(_takeOver);
     }
 
-    /// <summary>What was typed.</summary>
+    /// <summary>Returns the parsed values.</summary>
     public Values Read(ParseResult parse) => new(
         parse.GetRequiredValue(_meta), parse.GetRequiredValue(_data), parse.GetValue(_takeOver));
 

@@ -10,8 +10,8 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>This command among all that ever held its volume: it knows which of the others are dead, and leaves word
-/// for those after it in case it is killed.</summary>
+/// <summary>Registers this command's mount locally, so that a later mount can recover if it is killed, and determines
+/// which previous holders are dead.</summary>
 internal sealed class VolumeMountRecord : IDisposable
 {
     private readonly CliConsole _console;
@@ -22,20 +22,21 @@ internal sealed class VolumeMountRecord : IDisposable
     private readonly DeadMountProof _proof;
     private readonly bool _isTakeOver;
 
-    /// <summary>Leaves word before the volume is taken.</summary>
+    /// <summary>Registers the mount. This must happen before the volume is mounted.</summary>
     public VolumeMountRecord(CliConsole console, VolumeMountOperands.Values operands, IBlockDevice meta)
     {
         _console = console;
         _isTakeOver = operands.IsTakeOver;
-        _areLocalImages = LocalMountRegistry.IsLocalImage(operands.Meta) && LocalMountRegistry.IsLocalImage(operands.Data);
+        _areLocalImages = LocalMountRegistry.IsLocalImage(operands.Meta)
+            && LocalMountRegistry.IsLocalImage(operands.Data);
         _proof = new DeadMountProof(_records, meta, _areLocalImages, console.Time, console.Note);
 
-        // Neither zero nor all ones, which mean something else.
+        // Avoid zero and all ones, which are reserved.
         Rid = (BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)) >> 1) + 1;
         _record = _records.Record(Rid);
     }
 
-    /// <summary>Number of this mount.</summary>
+    /// <summary>The mount ID (rid).</summary>
     public ulong Rid { get; }
 
     /// <summary>Why a holder was not proven dead, as a sentence after a space; otherwise empty.</summary>
@@ -47,13 +48,13 @@ internal sealed class VolumeMountRecord : IDisposable
     /// <summary>Whether a holder of the volume can never write again.</summary>
     public async ValueTask<bool> IsDeadAsync(VolumeHolder holder, CancellationToken cancellationToken)
     {
-        // It leaves several traces, as leader and as mount.
+        // A holder can appear twice, as leader and as client.
         if (_recovered.Contains(holder.Rid))
             return true;
         string proof;
         if (_records.IsDead(holder.Rid, _areLocalImages))
         {
-            proof = "whose process on this machine has ended";
+            proof = "whose process on this host has exited";
         }
         else
         {
@@ -70,12 +71,12 @@ internal sealed class VolumeMountRecord : IDisposable
         return true;
     }
 
-    /// <summary>The volume was taken: nothing is left on it of those who are dead.</summary>
+    /// <summary>Deletes the records of dead holders, after the mount has reclaimed their state.</summary>
     public void ForgetRecovered() => _recovered.ForEach(_records.Forget);
 
-    /// <summary>Nothing is left on the volume of this one either.</summary>
+    /// <summary>Deletes this mount's record, once it has no state left on the volume.</summary>
     public void Forget() => _records.Forget(Rid);
 
-    /// <summary>This one can never write again.</summary>
+    /// <summary>Releases the record's lock, which declares that this mount will never write again.</summary>
     public void Dispose() => _record?.Dispose();
 }

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume mv</c>: renames.</summary>
+/// <summary><c>volume mv</c>: renames a file or directory.</summary>
 internal static class VolumeMvCommand
 {
     /// <summary>Creates the command.</summary>
@@ -16,20 +16,20 @@ internal static class VolumeMvCommand
         {
             Examples =
             {
-                new("volume mv meta.img data.img /inbox/letter /outbox", "Into a directory that exists"),
-                new("volume mv -n meta.img data.img /a /b", "Unless /b exists"),
+                new("volume mv meta.img data.img /inbox/letter /outbox", "Move into an existing directory"),
+                new("volume mv -n meta.img data.img /a /b", "Rename, unless /b exists"),
             },
             Notes =
             {
-                "When TO is a directory, FROM goes into it under its own name; else a file TO is replaced. Symbolic "
-                + "links at the end of FROM and TO are moved and replaced, not followed.",
+                "If TO is a directory, FROM is moved into it. If TO is a file, it is replaced. A symbolic link as the "
+                + "last component of FROM or TO is not followed.",
                 VolumeMountOperands.MountNote,
             },
         };
         var operands = new VolumeMountOperands(command);
         var from = new Argument<string>("FROM") { Description = "What to move." };
         var to = new Argument<string>("TO") { Description = "Its new path, or the directory to move it into." };
-        var isNoReplace = new Option<bool>("--no-replace", "-n") { Description = "Replace nothing." };
+        var isNoReplace = new Option<bool>("--no-replace", "-n") { Description = "Fail if the target exists." };
         command.Add(from);
         command.Add(to);
         command.Add(isNoReplace);
@@ -51,12 +51,12 @@ internal static class VolumeMvCommand
     {
         var source = await VolumePlace.FindAsync(mount.Paths, mount, from, cancellationToken);
         if (source.Found is null)
-            throw new VolumeException(FsError.NotFound, $"There is no {source.ShownPath} in the volume.");
+            throw new VolumeException(FsError.NotFound, $"{source.ShownPath} does not exist in the volume.");
         if (source.Name.Length == 0)
             throw new VolumeException(FsError.Invalid, "The root directory cannot be moved.");
         var target = await FindTargetAsync(mount, source, to, cancellationToken);
         if (target.Found is not null && isNoReplace)
-            throw new VolumeException(FsError.Exists, $"{target.ShownPath} exists already.");
+            throw new VolumeException(FsError.Exists, $"{target.ShownPath} already exists.");
         string verb = $"move {source.ShownPath} to {target.ShownPath}";
         var error = await mount.Fs.RenameAsync(
             source.Directory, source.Name, target.Directory, target.Name, isNoReplace, cancellationToken);
@@ -66,7 +66,7 @@ internal static class VolumeMvCommand
         return 0;
     }
 
-    // Only a slash behind it makes a link stand for its directory.
+    // A symbolic link to a directory is followed only if the path has a trailing slash.
     private static async ValueTask<VolumePlace> FindTargetAsync(
         VolumeMount mount, VolumePlace source, byte[] to, CancellationToken cancellationToken)
     {

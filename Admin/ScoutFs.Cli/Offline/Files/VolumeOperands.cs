@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>META DATA [PATH] and --ino, as every command of the group takes them.</summary>
+/// <summary>META DATA [PATH] and --ino, shared by the read-only <c>volume</c> commands.</summary>
 internal sealed class VolumeOperands
 {
     private readonly Argument<string> _meta = CliArguments.Meta();
@@ -20,7 +20,7 @@ internal sealed class VolumeOperands
 
     /// <summary>Adds the operands to a command.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="pathDescription">What PATH is; null when the command reads its operands after DATA itself.</param>
+    /// <param name="pathDescription">Help for PATH, or null if the command parses the rest itself.</param>
     public VolumeOperands(Command command, string? pathDescription)
     {
         command.Add(_meta);
@@ -36,26 +36,26 @@ internal sealed class VolumeOperands
         }
 
         _ino = CliNumbers.NumberOption("N", "--ino");
-        _ino.Description = "The inode of this number instead of PATH.";
+        _ino.Description = "Select an inode by number instead of by PATH.";
         command.Add(_ino);
     }
 
-    /// <summary>Opens the volume and warns when it looks in use.</summary>
+    /// <summary>Opens the volume, with a warning if it appears to be in use.</summary>
     public Task<VolumeSession> OpenAsync(
         ParseResult parse, CliConsole console, CancellationToken cancellationToken) => VolumeSession.OpenAsync(
             console, parse.GetRequiredValue(_meta), parse.GetRequiredValue(_data), cancellationToken);
 
-    /// <summary>Finds what PATH or --ino names.</summary>
+    /// <summary>Resolves PATH or --ino.</summary>
     /// <param name="parse">The command line.</param>
     /// <param name="session">The volume.</param>
     /// <param name="followsLast">Whether a symbolic link at the end of PATH is followed.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <exception cref="VolumeException">It is not there.</exception>
+    /// <param name="cancellationToken">Checked between block reads.</param>
+    /// <exception cref="VolumeException">The path or inode does not exist.</exception>
     public Task<ResolvedPath> FindAsync(
         ParseResult parse, VolumeSession session, bool followsLast, CancellationToken cancellationToken) =>
         FindAsync(parse, session, parse.GetRequiredValue(_path!), followsLast, cancellationToken);
 
-    /// <summary>Finds what a path or --ino names.</summary>
+    /// <summary>Resolves the given path, or --ino if it is present.</summary>
     public async Task<ResolvedPath> FindAsync(
         ParseResult parse,
         VolumeSession session,
@@ -74,7 +74,7 @@ internal sealed class VolumeOperands
         {
             throw new VolumeException(
                 FsError.Invalid,
-                "PATH is no text that a name can have. Name the inode with --ino instead.");
+                "PATH cannot be encoded as a file name. Select the inode with --ino instead.");
         }
 
         return await session.Resolver.ResolveAsync(bytes, followsLast, cancellationToken);

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume pack</c>, <c>volume unpack</c>: both devices of a volume in one small file, and back.</summary>
+/// <summary><c>volume pack</c> and <c>volume unpack</c>: convert between devices and one compressed file.</summary>
 internal static class VolumePackCommands
 {
     /// <summary>The command <c>pack</c>.</summary>
@@ -22,8 +22,7 @@ internal static class VolumePackCommands
         var file = new Argument<string>("FILE") { Description = "The packed volume to create; must not exist." };
         var command = new CliCommand(
             "pack",
-            "Packs both devices of a volume into one compressed file, to keep it or to send it to somebody. File "
-            + "contents are part of it.")
+            "Packs both devices of a volume into one compressed file, for storage or transfer. File data is included.")
         {
             IsTextOnly = true,
             Examples = { new("volume pack meta.img data.img volume.packed", "Pack a volume") },
@@ -48,9 +47,7 @@ internal static class VolumePackCommands
         var data = new Argument<string>("DATA") { Description = "Image file to create for the data device." };
         var command = new CliCommand(
             "unpack",
-            "Makes two image files of a packed volume. They are as large as the devices were, but take only the "
-            + "space of "
-            + "what is in them.")
+            "Unpacks a packed volume into two sparse image files of the original devices' sizes.")
         {
             IsTextOnly = true,
             Examples = { new("volume unpack volume.packed meta.img data.img", "Unpack a volume") },
@@ -71,12 +68,12 @@ internal static class VolumePackCommands
         return command;
     }
 
-    /// <summary>Creates two image files from a packed volume; none is left when that fails.</summary>
+    /// <summary>Creates two image files from a packed volume. Both are removed on failure.</summary>
     public static async Task UnpackAsync(
         CliConsole console, string file, string metaPath, string dataPath, CancellationToken cancellationToken)
     {
         if (Directory.Exists(file))
-            throw new VolumeException(FsError.IsDirectory, $"{file} is a directory, no packed volume.");
+            throw new VolumeException(FsError.IsDirectory, $"{file} is a directory, not a packed volume.");
         var created = new List<string>();
         bool isDone = false;
         try
@@ -86,7 +83,7 @@ internal static class VolumePackCommands
         }
         finally
         {
-            // Half a volume is of no use, may be taken for a whole one, and would be in the way of the next try.
+            // A partial volume could be mistaken for a complete one, and would block the next attempt.
             if (!isDone)
                 created.ForEach(File.Delete);
         }
@@ -134,7 +131,7 @@ internal static class VolumePackCommands
         }
         finally
         {
-            // Half a packed volume is of no use, and would be in the way of the next try.
+            // A partial file is useless and would block the next attempt.
             if (!isDone)
                 File.Delete(file);
         }
@@ -142,10 +139,10 @@ internal static class VolumePackCommands
 
     private static FileStream CreatePacked(string file)
     {
-        // The parent first: .NET says of a file in its place that it is not there.
+        // Check the parent first, because .NET reports ENOTDIR as a missing directory.
         string full = Path.GetFullPath(file);
         if (Path.GetDirectoryName(full) is { } parent && File.Exists(parent))
-            throw new VolumeException(FsError.NotDirectory, $"{parent} is a file; {file} cannot be made in it.");
+            throw new VolumeException(FsError.NotDirectory, $"Cannot create {file}: {parent} is a file.");
         try
         {
             return new FileStream(full, System.IO.FileMode.CreateNew, FileAccess.Write);
@@ -153,7 +150,7 @@ internal static class VolumePackCommands
         catch (IOException exception) when (CliErrors.ErrorOf(exception) == FsError.Exists)
         {
             throw new VolumeException(
-                FsError.Exists, $"{file} exists already. Nothing is overwritten: name a new file.");
+                FsError.Exists, $"{file} already exists and is not overwritten. Specify a new file.");
         }
     }
 

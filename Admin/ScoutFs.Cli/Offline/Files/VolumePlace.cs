@@ -8,12 +8,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>A name in a directory of a volume, whether or not there is something of that name.</summary>
+/// <summary>A directory and a name in a volume. The entry may or may not exist.</summary>
 /// <param name="Directory">Inode number of the directory.</param>
 /// <param name="DirectoryPath">Its path.</param>
 /// <param name="Name">The name; empty for the root itself.</param>
-/// <param name="Found">What has the name, or null.</param>
-/// <param name="IsNamedDirectory">The path ended in a slash: it means a directory.</param>
+/// <param name="Found">The existing inode, or null.</param>
+/// <param name="IsNamedDirectory">The path had a trailing slash, so it must be a directory.</param>
 internal readonly record struct VolumePlace(
     ulong Directory, byte[] DirectoryPath, byte[] Name, (ulong Ino, InodeItem Inode)? Found, bool IsNamedDirectory)
 {
@@ -24,23 +24,23 @@ internal readonly record struct VolumePlace(
     public bool IsDirectory =>
         Found is { } found && (found.Inode.Mode & FileMode.TypeMask) == FileMode.Directory;
 
-    /// <summary>Text of the command line as a path.</summary>
-    /// <exception cref="VolumeException">No name can be like that.</exception>
+    /// <summary>Encodes a command-line argument as path bytes.</summary>
+    /// <exception cref="VolumeException">The text cannot be encoded.</exception>
     public static byte[] Encode(string path) => NameText.TryEncode(path, out byte[] bytes)
         ? bytes
-        : throw new VolumeException(FsError.Invalid, $"'{path}' is no text that a path can have.");
+        : throw new VolumeException(FsError.Invalid, $"'{path}' cannot be encoded as a path.");
 
-    /// <summary>A name below a path.</summary>
+    /// <summary>Appends a name to a path.</summary>
     public static byte[] Join(ReadOnlySpan<byte> path, ReadOnlySpan<byte> name) =>
         path.Length <= 1 ? [(byte)'/', .. name] : [.. path, (byte)'/', .. name];
 
-    /// <summary>Finds the directory of a path's last name, and what has that name.</summary>
-    /// <param name="paths">Follows the path.</param>
-    /// <param name="nodes">Where it leads through.</param>
+    /// <summary>Resolves a path's parent directory and looks up its last component.</summary>
+    /// <param name="paths">The path resolver.</param>
+    /// <param name="nodes">Looks up directory entries.</param>
     /// <param name="path">The path.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <exception cref="VolumeException">The directory is not there; the last name is "." or ".."; or a slash follows
-    /// it, and it is no directory.</exception>
+    /// <param name="cancellationToken">Checked between block reads.</param>
+    /// <exception cref="VolumeException">The parent does not exist, the last component is "." or "..", or a trailing
+    /// slash follows a non-directory.</exception>
     public static async ValueTask<VolumePlace> FindAsync(
         PathLookup paths, IPathNodes nodes, byte[] path, CancellationToken cancellationToken)
     {
@@ -56,7 +56,7 @@ internal readonly record struct VolumePlace(
             throw new VolumeException(
                 name.Length > FormatConstants.MaxNameBytes ? FsError.NameTooLong : FsError.Invalid,
                 $"{NameText.Printable(path)} does not end in a name of 1 to {FormatConstants.MaxNameBytes} bytes "
-                + "other than \".\" and \"..\". Write the path without dots at its end.");
+                + "other than \".\" and \"..\". Remove any trailing dot components.");
         }
 
         var directory = await paths.ResolveAsync(parent, followsLast: true, cancellationToken);
@@ -72,15 +72,15 @@ internal readonly record struct VolumePlace(
             return place;
         throw new VolumeException(
             FsError.NotDirectory,
-            $"{place.ShownPath} is not a directory, which the slash at the end of {NameText.Printable(path)} means.");
+            $"{place.ShownPath} is not a directory, but {NameText.Printable(path)} ends in a slash.");
     }
 
-    /// <summary>Finds where something goes: to a path, or under its own name into the directory there.</summary>
-    /// <param name="paths">Follows the path, also a link at its end, as cp does.</param>
-    /// <param name="nodes">Where it leads through.</param>
+    /// <summary>Resolves a destination as cp does: the path itself, or a name inside it if it is a directory.</summary>
+    /// <param name="paths">The path resolver. A final symbolic link is followed.</param>
+    /// <param name="nodes">Looks up directory entries.</param>
     /// <param name="path">The path.</param>
-    /// <param name="name">The own name; null: what goes there has none, or becomes the directory itself.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="name">The source's name, or null if it has none or is copied onto the directory itself.</param>
+    /// <param name="cancellationToken">Checked between block reads.</param>
     public static async ValueTask<VolumePlace> FindForAsync(
         PathLookup paths, IPathNodes nodes, byte[] path, byte[]? name, CancellationToken cancellationToken)
     {
@@ -101,8 +101,8 @@ internal readonly record struct VolumePlace(
         return place with { IsNamedDirectory = path.Length > plain.Length };
     }
 
-    /// <summary>Refuses a place for a file whose path says that it is a directory.</summary>
-    /// <exception cref="VolumeException">It does.</exception>
+    /// <summary>Rejects a file destination that has a trailing slash but is not a directory.</summary>
+    /// <exception cref="VolumeException">The destination is invalid.</exception>
     public void RequireForFile()
     {
         if (!IsNamedDirectory || IsDirectory)
@@ -110,12 +110,12 @@ internal readonly record struct VolumePlace(
         throw new VolumeException(
             FsError.NotDirectory,
             Found is null
-                ? $"There is no directory {ShownPath} in the volume to put it into. \"volume mkdir\" makes it; without "
-                    + "a slash at its end the path names the new file."
-                : $"{ShownPath} is not a directory, which the slash at its end means.");
+                ? $"There is no directory {ShownPath} in the volume. Create it with \"volume mkdir\", or omit the "
+                    + "trailing slash to use the path as the file name."
+                : $"{ShownPath} is not a directory, but the path ends in a slash.");
     }
 
-    /// <summary>The path of the directory and the last name; slashes at the end do not count.</summary>
+    /// <summary>Splits a path into its parent and last component, ignoring trailing slashes.</summary>
     public static (byte[] Parent, byte[] Name) Split(ReadOnlySpan<byte> path)
     {
         path = path.TrimEnd((byte)'/');

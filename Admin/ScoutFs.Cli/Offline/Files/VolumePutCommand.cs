@@ -22,26 +22,26 @@ internal static class VolumePutCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("put", "Writes one file, or what comes from standard input, into the volume.")
+        var command = new CliCommand("put", "Writes a local file or standard input to a file in the volume.")
         {
             Examples =
             {
-                new("volume put meta.img data.img ./letter /inbox/letter", "A file"),
-                new("volume put meta.img data.img - /inbox/now", "What comes from standard input"),
+                new("volume put meta.img data.img ./letter /inbox/letter", "Copy a file"),
+                new("volume put meta.img data.img - /inbox/now", "Copy standard input"),
             },
             Notes =
             {
-                "Only contents are copied (\"volume import\" copies everything). They replace those of a file PATH, "
-                + "which keeps its owner, mode and extended attributes; a new file belongs to the user. They are "
-                + "written beside PATH first and take its name when they are complete. When PATH is a directory, the "
-                + "file goes into it under its own name.",
+                "Only file data is copied; use \"volume import\" to copy metadata too. An existing file keeps its "
+                + "owner, mode and extended attributes. A new file is owned by the current user. The data is written "
+                + "to a temporary file, which is renamed to PATH when complete. If PATH is a directory, the file is "
+                + "created in it under its own name.",
                 VolumeMountOperands.MountNote,
             },
         };
         var operands = new VolumeMountOperands(command);
-        var source = new Argument<string>("FILE") { Description = "A file of this machine; - for standard input." };
+        var source = new Argument<string>("FILE") { Description = "A local file, or - for standard input." };
         var path = new Argument<string>("PATH") { Description = "Its path in the volume." };
-        var mode = VolumeChanges.ModeOption("Permissions; those of the file replaced, or 0644, by default.");
+        var mode = VolumeChanges.ModeOption("Permissions, in octal. [default: those of the replaced file, or 0644]");
         command.Add(source);
         command.Add(path);
         command.Add(mode);
@@ -49,7 +49,7 @@ internal static class VolumePutCommand
         {
             string name = parse.GetRequiredValue(source);
 
-            // Both may wait for whoever writes into a pipe; an interrupt does not.
+            // Opening or reading a FIFO can block, so use another thread and stay cancelable.
             var opening = Task.Run(() => name == "-" ? console.OpenInput() : OpenFile(name), cancellationToken);
             await using var input = await opening.WaitAsync(cancellationToken);
             return await VolumeMount.RunAsync(
@@ -89,17 +89,17 @@ internal static class VolumePutCommand
         var place = await VolumePlace.FindForAsync(mount.Paths, mount, path, ownName, cancellationToken);
         place.RequireForFile();
         if (place.IsDirectory)
-            throw new VolumeException(FsError.IsDirectory, $"{place.ShownPath} is a directory; name a file.");
+            throw new VolumeException(FsError.IsDirectory, $"{place.ShownPath} is a directory. Specify a file.");
         if (place.Found is { } found && (found.Inode.Mode & FileMode.TypeMask) != FileMode.Regular)
         {
             throw new VolumeException(
-                FsError.Invalid, $"{place.ShownPath} is no regular file. Remove it first, or name another path.");
+                FsError.Invalid, $"{place.ShownPath} is not a regular file. Remove it first, or choose another path.");
         }
 
         return place;
     }
 
-    // An unnamed file would not do: there is no call that gives it a name that is taken.
+    // Use a named temporary file, because linking an unnamed one cannot replace an existing entry.
     private static async Task PutAsync(
         VolumeMount mount, Stream input, VolumePlace place, uint? mode, CancellationToken cancellationToken)
     {
@@ -121,7 +121,7 @@ internal static class VolumePutCommand
                 await KeepAttributesAsync(mount, old.Ino, ino, permissions, place.ShownPath, cancellationToken);
             error = await mount.Fs.RenameAsync(
                 place.Directory, name, place.Directory, place.Name, isNoReplace: false, cancellationToken);
-            mount.Require(error, $"give the new file the name {place.ShownPath}");
+            mount.Require(error, $"rename the new file to {place.ShownPath}");
         }
         catch
         {

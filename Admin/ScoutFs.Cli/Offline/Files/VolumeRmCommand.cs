@@ -19,17 +19,17 @@ internal static class VolumeRmCommand
     public static Command Create()
     {
         var command = new CliCommand(
-            "rm", "Removes files from the volume; with -r directories with all that is in them.")
+            "rm", "Removes files from the volume, or directory trees with -r.")
         {
             Examples =
             {
-                new("volume rm meta.img data.img /inbox/letter", "One file"),
-                new("volume rm -r meta.img data.img /inbox", "A tree"),
+                new("volume rm meta.img data.img /inbox/letter", "Remove one file"),
+                new("volume rm -r meta.img data.img /inbox", "Remove a directory tree"),
             },
             Notes =
             {
-                "Symbolic links are removed, not followed. Files under retention stay, are named, and make the exit "
-                + "code 1.",
+                "Symbolic links are removed, not followed. Files under retention are reported and kept, and the exit "
+                + "code is then 1.",
                 VolumeMountOperands.MountNote,
             },
         };
@@ -37,9 +37,9 @@ internal static class VolumeRmCommand
         var paths = VolumeChanges.PathsArgument("What to remove.");
         var isRecursive = new Option<bool>("--recursive", "-r")
         {
-            Description = "Remove directories with all that is in them.",
+            Description = "Remove directories and their contents.",
         };
-        var isForced = new Option<bool>("--force", "-f") { Description = "It is no error that a path does not exist." };
+        var isForced = new Option<bool>("--force", "-f") { Description = "Ignore paths that do not exist." };
         command.Add(paths);
         command.Add(isRecursive);
         command.Add(isForced);
@@ -71,7 +71,7 @@ internal static class VolumeRmCommand
             {
                 place = await VolumePlace.FindAsync(mount.Paths, mount, path, cancellationToken);
                 if (place.Found is null)
-                    throw new VolumeException(FsError.NotFound, $"There is no {place.ShownPath} in the volume.");
+                    throw new VolumeException(FsError.NotFound, $"{place.ShownPath} does not exist in the volume.");
             }
             catch (VolumeException failure) when (isForced && failure.Error == FsError.NotFound)
             {
@@ -89,13 +89,13 @@ internal static class VolumeRmCommand
             if (!isRecursive)
             {
                 throw new VolumeException(
-                    FsError.IsDirectory, $"{place.ShownPath} is a directory; -r removes it with all that is in it.");
+                    FsError.IsDirectory, $"{place.ShownPath} is a directory. Use -r to remove it and its contents.");
             }
 
             await RemoveTreeAsync(mount, place, cancellationToken);
         }
 
-        // Without recursion, which a deep tree would break. A directory is listed until nothing is left in it.
+        // Iterative, because a deep tree would overflow the stack. Each directory is read until no entries remain.
         private async Task RemoveTreeAsync(VolumeMount mount, VolumePlace place, CancellationToken cancellationToken)
         {
             var way = new Stack<Level>();
@@ -143,7 +143,7 @@ internal static class VolumeRmCommand
             if (failed > 0)
             {
                 throw new VolumeException(
-                    FsError.NotEmpty, $"{place.ShownPath} is not removed: {failed} paths in it could not be.");
+                    FsError.NotEmpty, $"{place.ShownPath} was not removed: {failed} paths in it could not be removed.");
             }
         }
 
@@ -182,7 +182,7 @@ internal static class VolumeRmCommand
             progress.Report("Removing, paths", ++_count, 0);
         }
 
-        /// <summary>A directory on the way down.</summary>
+        /// <summary>A directory on the traversal stack.</summary>
         private sealed class Level(ulong directory, byte[] name, ulong ino, byte[] path)
         {
             public ulong Directory => directory;

@@ -9,17 +9,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary>A volume opened for one command of the group, read only.</summary>
+/// <summary>A volume opened read-only for one <c>volume</c> command.</summary>
 internal sealed class VolumeSession : IAsyncDisposable
 {
-    // Reads ahead, and whoever writes meanwhile.
+    // Enough threads for readahead plus the writer.
     private const int PoolThreads = 8;
 
     private readonly IBlockDevice _meta;
     private readonly IBlockDevice _data;
     private readonly CliConsole _console;
 
-    /// <summary>Takes over a volume that was opened, and its devices.</summary>
+    /// <summary>Takes ownership of an open volume and its devices.</summary>
     public VolumeSession(CliConsole console, IBlockDevice meta, IBlockDevice data, OfflineVolume volume)
     {
         _console = console;
@@ -33,24 +33,24 @@ internal sealed class VolumeSession : IAsyncDisposable
     /// <summary>The volume.</summary>
     public OfflineVolume Volume { get; }
 
-    /// <summary>Its file system.</summary>
+    /// <summary>Reads inodes, directories and file data.</summary>
     public VolumeReader Reader { get; }
 
-    /// <summary>Its paths.</summary>
+    /// <summary>Resolves paths.</summary>
     public PathResolver Resolver { get; }
 
-    /// <summary>Paths that were left out because they are damaged or unreadable.</summary>
+    /// <summary>Number of paths skipped because they are corrupt or unreadable.</summary>
     public long ProblemCount { get; private set; }
 
-    /// <summary>Exit code of a command that has done what it could.</summary>
+    /// <summary>The exit code: 1 if any path was skipped.</summary>
     public int ExitCode => ProblemCount == 0 ? 0 : 1;
 
-    /// <summary>Opens both devices and the volume on them, and warns when it looks in use.</summary>
+    /// <summary>Opens both devices and the volume, with a warning if it appears to be in use.</summary>
     public static async Task<VolumeSession> OpenAsync(
         CliConsole console, string metaPath, string dataPath, CancellationToken cancellationToken)
     {
-        // On Linux a read waits in a thread of the pool, which starts with one a processor and grows slowly: reading
-        // ahead would not be ahead (measured on two processors: 900 MB/s exported instead of 1180).
+        // On Linux each read blocks a pool thread. The pool starts with one thread per CPU and grows slowly, which
+        // would stall readahead (measured on two CPUs: export at 900 MB/s instead of 1180).
         ThreadPool.GetMinThreads(out int workers, out int ports);
         _ = ThreadPool.SetMinThreads(Math.Max(workers, PoolThreads), ports);
         var meta = await CliDevices.OpenForReadingAsync(metaPath, cancellationToken);
@@ -63,8 +63,8 @@ internal sealed class VolumeSession : IAsyncDisposable
             if (volume.IsInUse)
             {
                 console.Note(
-                    $"warning: {metaPath} looks in use: it is mounted, or a mount of it did not end cleanly. "
-                    + "What is read is the state of the last commit; on a mounted volume it may change meanwhile.");
+                    $"warning: {metaPath} appears to be in use: it is mounted, or was not cleanly unmounted. "
+                    + "Reading the last committed state, which can change while the volume is mounted.");
             }
 
             return new VolumeSession(console, meta, data, volume);
@@ -78,7 +78,7 @@ internal sealed class VolumeSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Tells about a path that is left out; the command goes on and fails at its end.</summary>
+    /// <summary>Reports a skipped path. The command continues and exits with status 1.</summary>
     public void ReportProblem(VolumeException failure)
     {
         ProblemCount++;

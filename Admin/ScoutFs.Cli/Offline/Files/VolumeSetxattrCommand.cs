@@ -15,20 +15,20 @@ internal static class VolumeSetxattrCommand
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("setxattr", "Sets an extended attribute of a path; with -x removes it.")
+        var command = new CliCommand("setxattr", "Sets an extended attribute, or removes it with -x.")
         {
             Examples =
             {
-                new("volume setxattr meta.img data.img /letter user.colour blue", "Text"),
-                new("volume setxattr meta.img data.img /letter user.key 0x00ff", "Bytes"),
-                new("volume setxattr meta.img data.img /letter scoutfs.hide.srch.backup 1", "Searchable"),
-                new("volume setxattr -x meta.img data.img /letter user.colour", "Remove it"),
+                new("volume setxattr meta.img data.img /letter user.color blue", "Set a text value"),
+                new("volume setxattr meta.img data.img /letter user.key 0x00ff", "Set a binary value"),
+                new("volume setxattr meta.img data.img /letter scoutfs.hide.srch.backup 1", "Set a searchable one"),
+                new("volume setxattr -x meta.img data.img /letter user.color", "Remove an attribute"),
             },
             Notes =
             {
-                "VALUE is text in UTF-8; with 0x before it hexadecimal, with 0s before it base64, as setfattr has it. "
-                + "Names begin with user., trusted., security. or scoutfs.; the tags of scoutfs. (hide, srch, totl, "
-                + "indx) do what they do on a mounted volume. A symbolic link at the end of PATH is not followed.",
+                "VALUE is UTF-8 text, hexadecimal after 0x, or base64 after 0s, as in setfattr(1). NAME must begin "
+                + "with user., trusted., security. or scoutfs. The scoutfs. tags (hide, srch, totl, indx) work as on "
+                + "a mounted volume. A symbolic link as the last component of PATH is not followed.",
                 VolumeMountOperands.MountNote,
             },
         };
@@ -37,7 +37,7 @@ internal static class VolumeSetxattrCommand
         var name = new Argument<string>("NAME") { Description = "Name of the attribute, with its prefix." };
         var value = new Argument<string?>("VALUE")
         {
-            Description = "Its value, empty by default; not with -x.",
+            Description = "The value. Omit it with -x. [default: empty]",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var isRemoval = new Option<bool>("--remove", "-x") { Description = "Remove the attribute." };
@@ -51,7 +51,7 @@ internal static class VolumeSetxattrCommand
             if (result.GetValue(isRemoval) && given is not null)
                 result.AddError("-x takes no VALUE");
             else if (given is not null && TryDecode(given) is null)
-                result.AddError($"'{given}' is no value: hexadecimal digits in pairs follow 0x, base64 follows 0s");
+                result.AddError($"'{given}' is not a valid value: 0x takes pairs of hex digits, 0s takes base64");
         });
         command.OnRun((parse, console, cancellationToken) =>
         {
@@ -91,8 +91,8 @@ internal static class VolumeSetxattrCommand
         {
             throw new VolumeException(
                 FsError.Unsupported,
-                $"{name} of {shown} is an access control list, which goes together with the mode. Set it with setfacl "
-                + "on a mounted volume, or import a file that has it.");
+                $"{name} of {shown} is an access control list, which must stay consistent with the mode. Set it with "
+                + "setfacl on a mounted volume, or import a file that has it.");
         }
 
         byte[] bytes = VolumePlace.Encode(name);
@@ -107,11 +107,11 @@ internal static class VolumeSetxattrCommand
             string? reason = outcome switch
             {
                 FsError.NoXattr => "it has no such attribute",
-                FsError.Unsupported => "attributes begin with user., trusted., security. or scoutfs.; the tag indx "
+                FsError.Unsupported => "names must begin with user., trusted., security. or scoutfs.; the tag indx "
                     + "needs format version 2",
-                FsError.Invalid => "the tags of the name, or the value, are not what the tags allow",
-                FsError.BufferTooSmall => "a name has 255 bytes at most",
-                FsError.FileTooLarge => "a value has 65535 bytes at most",
+                FsError.Invalid => "the name's tags are invalid, or the value is invalid for these tags",
+                FsError.BufferTooSmall => "names are limited to 255 bytes",
+                FsError.FileTooLarge => "values are limited to 65535 bytes",
                 _ => null,
             };
             if (reason is not null)

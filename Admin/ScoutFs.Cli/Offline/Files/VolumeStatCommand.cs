@@ -12,7 +12,7 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume stat</c>: tells everything the volume holds about one inode.</summary>
+/// <summary><c>volume stat</c>: shows all metadata of one inode.</summary>
 internal static class VolumeStatCommand
 {
     private const int ShownPaths = 20;
@@ -26,23 +26,23 @@ internal static class VolumeStatCommand
     public static Command Create()
     {
         var command = new CliCommand(
-            "stat", "Shows everything about one inode: attributes, times, paths, extended attributes, extents.")
+            "stat", "Shows an inode's attributes, timestamps, paths, extended attributes and extents.")
         {
             Examples =
             {
-                new("volume stat meta.img data.img /some/file", "By path; a symbolic link itself is shown"),
-                new("volume stat --ino 1042 meta.img data.img", "By inode number, also of unlinked files"),
-                new("volume stat --json meta.img data.img /some/file", "As one JSON object, nothing shortened"),
+                new("volume stat meta.img data.img /some/file", "Select by path; a symbolic link is not followed"),
+                new("volume stat --ino 1042 meta.img data.img", "Select by inode number, even if it is unlinked"),
+                new("volume stat --json meta.img data.img /some/file", "Print one JSON object, without truncation"),
             },
             Notes =
             {
-                "Extents are given in blocks of 4096 bytes: place in the file, place on the data device, length.",
+                "Extents show the file offset, data device offset and length, in blocks of 4096 bytes.",
             },
         };
         var operands = new VolumeOperands(command, "The path.");
         var isAll = new Option<bool>("--all", "-a")
         {
-            Description = "Show all paths, attributes and extents, and whole values; normally lists are cut short.",
+            Description = "Do not truncate the lists of paths, attributes and extents, or attribute values.",
         };
         var isJson = CliJson.Option("Print one JSON object.");
         command.Add(isAll);
@@ -283,7 +283,7 @@ internal static class VolumeStatCommand
     private static string Nanoseconds(in Timespec time) =>
         ManifestWriter.Nanoseconds(time).ToString(null, CultureInfo.InvariantCulture);
 
-    // A file in millions of pieces makes a long object; it is not held in memory.
+    // A file with millions of extents produces a huge object, so stream it.
     private static async ValueTask FlushAsync(CliConsole console, JsonLine line, CancellationToken cancellationToken)
     {
         if (line.WrittenBytes < FlushBytes)

@@ -7,13 +7,13 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume tree</c>: draws a subtree.</summary>
+/// <summary><c>volume tree</c>: prints a directory tree.</summary>
 internal static class VolumeTreeCommand
 {
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new CliCommand("tree", "Draws what is below a directory, sorted by name.")
+        var command = new CliCommand("tree", "Prints a directory tree, sorted by name.")
         {
             Examples =
             {
@@ -22,14 +22,18 @@ internal static class VolumeTreeCommand
             },
         };
         var operands = new VolumeOperands(command, "Top of the tree.");
-        var depth = new Option<int?>("--depth", "-L") { HelpName = "N", Description = "Levels below PATH to show." };
+        var depth = new Option<int?>("--depth", "-L")
+        {
+            HelpName = "N",
+            Description = "Descend at most N levels below PATH. [default: unlimited]",
+        };
         depth.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int?>() < 0)
                 result.AddError("--depth takes a number of levels, 0 or more");
         });
         var onlyDirectories = new Option<bool>("--directories", "-d") { Description = "Show directories only." };
-        var isJson = CliJson.Option("Print one JSON object a path.");
+        var isJson = CliJson.Option("Print one JSON object per path.");
         foreach (Option option in (Option[])[depth, onlyDirectories, isJson])
             command.Add(option);
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -94,14 +98,14 @@ internal static class VolumeTreeCommand
         console.Print(isDirectory && walk.Name.Length > 0 ? "/" : string.Empty);
     }
 
-    /// <summary>The last line.</summary>
+    /// <summary>Totals for the summary line.</summary>
     private sealed class TreeCounts
     {
         private long _directories;
         private long _others;
         private ulong _bytes;
 
-        /// <summary>Counts a path; the top does not count.</summary>
+        /// <summary>Counts a path, except the starting directory.</summary>
         public void Add(VolumeWalk walk, bool isDirectory)
         {
             if (walk.Depth == 0)

@@ -16,41 +16,46 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Files;
 
-/// <summary><c>volume windows</c>: what all Windows nodes of a volume do alike.</summary>
+/// <summary><c>volume windows</c>: manages the settings shared by all Windows nodes of a volume.</summary>
 internal static class VolumeWindowsCommand
 {
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
         var command = new CliCommand(
-            "windows", "Shows and sets how Windows sees names and users of a volume, the same on all nodes.")
+            "windows", "Shows or changes how all Windows nodes of a volume map file names, users and groups.")
         {
             IsTextOnly = true,
             Examples =
             {
                 new("volume windows meta.img data.img", "Show the settings"),
-                new("volume windows --user S-1-5-21-1-2-3-1104=1000 meta.img data.img", "Say who a user of Linux is"),
-                new("volume windows --ids directory meta.img data.img", "Ask the domain for numbers (RFC 2307)"),
-                new("volume windows --name-map sfm meta.img data.img", "Read names as Macintosh clients wrote them"),
+                new("volume windows --user S-1-5-21-1-2-3-1104=1000 meta.img data.img", "Map a SID to a UID"),
+                new("volume windows --ids directory meta.img data.img", "Get IDs from Active Directory (RFC 2307)"),
+                new("volume windows --name-map sfm meta.img data.img", "Map names as Macintosh clients do"),
             },
             Notes =
             {
-                "Windows allows fewer characters in names than Linux; the others appear as characters that nobody "
-                + "types: by default as Cygwin and WSL have them (sfu). Users and groups of the machine's domain have "
-                + "numbers without this command. \"whoami /user\" prints the identifier of a user.",
+                "Characters that Windows forbids in names are mapped to private-use characters, by default as in "
+                + "Cygwin and WSL (sfu). Users and groups of the host's domain get UIDs and GIDs without this command. "
+                + "\"whoami /user\" prints a user's SID.",
                 "Nodes read the settings when they mount the volume.",
                 VolumeMountOperands.MountNote,
             },
         };
         var operands = new VolumeMountOperands(command);
-        var names = new Option<string?>("--name-map") { Description = "sfu or sfm.", HelpName = "MAP" };
+        var names = new Option<string?>("--name-map")
+        {
+            Description = "Character mapping for file names: sfu or sfm. A new volume uses sfu.",
+            HelpName = "MAP",
+        };
         _ = names.AcceptOnlyFromAmong("sfu", "sfm");
-        var users = ListOption("--user", "SID=UID", "Gives a user the number that the volume has for him.");
-        var groups = ListOption("--group", "SID=GID", "Likewise a group.");
-        var forgotten = ListOption("--forget", "SID", "Takes the number of a user or group away.");
+        var users = ListOption("--user", "SID=UID", "Map a user's SID to a UID.");
+        var groups = ListOption("--group", "SID=GID", "Map a group's SID to a GID.");
+        var forgotten = ListOption("--forget", "SID", "Remove the mapping of a user or group.");
         var source = new Option<string?>("--ids")
         {
-            Description = "Where others have their numbers from: the domain's directory, or their identifiers.",
+            Description = "Source of IDs for unmapped SIDs: directory (Active Directory) or computed (from the SID). "
+                + "A new volume uses computed.",
             HelpName = "SOURCE",
         };
         _ = source.AcceptOnlyFromAmong("directory", "computed");
@@ -100,7 +105,7 @@ internal static class VolumeWindowsCommand
         if (forgotten.FirstOrDefault(sid => !old.Ids.Any(entry => entry.Sid == sid)) is { } unknown)
         {
             throw new VolumeException(
-                FsError.NotFound, $"{unknown} has no number of its own on this volume. Leave --forget out.");
+                FsError.NotFound, $"{unknown} has no explicit mapping on this volume. Omit --forget.");
         }
 
         string text = IdList.ToText(old.Ids.Where(entry => !forgotten.Contains(entry.Sid)));
@@ -164,7 +169,7 @@ internal static class VolumeWindowsCommand
         }
     }
 
-    // An empty list is none.
+    // An empty value removes the attribute.
     private static async Task SetAsync(
         VolumeMount mount, string name, string value, CancellationToken cancellationToken)
     {

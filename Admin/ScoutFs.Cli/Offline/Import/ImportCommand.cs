@@ -10,55 +10,55 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary><c>volume import</c>: copies a tree of this machine into a volume.</summary>
+/// <summary><c>volume import</c>: copies a local directory tree into a volume.</summary>
 internal static class ImportCommand
 {
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
         var command = new CliCommand(
-            "import", "Copies a tree of this machine into the volume; a second run completes the first.")
+            "import", "Copies a local directory tree into the volume. Running it again resumes an interrupted import.")
         {
             Examples =
             {
                 new("volume import ./photos meta.img data.img", "Into the root of the volume"),
-                new("volume import /srv/project meta.img data.img /project", "Into /project, created if need be"),
-                new("volume import --dry-run /srv/project meta.img data.img /project", "What that would do"),
+                new("volume import /srv/project meta.img data.img /project", "Into /project, created if needed"),
+                new("volume import --dry-run /srv/project meta.img data.img /project", "Preview the import"),
             },
             Notes =
             {
-                "PATH becomes the copy of SRC: of a directory, what is in it goes into PATH, and PATH gets its mode, "
-                + "owner and times. PATH need not exist, but the directory above it must (see \"volume mkdir -p\"). A "
-                + "file goes to PATH, or into PATH under its own name when that is a directory.",
-                "Copied are contents with their holes, mode, owner, times of access and change in nanoseconds, "
-                + "extended attributes (ACLs among them), symbolic and hard links, fifos, sockets and device nodes. "
-                + "Attributes that may not be read or that a volume does not have are counted in a note. On Windows "
-                + "there are no owner, mode and extended attributes to copy: files belong to root then.",
-                "A file that is in the volume with the same size and time of change is taken for its copy, and only "
-                + "its mode, owner and extended attributes are made those of the file; attributes scoutfs.* stay. "
-                + "Others of that name are replaced, and nothing else is removed. So a run that was interrupted is "
-                + "completed by the same command. Whatever fails is named, the rest goes on, and the exit code is 1.",
-                "--dry-run opens the volume for reading only, so that it works on one in use, too.",
+                "PATH becomes the copy of SRC. If SRC is a directory, its contents are copied into PATH, which gets "
+                + "its mode, owner and timestamps. PATH need not exist, but its parent must (see \"volume mkdir -p\"). "
+                + "If SRC is a file, it is copied to PATH, or into PATH if that is a directory.",
+                "The copy preserves file data, holes, mode, owner, atime and mtime in nanoseconds, extended attributes "
+                + "(including ACLs), symbolic and hard links, FIFOs, sockets and device nodes. Attributes that are "
+                + "unreadable or unsupported are counted in a note. On Windows, owner, mode and extended attributes "
+                + "are not copied, and files are owned by root.",
+                "If the volume has a file with the same name, size and mtime, only its mode, owner and extended "
+                + "attributes are updated, and its scoutfs.* attributes are kept. Other files of the same name are "
+                + "replaced, and nothing else is removed. Paths that fail are reported, the import continues, and the "
+                + "exit code is 1.",
+                "--dry-run opens the volume read-only, so it also works on a volume that is in use.",
                 VolumeMountOperands.MountNote,
             },
         };
-        var source = new Argument<string>("SRC") { Description = "A directory or file of this machine." };
+        var source = new Argument<string>("SRC") { Description = "A local directory or file." };
         command.Add(source);
         var operands = new VolumeMountOperands(command);
         var path = new Argument<string>("PATH")
         {
-            Description = "Place in the volume, the root by default.",
+            Description = "Destination in the volume.",
             DefaultValueFactory = _ => "/",
         };
         var isDryRun = new Option<bool>("--dry-run", "-n")
         {
-            Description = "Say what would be done, in numbers, and change nothing.",
+            Description = "Count what would be imported, without changing anything.",
         };
         var isOneFileSystem = new Option<bool>("--one-file-system", "-x")
         {
-            Description = "Leave out what is mounted below SRC.",
+            Description = "Skip filesystems that are mounted below SRC.",
         };
-        var isJson = CliJson.Option("Print what was done as one JSON object.");
+        var isJson = CliJson.Option("Print the summary as one JSON object.");
         command.Add(path);
         command.Add(isDryRun);
         command.Add(isOneFileSystem);
@@ -100,7 +100,7 @@ internal static class ImportCommand
                 mount => CopyAsync(folder, fileName, new ImportTargetMounted(mount), cancellationToken),
                 cancellationToken);
 
-            // What is told is committed: the volume has been unmounted.
+            // The volume is unmounted by now, so everything in the summary is committed.
             return Conclude(destination, isDryRun: false);
         }
 
@@ -136,8 +136,8 @@ internal static class ImportCommand
                 {
                     console.Note(string.Create(
                         CultureInfo.InvariantCulture,
-                        $"{place.ShownPath} is incomplete: {_summary.PathCount} paths were dealt with. The same "
-                        + $"command goes on from there."));
+                        $"{place.ShownPath} is incomplete: {_summary.PathCount} paths were processed. Run the same "
+                        + $"command again to resume."));
                 }
 
                 throw;
@@ -162,7 +162,7 @@ internal static class ImportCommand
             return place;
         }
 
-        // Its own images must not be imported into it, which would never end.
+        // Exclude the volume's own image files. Importing them would never finish.
         private HashSet<ImportId> VolumeFiles()
         {
             var files = new HashSet<ImportId>();

@@ -13,19 +13,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>Copies a tree of this machine into a volume.</summary>
+/// <summary>Copies a local directory tree into a volume.</summary>
 /// <remarks>
-/// <para>One flow of control walks the tree, depth first, and makes directories; several others make what is in them.
-/// A directory gets its times when everything directly in it is made.</para>
-/// <para>Invariant: a file has the time of change of its original only when it is complete, as that is set last. So
-/// size and time tell, however an import ended, what is left to do.</para>
+/// <para>One task walks the tree depth first and creates directories. Worker tasks create all other entries. A
+/// directory's timestamps are set once all its direct entries exist.</para>
+/// <para>Invariant: mtime is set last, so a file has its source's mtime only if it is complete. After any interruption,
+/// size and mtime identify the remaining work.</para>
 /// </remarks>
 internal sealed class ImportCopier
 {
     private const int BufferBytes = 1 << 20;
     private const int MaxWaitingJobs = 512;
 
-    // Directories on the way down that are open at a time: a login may have 1024 files open, jobs among them.
+    // Ancestor directories kept open. Together with queued jobs they must fit the default RLIMIT_NOFILE of 1024.
     private const int MaxOpenLevels = 64;
     private const string Phase = "Importing, paths";
 
@@ -43,10 +43,10 @@ internal sealed class ImportCopier
 
     /// <summary>Creates a copier for one tree.</summary>
     /// <param name="target">The volume.</param>
-    /// <param name="summary">Told about everything.</param>
-    /// <param name="progress">Told about every path.</param>
-    /// <param name="excluded">Files to leave out: the volume itself.</param>
-    /// <param name="isOneFileSystem">Leave out what is mounted below the tree's top.</param>
+    /// <param name="summary">Receives the totals and failures.</param>
+    /// <param name="progress">Updated after every path.</param>
+    /// <param name="excluded">Files to skip: the volume's own devices.</param>
+    /// <param name="isOneFileSystem">Skip filesystems mounted below the source.</param>
     public ImportCopier(
         ImportTarget target,
         ImportSummary summary,
@@ -62,20 +62,20 @@ internal sealed class ImportCopier
         _isOneFileSystem = isOneFileSystem;
     }
 
-    /// <summary>Copies a directory with everything in it.</summary>
-    /// <param name="folder">The directory; released at the end.</param>
-    /// <param name="place">What becomes the copy: a directory, or nothing yet.</param>
-    /// <param name="cancellationToken">Interrupts; a file in work is removed.</param>
-    /// <exception cref="VolumeException">The volume takes no more.</exception>
+    /// <summary>Copies a directory recursively.</summary>
+    /// <param name="folder">The source directory, which this method releases.</param>
+    /// <param name="place">The destination: an existing directory or a new name.</param>
+    /// <param name="cancellationToken">Cancels the copy. Partial files are removed.</param>
+    /// <exception cref="VolumeException">The volume is full or isolated.</exception>
     public Task CopyTreeAsync(ImportFolder folder, VolumePlace place, CancellationToken cancellationToken) =>
         RunAsync(
             async stop => await WalkAsync(await EnterTopAsync(folder, place, stop), stop), cancellationToken);
 
     /// <summary>Copies one file, link or device.</summary>
-    /// <param name="folder">Directory that it is in; released at the end.</param>
-    /// <param name="name">Its name there.</param>
-    /// <param name="place">Its place in the volume.</param>
-    /// <param name="cancellationToken">Interrupts; a file in work is removed.</param>
+    /// <param name="folder">The source's parent directory, which this method releases.</param>
+    /// <param name="name">The source's name.</param>
+    /// <param name="place">The destination.</param>
+    /// <param name="cancellationToken">Cancels the copy. A partial file is removed.</param>
     public async Task CopyOneAsync(
         ImportFolder folder, byte[] name, VolumePlace place, CancellationToken cancellationToken)
     {
@@ -103,7 +103,7 @@ internal sealed class ImportCopier
         }
         catch (OperationCanceledException) when (_failure is not null)
         {
-            // Told about below.
+            // The worker's failure is rethrown below.
         }
         finally
         {
@@ -124,8 +124,8 @@ internal sealed class ImportCopier
             {
                 throw new VolumeException(
                     FsError.NotDirectory,
-                    $"{place.ShownPath} is not a directory in the volume, and {folder.ShownPath} is one. Name another "
-                    + "path.");
+                    $"{place.ShownPath} is not a directory in the volume, but {folder.ShownPath} is one. Choose "
+                    + "another path.");
             }
 
             ulong ino = place.Found?.Ino
@@ -142,7 +142,7 @@ internal sealed class ImportCopier
         }
     }
 
-    // Depth first, so that few directories are begun at a time.
+    // Depth first, to keep few directories in progress.
     private async Task WalkAsync(ImportFrame top, CancellationToken stop)
     {
         var way = new List<ImportFrame> { top };
@@ -179,7 +179,7 @@ internal sealed class ImportCopier
         }
     }
 
-    // Opens the directory above again when it had to be closed.
+    // Reopens the parent directory if it was closed to save descriptors.
     private void GoBack(ImportFrame here, List<ImportFrame> way)
     {
         try
@@ -189,17 +189,17 @@ internal sealed class ImportCopier
         }
         catch (ImportException failure)
         {
-            // From here there is no way to those above either; what is begun of them is ended.
+            // The ancestors are now unreachable too. Finish only the work already started in them.
             _summary.AddFailed(
-                $"{failure.Message} What was not yet copied of it, and of directories above, is missing. Run the "
-                + "command again.");
+                $"{failure.Message} The rest of it and of its parent directories was not copied. Run the command "
+                + "again.");
             way.ForEach(frame => frame.Below.Clear());
         }
 
         here.Close();
     }
 
-    // Hands out what is in a directory, and notes the directories in it.
+    // Queues a job for each non-directory entry, and records the subdirectories for the walk.
     private async Task ListAsync(ImportFrame frame, CancellationToken stop)
     {
         var folder = frame.Folder!;
@@ -220,7 +220,7 @@ internal sealed class ImportCopier
             {
                 var node = folder.Describe(name);
                 if (_excluded.Contains(node.Id))
-                    _summary.Note($"{Shown(folder, name)} is left out: it is the volume itself.");
+                    _summary.Note($"{Shown(folder, name)} is skipped: it is the volume itself.");
                 else if (node.Type == FileMode.Directory)
                     frame.Below.Enqueue((name, node));
                 else
@@ -272,7 +272,7 @@ internal sealed class ImportCopier
             folder = parent.Folder!.OpenFolder(name);
             var found = await _target.FindAsync(parent.Ino, name, stop);
             if (found is { } other && (other.Inode.Mode & FileMode.TypeMask) != FileMode.Directory)
-                throw Conflict("a directory", "no directory");
+                throw Conflict("a directory", "not a directory");
             ulong ino = found?.Ino ?? await _target.CreateAsync(parent.Ino, name, node, [], stop);
             if (found is null)
             {
@@ -312,7 +312,7 @@ internal sealed class ImportCopier
             }
             catch (OperationCanceledException)
             {
-                // All jobs left are taken, and not done.
+                // Keep draining the queue without running the jobs.
             }
             catch (ImportException failure)
             {
@@ -328,7 +328,7 @@ internal sealed class ImportCopier
                 await stop.CancelAsync();
             }
 
-            // A name that is in the way leaves the next one to what earlier ones have made.
+            // If this link failed, the next one uses the inode that an earlier link created.
             job.Ino.SetResult(ino != 0 ? ino : await job.Earlier);
             await EndAsync(job.Frame, stop.Token);
             job.Folder.Release();
@@ -340,7 +340,7 @@ internal sealed class ImportCopier
     {
         var frame = job.Frame;
 
-        // Names are taken in the order in which they were found, so earlier ones are done or in work.
+        // Jobs are dequeued in discovery order, so earlier links are done or in progress.
         ulong ino = await job.Earlier;
         stop.ThrowIfCancellationRequested();
         if (ino == 0)
@@ -382,7 +382,7 @@ internal sealed class ImportCopier
             return old.Ino;
         }
 
-        // Opened first: nothing is replaced by what cannot be read.
+        // Open the source first, so that an unreadable file never replaces an existing one.
         using var file = node.Type == FileMode.Regular ? folder.OpenFile(name) : null;
         await MakeRoomAsync(directory, newName, found, stop);
         frame?.HasChanges = true;
@@ -398,8 +398,8 @@ internal sealed class ImportCopier
             {
                 throw new ImportException(
                     FsError.Stale,
-                    $"{folder.ShownPath}/{NameText.Printable(name)} changed while it was read; its copy may be neither "
-                    + "the old nor the new. Run the command again when it is at rest.");
+                    $"{folder.ShownPath}/{NameText.Printable(name)} changed while it was read, so its copy may be "
+                    + "inconsistent. Run the command again when the file is no longer being written.");
             }
         }
         catch (Exception failure) when (failure is not ImportException { Error: FsError.Stale })
@@ -412,11 +412,11 @@ internal sealed class ImportCopier
         return ino;
     }
 
-    // Answers the size of the copy.
+    // Returns the size of the copy.
     private async Task<ulong> WriteAsync(
         ImportFile file, ulong ino, ImportNode node, byte[] buffer, CancellationToken stop)
     {
-        // Some file systems (/proc, documents behind FUSE) do not know a size before they are read.
+        // Some filesystems (/proc, some FUSE mounts) report size 0 for files that have data.
         if (node.SizeBytes == 0)
             return _target.IsDryRun ? 0 : await WriteToEndAsync(file, ino, buffer, stop);
         ulong size = node.SizeBytes;
@@ -444,7 +444,7 @@ internal sealed class ImportCopier
                 written = at;
             }
 
-            // It became shorter, which is told about when it is described again, or never had what it says (/sys).
+            // Early EOF: the file shrank, which the second stat detects, or its size is nominal (/sys).
             if (at < end)
                 size = at;
         }
@@ -488,11 +488,11 @@ internal sealed class ImportCopier
         if (found is not { } old)
             return;
         if ((old.Inode.Mode & FileMode.TypeMask) == FileMode.Directory)
-            throw Conflict("no directory", "a directory");
+            throw Conflict("not a directory", "a directory");
         await _target.UnlinkAsync(directory, name, stop);
     }
 
-    // What is incomplete goes, also when the user interrupts.
+    // Removes a partial file, even after cancellation.
     private async ValueTask AbandonAsync(ulong directory, byte[] name)
     {
         try
@@ -501,7 +501,7 @@ internal sealed class ImportCopier
         }
         catch (Exception exception) when (exception is VolumeException or OperationCanceledException)
         {
-            // The first failure is the one to tell; and without its time the file is known to be incomplete.
+            // Report the original failure instead. The file's mtime still marks it as incomplete.
         }
     }
 
@@ -523,7 +523,7 @@ internal sealed class ImportCopier
         }
         catch (OperationCanceledException)
         {
-            // It stays without its times, and the next run sets them.
+            // The next run sets the directory's timestamps.
         }
         catch (VolumeException failure)
         {
@@ -534,7 +534,7 @@ internal sealed class ImportCopier
 
     private static AttributeChanges AttributesOf(in ImportNode node, bool hasTimes) => new()
     {
-        // Links have none: what they are created with stays.
+        // Symbolic links keep the mode they were created with.
         Permissions = node.Type == FileMode.Symlink ? null : node.Permissions,
         Uid = node.Uid,
         Gid = node.Gid,
@@ -557,7 +557,7 @@ internal sealed class ImportCopier
 
     private static VolumeException Conflict(string here, string there) => new(
         FsError.Exists,
-        $"it is {here} in the tree and {there} in the volume, which is left alone. Remove or rename one of them.");
+        $"it is {here} in the source and {there} in the volume, and was skipped. Remove or rename one of them.");
 
     private static string Shown(ImportFolder folder, byte[] name) =>
         $"{folder.ShownPath.TrimEnd('/')}/{NameText.Printable(name)}";

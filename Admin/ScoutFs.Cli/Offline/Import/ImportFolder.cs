@@ -7,23 +7,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>Something of a tree that is imported cannot be read.</summary>
+/// <summary>A source path of an import cannot be read.</summary>
 internal sealed class ImportException : IOException
 {
     /// <summary>Creates the exception.</summary>
     public ImportException(FsError error, string message)
         : base(message) => Error = error;
 
-    /// <summary>Why.</summary>
+    /// <summary>The error code.</summary>
     public FsError Error { get; }
 }
 
-/// <summary>A directory of the tree, open.</summary>
+/// <summary>An open source directory.</summary>
 /// <remarks>
-/// <para>Names are those of the volume. Links are never followed. Failures are <see cref="ImportException"/> with a
-/// sentence that names the path.</para>
-/// <para>Any thread, and several at a time. It closes after as many <see cref="Release"/> as there were
-/// <see cref="Hold"/>, the first hold being its maker's.</para>
+/// <para>Names use the volume's encoding. Symbolic links are never followed. Failures throw
+/// <see cref="ImportException"/> with a message that names the path.</para>
+/// <para>Thread-safe and reference-counted: the creator has the first reference, <see cref="Hold"/> adds one, and the
+/// last <see cref="Release"/> closes the directory.</para>
 /// </remarks>
 internal abstract class ImportFolder
 {
@@ -32,35 +32,35 @@ internal abstract class ImportFolder
     /// <summary>Path for messages.</summary>
     public abstract string ShownPath { get; }
 
-    /// <summary>Opens the tree of a path, links followed.</summary>
-    /// <param name="path">A directory; or a file, then the folder is that of the file.</param>
+    /// <summary>Opens the source of an import, following symbolic links.</summary>
+    /// <param name="path">A directory, or a file whose parent directory is opened.</param>
     /// <param name="fileName">Name of the file in the folder; null when the path is a directory.</param>
     public static ImportFolder Open(string path, out byte[]? fileName) => OperatingSystem.IsLinux()
         ? ImportFolderLinux.OpenTop(path, out fileName)
         : ImportFolderPortable.OpenTop(path, out fileName);
 
-    /// <summary>Describes the directory itself.</summary>
+    /// <summary>Returns the directory's own attributes.</summary>
     public abstract ImportNode Describe();
 
-    /// <summary>Names in it, in the order of the file system, without dots.</summary>
+    /// <summary>Lists the entries in readdir order, without "." and "..".</summary>
     public abstract List<byte[]> ListNames();
 
-    /// <summary>Describes what a name leads to.</summary>
+    /// <summary>Returns an entry's attributes, like lstat(2).</summary>
     public abstract ImportNode Describe(byte[] name);
 
-    /// <summary>Opens a directory in it; the caller holds it.</summary>
+    /// <summary>Opens a subdirectory. The caller must release it.</summary>
     public abstract ImportFolder OpenFolder(byte[] name);
 
-    /// <summary>Opens the directory that it is in; the caller holds it.</summary>
-    /// <param name="id">Which that was.</param>
+    /// <summary>Opens the parent directory. The caller must release it.</summary>
+    /// <param name="id">The expected identity of the parent.</param>
     /// <param name="shownPath">Its path for messages.</param>
-    /// <exception cref="ImportException">It is in another one by now, or gone.</exception>
+    /// <exception cref="ImportException">This directory has been moved or removed.</exception>
     public abstract ImportFolder OpenAbove(ImportId id, string shownPath);
 
     /// <summary>Opens a file in it.</summary>
     public abstract ImportFile OpenFile(byte[] name);
 
-    /// <summary>Where a symbolic link leads, as volumes store it.</summary>
+    /// <summary>Reads a symbolic link's target, in the volume's encoding.</summary>
     public abstract byte[] ReadLink(byte[] name);
 
     /// <summary>Extended attributes of the directory itself.</summary>
@@ -69,10 +69,10 @@ internal abstract class ImportFolder
     /// <summary>Extended attributes of a link, fifo, socket or device.</summary>
     public abstract List<ImportXattr> ReadXattrs(byte[] name);
 
-    /// <summary>Keeps it open.</summary>
+    /// <summary>Adds a reference.</summary>
     public void Hold() => _ = System.Threading.Interlocked.Increment(ref _holds);
 
-    /// <summary>Ends a hold.</summary>
+    /// <summary>Drops a reference.</summary>
     public void Release()
     {
         if (System.Threading.Interlocked.Decrement(ref _holds) == 0)
@@ -83,8 +83,8 @@ internal abstract class ImportFolder
     protected abstract void Close();
 }
 
-/// <summary>A file of the tree, open for reading. One thread at a time.</summary>
-/// <param name="handle">Becomes this object's.</param>
+/// <summary>A source file open for reading. Not thread-safe.</summary>
+/// <param name="handle">The file handle, which this object takes ownership of.</param>
 /// <param name="path">Its path, as messages show it.</param>
 internal abstract class ImportFile(SafeFileHandle handle, string path) : IDisposable
 {
@@ -94,10 +94,10 @@ internal abstract class ImportFile(SafeFileHandle handle, string path) : IDispos
     /// <summary>Its path, as messages show it.</summary>
     protected string FilePath { get; } = path;
 
-    /// <summary>Describes it as it is now.</summary>
+    /// <summary>Returns the file's current attributes.</summary>
     public abstract ImportNode Describe();
 
-    /// <summary>Reads; fewer bytes than asked for only at the end.</summary>
+    /// <summary>Reads data. Returns a short count only at EOF.</summary>
     public int Read(Span<byte> target, ulong offsetBytes)
     {
         int done = 0;
@@ -120,8 +120,8 @@ internal abstract class ImportFile(SafeFileHandle handle, string path) : IDispos
         }
     }
 
-    /// <summary>Finds the next data from a place on.</summary>
-    /// <returns>False: there are only holes from there on.</returns>
+    /// <summary>Finds the next data range at or after an offset.</summary>
+    /// <returns>False if the rest of the file is a hole.</returns>
     public abstract bool FindData(ulong fromBytes, ulong sizeBytes, out ulong startBytes, out ulong endBytes);
 
     /// <summary>Its extended attributes.</summary>

@@ -13,7 +13,7 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>Directories of Linux: everything is opened relative to an open directory, links never followed.</summary>
+/// <summary>Linux source directory. Entries are opened with openat(2) and O_NOFOLLOW.</summary>
 internal sealed class ImportFolderLinux : ImportFolder
 {
     private static readonly byte[] Self = [(byte)'.', 0];
@@ -42,14 +42,14 @@ internal sealed class ImportFolderLinux : ImportFolder
         if ((status.Mode & FileMode.TypeMask) == FileMode.Directory)
             return new ImportFolderLinux(OpenOrThrow(path), path.Length > 1 ? path.TrimEnd('/') : path);
 
-        // Of a link, the file that it leads to.
+        // Resolve a symbolic link to its target through /proc/self/fd.
         string full = NameText.Decode(ReadLink(top, PathOfHandle(top, "\0"u8), path));
         int slash = full.LastIndexOf('/');
         if (slash < 0 || full[0] != '/')
         {
             throw new ImportException(
                 FsError.Unsupported,
-                $"{path} is no file, but {full}. \"volume put\" writes what comes from there into a file.");
+                $"{path} is not a file, but {full}. Use \"volume put\" to write its data to a file.");
         }
 
         _ = NameText.TryEncode(full[(slash + 1)..], out fileName);
@@ -57,7 +57,7 @@ internal sealed class ImportFolderLinux : ImportFolder
         return new ImportFolderLinux(OpenOrThrow(parent), parent.TrimEnd('/'));
     }
 
-    /// <summary>Identity of what a path leads to, links followed; null when it cannot be told.</summary>
+    /// <summary>Returns a path's device and inode number, following symbolic links. Null on failure.</summary>
     public static ImportId? TryIdentify(string path)
     {
         using var handle = Path(path, 0x200000 | ExportNative.OpenCloseOnExec);
@@ -118,7 +118,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     {
         int fd = ExportNative.OpenAt(_handle, Up, ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec, 0);
         if (fd < 0)
-            throw Failure("go back to", shownPath);
+            throw Failure("reopen", shownPath);
         var above = new ImportFolderLinux(new SafeFileHandle(fd, ownsHandle: true), shownPath);
         if (above.Describe().Id == id)
             return above;
@@ -143,7 +143,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     /// <inheritdoc/>
     protected override void Close() => _handle.Dispose();
 
-    // A way to what is open, for calls that take paths only.
+    // A /proc/self/fd path, for system calls that take no descriptor.
     private static byte[] PathOfHandle(SafeFileHandle handle, ReadOnlySpan<byte> more)
     {
         string path = FormattableString.Invariant($"/proc/self/fd/{handle.DangerousGetHandle()}");
@@ -189,7 +189,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     private static ImportNative.Status StatusOf(SafeFileHandle handle, byte[] path, int flags, string shown)
     {
         int result = ImportNative.GetStatus(handle, path, flags, ImportNative.BasicStatus, out var status);
-        return result == 0 ? status : throw Failure("look at", shown);
+        return result == 0 ? status : throw Failure("stat", shown);
     }
 
     private static ImportNode NodeOf(in ImportNative.Status status) => new(
@@ -255,7 +255,7 @@ internal sealed class ImportFolderLinux : ImportFolder
         return fd < 0 ? throw Failure("open", PathOf(name)) : new SafeFileHandle(fd, ownsHandle: true);
     }
 
-    /// <summary>A file of Linux.</summary>
+    /// <summary>A Linux source file.</summary>
     private sealed class OpenFileLinux(SafeFileHandle handle, string path) : ImportFile(handle, path)
     {
         public override ImportNode Describe() =>

@@ -10,10 +10,10 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>Directories through .NET alone, as on Windows: contents, times, relative links.</summary>
+/// <summary>Source directory for Windows, using only .NET APIs. Reads data, timestamps and relative links.</summary>
 /// <remarks>
-/// Owner is root; permissions are 0755 of directories, 0644 of files and 0444 of read-only ones. What an export has put
-/// into names for characters that Windows does not allow becomes these characters again.
+/// The owner is root. The mode is 0755 for directories, 0644 for files and 0444 for read-only files. Characters that an
+/// export mapped for Windows are mapped back.
 /// </remarks>
 internal sealed class ImportFolderPortable : ImportFolder
 {
@@ -65,7 +65,7 @@ internal sealed class ImportFolderPortable : ImportFolder
                 entry = new DirectoryInfo(path);
             return entry.Exists
                 ? NodeOf(entry)
-                : throw new ImportException(FsError.NotFound, $"{path} went away while it was imported.");
+                : throw new ImportException(FsError.NotFound, $"{path} was removed during the import.");
         });
     }
 
@@ -93,8 +93,8 @@ internal sealed class ImportFolderPortable : ImportFolder
         {
             throw new ImportException(
                 FsError.Unsupported,
-                $"{path} leads to {target}, a place of this machine that a volume has no path for. Make it a relative "
-                + "link, or leave it out.");
+                $"{path} points to the absolute path {target}, which a volume cannot represent. Make it a relative "
+                + "link, or exclude it.");
         }
 
         if (Path.DirectorySeparatorChar == '\\')
@@ -116,7 +116,7 @@ internal sealed class ImportFolderPortable : ImportFolder
 
     private static byte[] ToVolume(string name, string path) => ExportNames.TryFromWindows(name, out byte[] bytes)
         ? bytes
-        : throw new ImportException(FsError.Invalid, $"The name of {path} is no text that a volume can store.");
+        : throw new ImportException(FsError.Invalid, $"The name of {path} cannot be encoded for a volume.");
 
     private static ImportNode NodeOf(FileSystemInfo entry)
     {

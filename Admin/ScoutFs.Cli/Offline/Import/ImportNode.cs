@@ -2,17 +2,17 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>What the tree says about a file, directory or link.</summary>
+/// <summary>Attributes of a source file, directory or link.</summary>
 /// <param name="Mode">Type and permissions.</param>
 /// <param name="Uid">Owner.</param>
 /// <param name="Gid">Group.</param>
-/// <param name="Nlink">Names it has.</param>
-/// <param name="Rdev">Device number of a device, as volumes store it.</param>
+/// <param name="Nlink">Link count.</param>
+/// <param name="Rdev">Device number of a device node, in the volume's encoding.</param>
 /// <param name="SizeBytes">Size.</param>
-/// <param name="MayHaveHoles">Less is stored than the size says.</param>
+/// <param name="MayHaveHoles">The allocated size is less than the file size.</param>
 /// <param name="Atime">Last access.</param>
-/// <param name="Mtime">Last change of contents.</param>
-/// <param name="Id">Identity, the same for all names of one file.</param>
+/// <param name="Mtime">Last modification.</param>
+/// <param name="Id">Identity, shared by all hard links of the file.</param>
 internal readonly record struct ImportNode(
     uint Mode,
     uint Uid,
@@ -32,8 +32,8 @@ internal readonly record struct ImportNode(
     public uint Permissions => Mode & FileMode.PermissionMask;
 }
 
-/// <summary>Identity of a file on this machine.</summary>
+/// <summary>Device and inode number of a local file.</summary>
 internal readonly record struct ImportId(ulong Device, ulong Ino);
 
-/// <summary>An extended attribute of the tree; no value: it could not be read, for that reason.</summary>
+/// <summary>An extended attribute. If it could not be read, the value is null and the fault says why.</summary>
 internal readonly record struct ImportXattr(byte[] Name, byte[]? Value, string Fault);

@@ -9,12 +9,12 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>What an import did, or would do, and what it could not. Any thread.</summary>
+/// <summary>Totals of an import or dry run, including what could not be copied. Thread-safe.</summary>
 internal sealed class ImportSummary(CliConsole console)
 {
     private readonly Lock _latch = new();
 
-    // Guarded by _latch. What could not be copied, by kind: a tree can hold it a million times.
+    // Guarded by _lock. Losses are counted by kind, because the same one can occur millions of times.
     private readonly SortedDictionary<string, long> _losses = new(StringComparer.Ordinal);
     private long _files;
     private long _directories;
@@ -27,7 +27,7 @@ internal sealed class ImportSummary(CliConsole console)
     private long _failed;
     private long _bytes;
 
-    /// <summary>Paths that were dealt with.</summary>
+    /// <summary>Paths processed.</summary>
     public long PathCount
     {
         get
@@ -49,16 +49,16 @@ internal sealed class ImportSummary(CliConsole console)
 
     private long MadeCount => _files + _directories + _symlinks + _specials + _links;
 
-    /// <summary>Counts contents.</summary>
+    /// <summary>Counts bytes of file data.</summary>
     public void AddBytes(long bytes)
     {
         lock (_latch)
             _bytes += bytes;
     }
 
-    /// <summary>Counts something that was created.</summary>
+    /// <summary>Counts a created inode.</summary>
     /// <param name="type">Type bits of its mode.</param>
-    /// <param name="replaces">Something else that had its name is gone.</param>
+    /// <param name="replaces">It replaced an existing entry.</param>
     public void AddCreated(uint type, bool replaces)
     {
         lock (_latch)
@@ -82,7 +82,7 @@ internal sealed class ImportSummary(CliConsole console)
         }
     }
 
-    /// <summary>Counts another name that was made for something.</summary>
+    /// <summary>Counts an additional hard link.</summary>
     public void AddLink(bool replaces)
     {
         lock (_latch)
@@ -92,8 +92,8 @@ internal sealed class ImportSummary(CliConsole console)
         }
     }
 
-    /// <summary>Counts something that was there already.</summary>
-    /// <param name="isUpdated">Its attributes were not and have been set.</param>
+    /// <summary>Counts a path that already existed.</summary>
+    /// <param name="isUpdated">Its attributes differed and were updated.</param>
     public void AddPresent(bool isUpdated)
     {
         lock (_latch)
@@ -113,21 +113,21 @@ internal sealed class ImportSummary(CliConsole console)
         }
     }
 
-    /// <summary>Counts something that this volume, system or user cannot copy.</summary>
+    /// <summary>Counts something that cannot be copied. The kind is a key in the JSON output.</summary>
     public void AddLoss(string kind)
     {
         lock (_latch)
             _losses[kind] = _losses.GetValueOrDefault(kind) + 1;
     }
 
-    /// <summary>Says something that is neither.</summary>
+    /// <summary>Prints a note without counting it.</summary>
     public void Note(string sentence)
     {
         lock (_latch)
             console.Note(sentence);
     }
 
-    /// <summary>Prints what was lost, then the sums.</summary>
+    /// <summary>Prints the losses, then the totals.</summary>
     public void Print(string destination, TimeSpan elapsed, bool isDryRun, bool isJson)
     {
         foreach (var (kind, count) in _losses)
@@ -149,7 +149,7 @@ internal sealed class ImportSummary(CliConsole console)
         {
             console.Print(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{_present} paths were there already (attributes set: {_updated}), {_replaced} were replaced."));
+                $"{_present} paths already existed (attributes set: {_updated}), {_replaced} were replaced."));
         }
 
         if (_failed > 0)

@@ -8,11 +8,10 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>A volume opened for reading: answers what is there, and only counts numbers up for what would be made.
-/// </summary>
+/// <summary>A read-only target. Lookups are real; creations only return placeholder inode numbers.</summary>
 internal sealed class ImportTargetDryRun(VolumeReader reader) : ImportTarget
 {
-    // No inode number of a volume is that high.
+    // Real inode numbers never reach this value.
     private const ulong FirstImaginary = 1UL << 63;
 
     private ulong _nextImaginary = FirstImaginary;

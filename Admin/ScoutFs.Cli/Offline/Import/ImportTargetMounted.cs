@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>A mounted volume that is imported into.</summary>
+/// <summary>An import target that writes through an in-process mount.</summary>
 internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
 {
     /// <inheritdoc/>
@@ -46,7 +46,7 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
         return ino;
     }
 
-    // A copy has the access control lists of its original, and none when that has none.
+    // A copy must have only its source's ACLs, not those inherited from the destination directory.
     private async ValueTask RemoveInheritedAsync(ulong ino, CancellationToken cancellationToken)
     {
         byte[][] names = ["system.posix_acl_access"u8.ToArray(), "system.posix_acl_default"u8.ToArray()];
@@ -54,7 +54,7 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
         {
             var error = await mount.Fs.SetXattrAsync(ino, acl, null, XattrMode.Any, cancellationToken);
             if (error != FsError.NoXattr)
-                mount.Require(error, "remove an access control list that the directory passes on");
+                mount.Require(error, "remove an inherited access control list");
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
         ulong ino, ulong directory, byte[] name, CancellationToken cancellationToken)
     {
         var (error, _) = await mount.Fs.LinkAsync(ino, directory, name, isUnnamed: false, cancellationToken);
-        mount.Require(error, $"make {NameText.Printable(name)} a hard link");
+        mount.Require(error, $"create hard link {NameText.Printable(name)}");
     }
 
     /// <inheritdoc/>
@@ -81,7 +81,7 @@ internal sealed class ImportTargetMounted(VolumeMount mount) : ImportTarget
         {
             var (error, written) = await mount.Fs.WriteAsync(
                 ino, offset, bytes, isAppend: false, clearsSetId: false, cancellationToken);
-            mount.Require(error, $"write contents at byte {offset}");
+            mount.Require(error, $"write file data at byte {offset}");
             offset += (ulong)written;
             bytes = bytes[written..];
         }

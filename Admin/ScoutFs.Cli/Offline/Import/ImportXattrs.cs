@@ -7,20 +7,19 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Offline.Import;
 
-/// <summary>Gives copies the extended attributes of their originals, access control lists among them, and takes off
-/// what these have no more.</summary>
+/// <summary>Synchronizes extended attributes, including ACLs, and removes those that the source lacks.</summary>
 internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
 {
-    /// <summary>Makes the attributes of a copy those of its original.</summary>
+    /// <summary>Makes a copy's extended attributes match its source.</summary>
     /// <param name="ino">The copy.</param>
-    /// <param name="found">What it was before; null: it was just created.</param>
-    /// <param name="xattrs">Of the original.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="found">The existing inode, or null if it was just created.</param>
+    /// <param name="xattrs">The source's attributes.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>True when something was changed.</returns>
     public async ValueTask<bool> CopyAsync(
         ulong ino, InodeItem? found, List<ImportXattr> xattrs, CancellationToken cancellationToken)
     {
-        // One that never had any counts none.
+        // NextXattrId is 0 if the inode never had an xattr.
         var old = found is { } item && item.NextXattrId != 0UL
             ? await target.ReadXattrsAsync(ino, cancellationToken)
             : [];
@@ -52,8 +51,8 @@ internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
         return hasChanged;
     }
 
-    // What archives note about a file stays with its copy, and what a tree does not show is not missing there: only
-    // root sees trusted ones, and other systems have none.
+    // Keep scoutfs.* attributes, which archive agents own. Also keep those we cannot see in the source: only root can
+    // list trusted.*, and other systems have no xattrs.
     private static bool CanBeGone(ReadOnlySpan<byte> name) => OperatingSystem.IsLinux()
         && !name.StartsWith("scoutfs."u8)
         && (Environment.IsPrivilegedProcess || !name.StartsWith("trusted."u8));
