@@ -10,12 +10,12 @@ namespace ScoutFs.Cli.Bridge;
 /// <param name="stream">The destination.</param>
 internal sealed class BridgeOutput(Stream stream)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _lock = new();
 
     /// <summary>Writes an object.</summary>
     public void Write(Action<Utf8JsonWriter> writeMembers)
     {
-        lock (_latch)
+        lock (_lock)
         {
             using (var writer = CliJson.LineWriter(stream))
             {

@@ -14,28 +14,28 @@ namespace ScoutFs.Cli.Mounts;
 /// <param name="client">The node's admin client.</param>
 internal sealed class ForegroundUnmount(CliConsole console, NodeProcess process, NodeAdminClient client)
 {
-    private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Unmounts as soon as the volume is no longer busy.</summary>
-    public async Task LeaveWhenUnusedAsync(CancellationToken cancellationToken)
+    public async Task UnmountWhenIdleAsync(CancellationToken cancellationToken)
     {
-        string told = "";
+        string reported = "";
         while (await UnmountAsync(isForced: false, cancellationToken) is { } busy
             && !cancellationToken.IsCancellationRequested)
         {
-            if (busy != told)
+            if (busy != reported)
             {
                 console.Note(
                     $"{busy} Waiting. Press Ctrl-C again to force the unmount; open files then return errors.");
             }
 
-            told = busy;
-            _ = await Task.WhenAny(Task.Delay(AskInterval, console.Time, cancellationToken));
+            reported = busy;
+            _ = await Task.WhenAny(Task.Delay(RetryInterval, console.Time, cancellationToken));
         }
     }
 
     /// <summary>Forces the unmount, even if the volume is busy.</summary>
-    public Task LeaveAtOnceAsync() => UnmountAsync(isForced: true, CancellationToken.None);
+    public Task ForceUnmountAsync() => UnmountAsync(isForced: true, CancellationToken.None);
 
     // Returns null if the volume is unmounted or unmounting, otherwise the message that says why it is busy.
     private async Task<string?> UnmountAsync(bool isForced, CancellationToken cancellationToken)

@@ -110,7 +110,7 @@ internal static class UpCommand
             if (running is not null)
             {
                 console.Print($"A volume is already mounted at {request.MountPoint}.");
-                PrintTrials(console, request.MountPoint);
+                PrintExamples(console, request.MountPoint);
                 return 0;
             }
         }
@@ -139,7 +139,7 @@ internal static class UpCommand
             console.Print($"Mounted at {request.MountPoint}");
             console.Print($"  metadata  {images.Meta}");
             console.Print($"  data      {images.Data}");
-            PrintTrials(console, request.MountPoint);
+            PrintExamples(console, request.MountPoint);
             console.Print(string.Empty);
         }
     }
@@ -191,7 +191,7 @@ internal static class UpCommand
         }
     }
 
-    private static void PrintTrials(CliConsole console, string mountPoint)
+    private static void PrintExamples(CliConsole console, string mountPoint)
     {
         string quoted = CliTyping.Quote(mountPoint);
         console.Print("Use it like any other directory. From another terminal, for example:");

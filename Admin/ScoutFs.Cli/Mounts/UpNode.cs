@@ -14,11 +14,11 @@ namespace ScoutFs.Cli.Mounts;
 internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposable
 {
     // Long enough for the user to watch the other nodes continue without it.
-    private static readonly TimeSpan Absence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);
 
     private NodeProcess? _process;
     private NodeAdminClient? _client;
-    private ForegroundUnmount? _leaver;
+    private ForegroundUnmount? _unmounter;
 
     /// <summary>The node's mount point.</summary>
     public string MountPoint => request.MountPoint;
@@ -43,7 +43,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         _process?.Dispose();
         _process = process;
         _client = NodeAdminClient.Connect(report.SocketPath!);
-        _leaver = new ForegroundUnmount(console, process, _client);
+        _unmounter = new ForegroundUnmount(console, process, _client);
         Fault = "";
     }
 
@@ -82,11 +82,11 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
     }
 
     /// <summary>Unmounts as soon as the mount is no longer busy.</summary>
-    public Task LeaveWhenUnusedAsync(CancellationToken cancellationToken) =>
-        Fault.Length == 0 ? _leaver!.LeaveWhenUnusedAsync(cancellationToken) : Task.CompletedTask;
+    public Task UnmountWhenIdleAsync(CancellationToken cancellationToken) =>
+        Fault.Length == 0 ? _unmounter!.UnmountWhenIdleAsync(cancellationToken) : Task.CompletedTask;
 
     /// <summary>Forces the unmount.</summary>
-    public Task LeaveAtOnceAsync() => Fault.Length == 0 ? _leaver!.LeaveAtOnceAsync() : Task.CompletedTask;
+    public Task ForceUnmountAsync() => Fault.Length == 0 ? _unmounter!.ForceUnmountAsync() : Task.CompletedTask;
 
     /// <inheritdoc/>
     public void Dispose()
@@ -101,7 +101,7 @@ internal sealed class UpNode(CliConsole console, NodeRequest request) : IDisposa
         while (true)
         {
             Fault = end + "; restarting";
-            if (await Task.WhenAny(Task.Delay(Absence, console.Time, leaving)) is { IsCanceled: true })
+            if (await Task.WhenAny(Task.Delay(RestartDelay, console.Time, leaving)) is { IsCanceled: true })
                 return false;
             try
             {

@@ -147,14 +147,14 @@ internal sealed class UpNodes : IDisposable
         var interrupted = NextInterruptAsync();
         using (var timeout = new CancellationTokenSource())
         {
-            _ = Task.WhenAll(_nodes.Select(node => node.LeaveWhenUnusedAsync(timeout.Token)));
+            _ = Task.WhenAll(_nodes.Select(node => node.UnmountWhenIdleAsync(timeout.Token)));
             if (await Task.WhenAny(ended, interrupted) == ended)
                 return;
             await timeout.CancelAsync();
         }
 
         _console.Note("Forcing the unmount: open files return errors.");
-        await Task.WhenAll(_nodes.Select(static node => node.LeaveAtOnceAsync()));
+        await Task.WhenAll(_nodes.Select(static node => node.ForceUnmountAsync()));
         await ended;
     }
 

@@ -20,7 +20,7 @@ namespace ScoutFs.Cli.Mounts;
 /// </remarks>
 internal sealed class UpSession
 {
-    private static readonly TimeSpan TellInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan DrawInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan DrawTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);
@@ -28,7 +28,7 @@ internal sealed class UpSession
     private readonly CliConsole _console;
     private readonly NodeProcess _process;
     private readonly NodeAdminClient _client;
-    private readonly ForegroundUnmount _leaver;
+    private readonly ForegroundUnmount _unmounter;
     private readonly string _mountPoint;
     private readonly Channel<int> _interrupts = Channel.CreateUnbounded<int>();
     private readonly WatchedNode _node = new();
@@ -51,7 +51,7 @@ internal sealed class UpSession
         _console = console;
         _process = process;
         _client = client;
-        _leaver = new ForegroundUnmount(console, process, client);
+        _unmounter = new ForegroundUnmount(console, process, client);
         _mountPoint = mountPoint;
     }
 
@@ -166,16 +166,16 @@ internal sealed class UpSession
         _console.Note($"Unmounting {_mountPoint}: writing pending changes to the devices.");
         using (var timeout = new CancellationTokenSource())
         {
-            _ = _leaver.LeaveWhenUnusedAsync(timeout.Token);
-            if (await TellUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
+            _ = _unmounter.UnmountWhenIdleAsync(timeout.Token);
+            if (await ReportUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
                 return ReportEnd(await ended);
             await timeout.CancelAsync();
         }
 
         _console.Note("Forcing the unmount: open files return errors. Press Ctrl-C again to exit without waiting.");
         interrupted = NextInterruptAsync();
-        _ = _leaver.LeaveAtOnceAsync();
-        if (await TellUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
+        _ = _unmounter.ForceUnmountAsync();
+        if (await ReportUntilAsync(Task.WhenAny(ended, interrupted)) == ended)
             return ReportEnd(await ended);
         _console.Note($"The node, process {_process.ProcessId}, keeps running until all data is written. "
             + "Killing it loses the unwritten data.");
@@ -183,16 +183,16 @@ internal sealed class UpSession
     }
 
     // Reports what a slow unmount is waiting for, such as a full disk.
-    private async Task<Task> TellUntilAsync(Task<Task> end)
+    private async Task<Task> ReportUntilAsync(Task<Task> end)
     {
-        string told = "";
-        while (await Task.WhenAny(end, Task.Delay(TellInterval, _console.Time)) != end)
+        string reported = "";
+        while (await Task.WhenAny(end, Task.Delay(ReportInterval, _console.Time)) != end)
         {
             await PollAsync();
             string message = end.IsCompleted ? "" : _node.Status?.Message ?? "";
-            if (message.Length > 0 && message != told)
+            if (message.Length > 0 && message != reported)
                 _console.Note($"Still unmounting. {message}");
-            told = message;
+            reported = message;
         }
 
         return await end;

@@ -43,8 +43,8 @@ internal readonly record struct UpSizes(long MetaBytes, long DataBytes, bool IsP
                 + $"{SizeText.Of(2 * Gibibyte)}. Free some space, or choose a directory on another disk.");
         }
 
-        long least = Math.Clamp(usable / 2, MinMetaBytes, EnoughMetaBytes);
-        long meta = RoundDown(Math.Clamp(usable / 8, least, MaxMetaBytes));
+        long min = Math.Clamp(usable / 2, MinMetaBytes, EnoughMetaBytes);
+        long meta = RoundDown(Math.Clamp(usable / 8, min, MaxMetaBytes));
 
         // On a small disk, overcommit the metadata image, which never fills completely.
         long data = usable - meta >= 4 * Gibibyte ? usable - meta : usable / 4 * 3;

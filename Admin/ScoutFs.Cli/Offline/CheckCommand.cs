@@ -72,12 +72,12 @@ internal static class CheckCommand
         return command;
     }
 
-    private static void RequireRange(Option<int> option, int least, int greatest) =>
+    private static void RequireRange(Option<int> option, int min, int max) =>
         option.Validators.Add(result =>
         {
             int value = result.GetValueOrDefault<int>();
-            if (value < least || value > greatest)
-                result.AddError($"{option.Name} takes a number from {least} to {greatest}.");
+            if (value < min || value > max)
+                result.AddError($"{option.Name} takes a number from {min} to {max}.");
         });
 
     private static async Task<int> RunAsync(

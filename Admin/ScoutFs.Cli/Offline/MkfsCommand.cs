@@ -149,11 +149,11 @@ internal static class MkfsCommand
         var plan = Plan(request, meta, data, console.Time);
         if (plan.TotalMetaBlocks < MetaReserve.MinTotalBlocks)
         {
-            ulong least = MetaReserve.MinTotalBlocks * FormatConstants.LargeBlockBytes;
+            ulong min = MetaReserve.MinTotalBlocks * FormatConstants.LargeBlockBytes;
             throw new VolumeException(
                 FsError.TooSmall,
                 $"{metaPath} is too small for a volume's metadata and its reserve. It needs "
-                + $"{SizeText.Of(least)} or more.");
+                + $"{SizeText.Of(min)} or more.");
         }
 
         foreach (var note in plan.Notes)

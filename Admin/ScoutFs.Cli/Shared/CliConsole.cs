@@ -72,7 +72,7 @@ internal sealed class CliConsole : InvocationConfiguration
     public CliFailure? Failure { get; private set; }
 
     /// <summary>Called when a termination signal arrives.</summary>
-    public Action? ToldToEnd { get; init; }
+    public Action? OnTermination { get; init; }
 
     /// <summary>
     /// Set by a command that shuts down in stages. Receives the count of each interrupt (Ctrl-C, SIGTERM, SIGHUP),
@@ -93,7 +93,7 @@ internal sealed class CliConsole : InvocationConfiguration
             !Console.IsErrorRedirected,
             TimeProvider.System)
         {
-            ToldToEnd = diagnostics.Hurry,
+            OnTermination = diagnostics.Hurry,
         };
     }
 

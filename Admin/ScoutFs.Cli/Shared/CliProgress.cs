@@ -10,7 +10,7 @@ namespace ScoutFs.Cli.Shared;
 /// <remarks>Thread-safe. Reporting is cheap enough to call for every block.</remarks>
 internal sealed class CliProgress
 {
-    private readonly System.Threading.Lock _latch = new();
+    private readonly System.Threading.Lock _lock = new();
     private readonly ProgressContext? _bars;
 
     // Guarded by _lock.
@@ -49,7 +49,7 @@ internal sealed class CliProgress
         _show?.Invoke(phase, done, total);
         if (_bars is null)
             return;
-        lock (_latch)
+        lock (_lock)
             ReportBar(_bars, phase, done, total);
     }
 

@@ -18,13 +18,13 @@ namespace ScoutFs.Cli.Shared;
 /// </remarks>
 internal sealed class CliSignals : IDisposable
 {
-    private static readonly TimeSpan SameMoment = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan DuplicateWindow = TimeSpan.FromMilliseconds(300);
 
     private readonly CliConsole _console;
     private readonly CancellationTokenSource _interrupt = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
     private readonly SessionEnd _sessionEnd;
-    private readonly Lock _latch = new();
+    private readonly Lock _lock = new();
     private int _count;
     private long _last;
 
@@ -71,11 +71,11 @@ internal sealed class CliSignals : IDisposable
     internal void Take(PosixSignalContext context)
     {
         int count;
-        lock (_latch)
+        lock (_lock)
         {
             long now = _console.Time.GetTimestamp();
             bool isSame = _count > 0 && (context.Signal == PosixSignal.SIGHUP
-                || _console.Time.GetElapsedTime(_last, now) < SameMoment);
+                || _console.Time.GetElapsedTime(_last, now) < DuplicateWindow);
             _last = now;
             if (isSame)
             {
@@ -86,7 +86,7 @@ internal sealed class CliSignals : IDisposable
             count = ++_count;
         }
 
-        _console.ToldToEnd?.Invoke();
+        _console.OnTermination?.Invoke();
         if (_console.Interrupted is { } answer)
         {
             context.Cancel = true;
@@ -108,9 +108,9 @@ internal sealed class CliSignals : IDisposable
     internal void EndSession()
     {
         int count;
-        lock (_latch)
+        lock (_lock)
             count = ++_count;
-        _console.ToldToEnd?.Invoke();
+        _console.OnTermination?.Invoke();
         _console.Interrupted?.Invoke(count);
         _ = _interrupt.CancelAsync();
     }

@@ -180,7 +180,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         byte[] bytes = value.ToArray();
         int result = _node is not null
             ? ExportNative.SetXattr(_node, Terminated(name), bytes, (nuint)bytes.Length, 0)
-            : ExportNative.SetLinkXattr(PathInHand(), Terminated(name), bytes, (nuint)bytes.Length, 0);
+            : ExportNative.SetLinkXattr(CurrentNodePath(), Terminated(name), bytes, (nuint)bytes.Length, 0);
         if (result == 0)
             return null;
         return Marshal.GetLastPInvokeError() is ExportNative.ErrorNoSpace or ExportNative.ErrorTooBig
@@ -367,7 +367,7 @@ internal sealed class ExportTargetLinux : ExportTarget
     }
 
     // lsetxattr(2) needs a path, so reach the open directory through /proc/self/fd.
-    private byte[] PathInHand() => Terminated(
+    private byte[] CurrentNodePath() => Terminated(
         [.. Encoding.ASCII.GetBytes($"/proc/self/fd/{_directory.DangerousGetHandle()}/"),
         .. _nodeName.AsSpan(0, _nodeName!.Length - 1)]);
 }

@@ -69,7 +69,7 @@ internal sealed class VolumeMount : IPathNodes
         }
 
         record.ForgetRecovered();
-        TellRetries(console, node, meta, data);
+        ReportRetries(console, node, meta, data);
         await using (node)
         {
             var mount = new VolumeMount(node, operands.Meta);
@@ -170,15 +170,15 @@ internal sealed class VolumeMount : IPathNodes
     };
 
     // Commits are retried indefinitely, so report why the command is blocked.
-    private static void TellRetries(CliConsole console, StandaloneNode node, IBlockDevice meta, IBlockDevice data)
+    private static void ReportRetries(CliConsole console, StandaloneNode node, IBlockDevice meta, IBlockDevice data)
     {
-        string told = "";
+        string reported = "";
         node.Mount.Transaction.OnRetry = error =>
         {
             string trouble = RawBlockDevice.TroubleOf(meta, data);
-            if (error == FsError.None || trouble == told)
+            if (error == FsError.None || trouble == reported)
                 return;
-            told = trouble;
+            reported = trouble;
             console.Note(
                 $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); retrying every few seconds."
                 + trouble);

@@ -98,13 +98,13 @@ internal static class VolumeRmCommand
         // Iterative, because a deep tree would overflow the stack. Each directory is read until no entries remain.
         private async Task RemoveTreeAsync(VolumeMount mount, VolumePlace place, CancellationToken cancellationToken)
         {
-            var way = new Stack<Level>();
-            way.Push(new Level(
+            var stack = new Stack<Level>();
+            stack.Push(new Level(
                 place.Directory, place.Name, place.Found!.Value.Ino,
                 VolumePlace.Join(place.DirectoryPath, place.Name)));
             var page = new List<ListedEntry>();
             long failed = 0;
-            while (way.TryPeek(out var here))
+            while (stack.TryPeek(out var here))
             {
                 var (error, _) = await mount.Fs.ListAsync(
                     here.Ino, here.NextPos, page, PageEntries, cancellationToken);
@@ -117,7 +117,7 @@ internal static class VolumeRmCommand
                     byte[] path = VolumePlace.Join(here.Path, entry.Name);
                     if (entry.Type == DirentType.Directory)
                     {
-                        way.Push(new Level(here.Ino, entry.Name, entry.Ino, path));
+                        stack.Push(new Level(here.Ino, entry.Name, entry.Ino, path));
                         break;
                     }
 
@@ -130,12 +130,12 @@ internal static class VolumeRmCommand
 
                 if (!isEmpty)
                     continue;
-                _ = way.Pop();
+                _ = stack.Pop();
                 if (here.HasLeftovers
                     || !await TryUnlinkAsync(mount, here.Directory, here.Name, true, here.Path, cancellationToken))
                 {
                     failed += here.HasLeftovers ? 0 : 1;
-                    if (way.TryPeek(out var above))
+                    if (stack.TryPeek(out var above))
                         above.HasLeftovers = true;
                 }
             }

@@ -145,47 +145,47 @@ internal sealed class ImportCopier
     // Depth first, to keep few directories in progress.
     private async Task WalkAsync(ImportFrame top, CancellationToken stop)
     {
-        var way = new List<ImportFrame> { top };
+        var stack = new List<ImportFrame> { top };
         try
         {
             await ListAsync(top, stop);
-            while (way.Count > 0)
+            while (stack.Count > 0)
             {
                 stop.ThrowIfCancellationRequested();
-                var here = way[^1];
+                var here = stack[^1];
                 if (here.Below.TryDequeue(out var next))
                 {
                     if (await TryEnterAsync(here, next.Name, next.Node, stop) is not { } frame)
                         continue;
-                    way.Add(frame);
-                    if (way.Count > MaxOpenLevels)
-                        way[^(MaxOpenLevels + 1)].Close();
+                    stack.Add(frame);
+                    if (stack.Count > MaxOpenLevels)
+                        stack[^(MaxOpenLevels + 1)].Close();
                     await ListAsync(frame, stop);
                     continue;
                 }
 
-                way.RemoveAt(way.Count - 1);
-                GoBack(here, way);
+                stack.RemoveAt(stack.Count - 1);
+                GoBack(here, stack);
                 await EndAsync(here, stop);
             }
         }
         finally
         {
-            for (int i = way.Count - 1; i >= 0; i--)
+            for (int i = stack.Count - 1; i >= 0; i--)
             {
-                way[i].Close();
-                await EndAsync(way[i], stop);
+                stack[i].Close();
+                await EndAsync(stack[i], stop);
             }
         }
     }
 
     // Reopens the parent directory if it was closed to save descriptors.
-    private void GoBack(ImportFrame here, List<ImportFrame> way)
+    private void GoBack(ImportFrame here, List<ImportFrame> stack)
     {
         try
         {
-            if (way.Count > 0 && here.Folder is not null)
-                way[^1].Reopen(here.Folder);
+            if (stack.Count > 0 && here.Folder is not null)
+                stack[^1].Reopen(here.Folder);
         }
         catch (ImportException failure)
         {
@@ -193,7 +193,7 @@ internal sealed class ImportCopier
             _summary.AddFailed(
                 $"{failure.Message} The rest of it and of its parent directories was not copied. Run the command "
                 + "again.");
-            way.ForEach(frame => frame.Below.Clear());
+            stack.ForEach(frame => frame.Below.Clear());
         }
 
         here.Close();
@@ -224,7 +224,7 @@ internal sealed class ImportCopier
                 else if (node.Type == FileMode.Directory)
                     frame.Below.Enqueue((name, node));
                 else
-                    await HandOutAsync(frame, folder, name, node, stop);
+                    await EnqueueAsync(frame, folder, name, node, stop);
             }
             catch (ImportException failure)
             {
@@ -233,7 +233,7 @@ internal sealed class ImportCopier
         }
     }
 
-    private async ValueTask HandOutAsync(
+    private async ValueTask EnqueueAsync(
         ImportFrame frame, ImportFolder folder, byte[] name, ImportNode node, CancellationToken stop)
     {
         ImportLinks? links = null;
@@ -353,7 +353,7 @@ internal sealed class ImportCopier
             return ino;
         }
 
-        await MakeRoomAsync(frame.Ino, job.Name, found, stop);
+        await RemoveExistingAsync(frame.Ino, job.Name, found, stop);
         frame.HasChanges = true;
         await _target.LinkAsync(ino, frame.Ino, job.Name, stop);
         _summary.AddLink(found is not null);
@@ -384,7 +384,7 @@ internal sealed class ImportCopier
 
         // Open the source first, so that an unreadable file never replaces an existing one.
         using var file = node.Type == FileMode.Regular ? folder.OpenFile(name) : null;
-        await MakeRoomAsync(directory, newName, found, stop);
+        await RemoveExistingAsync(directory, newName, found, stop);
         frame?.HasChanges = true;
         ulong ino = await _target.CreateAsync(directory, newName, node, linkTarget, stop);
         try
@@ -482,7 +482,7 @@ internal sealed class ImportCopier
         };
     }
 
-    private async ValueTask MakeRoomAsync(
+    private async ValueTask RemoveExistingAsync(
         ulong directory, byte[] name, (ulong Ino, InodeItem Inode)? found, CancellationToken stop)
     {
         if (found is not { } old)

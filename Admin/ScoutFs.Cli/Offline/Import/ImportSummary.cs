@@ -12,7 +12,7 @@ namespace ScoutFs.Cli.Offline.Import;
 /// <summary>Totals of an import or dry run, including what could not be copied. Thread-safe.</summary>
 internal sealed class ImportSummary(CliConsole console)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _lock = new();
 
     // Guarded by _lock. Losses are counted by kind, because the same one can occur millions of times.
     private readonly SortedDictionary<string, long> _losses = new(StringComparer.Ordinal);
@@ -32,7 +32,7 @@ internal sealed class ImportSummary(CliConsole console)
     {
         get
         {
-            lock (_latch)
+            lock (_lock)
                 return MadeCount + _present + _failed;
         }
     }
@@ -42,7 +42,7 @@ internal sealed class ImportSummary(CliConsole console)
     {
         get
         {
-            lock (_latch)
+            lock (_lock)
                 return _failed;
         }
     }
@@ -52,7 +52,7 @@ internal sealed class ImportSummary(CliConsole console)
     /// <summary>Counts bytes of file data.</summary>
     public void AddBytes(long bytes)
     {
-        lock (_latch)
+        lock (_lock)
             _bytes += bytes;
     }
 
@@ -61,7 +61,7 @@ internal sealed class ImportSummary(CliConsole console)
     /// <param name="replaces">It replaced an existing entry.</param>
     public void AddCreated(uint type, bool replaces)
     {
-        lock (_latch)
+        lock (_lock)
         {
             _replaced += replaces ? 1 : 0;
             switch (type)
@@ -85,7 +85,7 @@ internal sealed class ImportSummary(CliConsole console)
     /// <summary>Counts an additional hard link.</summary>
     public void AddLink(bool replaces)
     {
-        lock (_latch)
+        lock (_lock)
         {
             _links++;
             _replaced += replaces ? 1 : 0;
@@ -96,7 +96,7 @@ internal sealed class ImportSummary(CliConsole console)
     /// <param name="isUpdated">Its attributes differed and were updated.</param>
     public void AddPresent(bool isUpdated)
     {
-        lock (_latch)
+        lock (_lock)
         {
             _present++;
             _updated += isUpdated ? 1 : 0;
@@ -106,7 +106,7 @@ internal sealed class ImportSummary(CliConsole console)
     /// <summary>Counts and reports a path that failed.</summary>
     public void AddFailed(string sentence)
     {
-        lock (_latch)
+        lock (_lock)
         {
             _failed++;
             console.Note(sentence);
@@ -116,14 +116,14 @@ internal sealed class ImportSummary(CliConsole console)
     /// <summary>Counts something that cannot be copied. The kind is a key in the JSON output.</summary>
     public void AddLoss(string kind)
     {
-        lock (_latch)
+        lock (_lock)
             _losses[kind] = _losses.GetValueOrDefault(kind) + 1;
     }
 
     /// <summary>Prints a note without counting it.</summary>
     public void Note(string sentence)
     {
-        lock (_latch)
+        lock (_lock)
             console.Note(sentence);
     }
 

@@ -42,7 +42,7 @@ internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
 
         foreach (var gone in old)
         {
-            if (!CanBeGone(gone.Name))
+            if (!CanRemove(gone.Name))
                 continue;
             await target.RemoveXattrAsync(ino, gone.Name, cancellationToken);
             hasChanged = true;
@@ -53,7 +53,7 @@ internal sealed class ImportXattrs(ImportTarget target, ImportSummary summary)
 
     // Keep scoutfs.* attributes, which archive agents own. Also keep those we cannot see in the source: only root can
     // list trusted.*, and other systems have no xattrs.
-    private static bool CanBeGone(ReadOnlySpan<byte> name) => OperatingSystem.IsLinux()
+    private static bool CanRemove(ReadOnlySpan<byte> name) => OperatingSystem.IsLinux()
         && !name.StartsWith("scoutfs."u8)
         && (Environment.IsPrivilegedProcess || !name.StartsWith("trusted."u8));
 
