@@ -62,7 +62,7 @@ internal sealed class CertCommandTests
         }
 
         (await CliRun.RunAsync("cert", "node", folder, "n2", "host")).ExpectUsageError(
-            "cert node", "'host' is no IPv4 address");
+            "cert node", "'host' is not an IPv4 address");
         (await CliRun.RunAsync("cert", "node", "--days", "0", folder, "n2")).ExpectUsageError(
             "cert node", "--days is 1 to 36500");
     }

@@ -38,7 +38,7 @@ public sealed class CliDisksTests
 
     [Test]
     public async Task Disks_NameOfNone_IsAnError() => (await CliRun.RunAsync("disks", "/dev/none")).ExpectFailure(
-        "disks failed: No such file or directory (2)", "This machine has no disk /dev/none now.");
+        "disks failed: No such file or directory (2)", "Disk /dev/none was not found on this host.");
 
     [Test]
     public async Task Disks_OfThisMachine_HaveSizes()

@@ -122,7 +122,7 @@ internal sealed class CliEmptyOperandTests
         int exitCode = await CliErrors.RunAsync(
             "check", console, 2, () => throw new ArgumentOutOfRangeException("value", "Too large."));
         Assert.That(exitCode, Is.EqualTo(2));
-        Assert.That(error.ToString().TrimEnd('\n'), Does.StartWith("scoutfs: check failed by a fault of this program")
+        Assert.That(error.ToString().TrimEnd('\n'), Does.StartWith("scoutfs: check failed with an internal error")
             .And.Contains("ArgumentOutOfRangeException at ").And.EndsWith(": Too large.")
             .And.Not.Contains("\n").And.Not.Contains("Parameter"));
     }

@@ -110,11 +110,11 @@ internal sealed partial class CliMkfsTests
         byte[] before = await ReadSuperAsync(images.Meta);
 
         (await CliRun.RunAsync("mkfs", "-A", "-Q", Slot, images.Meta, images.Data)).ExpectFailure(
-            "mkfs failed: Invalid argument (22)", "already holds something: scoutfs metadata device at byte 65536");
+            "mkfs failed: Invalid argument (22)", "already contains data: scoutfs metadata device at byte 65536");
         Assert.That(await ReadSuperAsync(images.Meta), Is.EqualTo(before));
 
         var run = await CliRun.RunAsync("mkfs", "-fA", "-Q", Slot, images.Meta, images.Data);
-        Assert.That(run.Expect(0).Error, Does.Not.Contain("still has marks"));
+        Assert.That(run.Expect(0).Error, Does.Not.Contain("still has old signatures"));
         Assert.That(await ReadSuperAsync(images.Meta), Is.Not.EqualTo(before));
     }
 
@@ -127,7 +127,7 @@ internal sealed partial class CliMkfsTests
         (await CliRun.RunAsync("mkfs", "-A", "-Q", Slot, images.Meta, images.Data)).ExpectFailure(
             "mkfs failed: Invalid argument (22)", "XFS filesystem at byte 0");
         var run = await CliRun.RunAsync("mkfs", "-A", "--force", "-Q", Slot, images.Meta, images.Data);
-        Assert.That(run.Expect(0).Error, Does.Contain($"{images.Data} still has marks of what it held (XFS file"));
+        Assert.That(run.Expect(0).Error, Does.Contain($"{images.Data} still has old signatures (XFS file"));
     }
 
     [Test]
@@ -154,7 +154,7 @@ internal sealed partial class CliMkfsTests
     {
         using var images = CliImages.Empty(metaBytes: (1 << 30) - 65536);
         (await CliRun.RunAsync("mkfs", "-A", "-Q", Slot, images.Meta, images.Data)).ExpectFailure(
-            "mkfs failed: Invalid argument (22)", "Give it 1.00 GB or more");
+            "mkfs failed: Invalid argument (22)", "It needs 1.00 GB or more");
         Assert.That(await ReadSuperAsync(images.Meta), Is.All.Zero);
         CliImages.SetLength(images.Meta, 1 << 30);
         _ = (await CliRun.RunAsync("mkfs", "-A", "-Q", Slot, images.Meta, images.Data)).Expect(0);
@@ -177,10 +177,10 @@ internal sealed partial class CliMkfsTests
             "mkfs failed: Device or resource busy (16)", images.Meta);
     }
 
-    [TestCase("'0,10.0.0.1' is no quorum slot", "-Q", "0,10.0.0.1")]
-    [TestCase("'15' is no quorum slot number", "-Q", "15,10.0.0.1,5000")]
-    [TestCase("'node1' is no IPv4 address", "-Q", "0,node1,5000")]
-    [TestCase("'70000' is no port", "-Q", "0,10.0.0.1,70000")]
+    [TestCase("'0,10.0.0.1' is not a quorum slot", "-Q", "0,10.0.0.1")]
+    [TestCase("'15' is not a quorum slot number", "-Q", "15,10.0.0.1,5000")]
+    [TestCase("'node1' is not an IPv4 address", "-Q", "0,node1,5000")]
+    [TestCase("'70000' is not a port", "-Q", "0,10.0.0.1,70000")]
     [TestCase("unknown suffix: 'Q'", "-Q", Slot, "-m", "1Q")]
     [TestCase("invalid 64bit value: 'x'", "-Q", Slot, "-z", "x")]
     [TestCase("--quorum-slot")]

@@ -84,7 +84,7 @@ internal sealed class CliPrintTests
         Assert.That(records.Select(record => record["structure"].ToString()), Is.All.EqualTo(structure));
     }
 
-    [TestCase("is the start of no structure's name", "--tree", "nonsense")]
+    [TestCase("no structure name starts with 'nonsense'", "--tree", "nonsense")]
     [TestCase("zones are 0 to 255", "--zone", "256")]
     [TestCase("invalid 64bit value: 'x'", "--ino", "x")]
     public async Task Print_BadSelection_IsAUsageError(string diagnostic, params string[] options)

@@ -16,7 +16,7 @@ internal sealed class CliProcessTests
     private const string WaitingPut = """
         mkfifo in; exec 9<>in
         env --default-signal "$S" volume put "$A" "$B" - /x <in 2>err & p=$!
-        until "$S" volume ls "$A" "$B" 2>&1 | grep -q 'looks in use'; do kill -0 $p || exit 9; done
+        until "$S" volume ls "$A" "$B" 2>&1 | grep -q 'appears to be in use'; do kill -0 $p || exit 9; done
 
         """;
 
@@ -84,7 +84,7 @@ internal sealed class CliProcessTests
             "$S" {command} "$A" "$B" {operand} >/dev/null && "$S" check "$A" "$B" >/dev/null && echo clean
             """);
         Assert.That(run.Output, Is.EqualTo("clean\n"), run.Error);
-        Assert.That(run.Error, Does.Contain("whose process on this machine has ended"));
+        Assert.That(run.Error, Does.Contain("whose process on this host has exited"));
     }
 
     [Test]

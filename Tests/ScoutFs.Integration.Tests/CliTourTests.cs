@@ -22,7 +22,7 @@ internal sealed class CliTourTests
         foreach (string command in new[] { "tree", "stat", "cat", "find" })
             Assert.That(run.Output, Does.Contain($"$ scoutfs volume {command} META DATA"));
         Assert.That(run.Output, Does.Contain(": clean, 0 errors, 1 warnings\n"));
-        Assert.That(run.Output, Does.Contain("/hard/orig\nhardlinked content\n\nWhich files"));
+        Assert.That(run.Output, Does.Contain("/hard/orig\nhardlinked content\n\nFind files"));
         Assert.That(NamesIn(directory), Is.EquivalentTo(new[] { Meta, Data }));
 
         // A second tour uses what is there.

@@ -113,7 +113,7 @@ internal sealed class FenceMountTests
             Assert.That((string)fence["last_result"]!, Does.EndWith($"exited with status 1: no outlet for {rid}"));
             Assert.That((string)fence["advice"]!, Does.Contain($"scoutfs fence {_directories[1]} {rid}"));
             string text = (await CliRun.RunAsync("status", _directories[1])).Expect(0).Output;
-            Assert.That(text, Does.Contain("(it led before)").And.Contains("fence=program, for "));
+            Assert.That(text, Does.Contain("(former leader)").And.Contains("fence=program, for "));
             Assert.That((await CliRun.RunAsync("fence", _directories[1])).Expect(0).Output, Does.Contain("no outlet"));
             Assert.That(await ReadAsync("metrics"), Does.Contain($"scoutfs_fence_tries{{rid=\"{rid}\""));
             Assert.That(health, Does.Contain("must be fenced"));

@@ -40,7 +40,7 @@ internal sealed class MountCommandTests
         {
             await File.WriteAllTextAsync(Path.Combine(directory, "letter"), "dear reader");
             (await CliRun.RunAsync("mount", images.Meta, images.Data, directory)).ExpectFailure(
-                "mount failed: Device or resource busy (16)", "is mounted at");
+                "mount failed: Device or resource busy (16)", "is already mounted at");
 
             string text = (await CliRun.RunAsync("status", directory)).Expect(0).Output;
             Assert.That(text, Does.StartWith($"{directory}: mounted").And.Contains(images.Meta));

@@ -13,7 +13,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>What the installer of Windows calls; what Windows does then is tested with the installer.</summary>
 internal sealed class SetupCommandTests
 {
-    [TestCase("nothing to do is given", "setup")]
+    [TestCase("no action was specified", "setup")]
     [TestCase("--ports needs --firewall add", "setup", "--firewall", "remove", "--ports", "5000")]
     [TestCase("'open'", "setup", "--firewall", "open")]
     public async Task Setup_WithoutSense_IsRefused(string diagnostic, params string[] args) =>
@@ -38,7 +38,7 @@ internal sealed class SetupCommandTests
     [Test]
     [Platform(Exclude = "Win")]
     public async Task Setup_OnAnotherSystem_SaysSo() => (await CliRun.RunAsync("setup", "--firewall", "add"))
-        .ExpectFailure("setup failed: Operation not supported (95)", "this system is another one");
+        .ExpectFailure("setup failed: Operation not supported (95)", "runs only there");
 
     [Test]
     public void FirewallRule_Added_LetsOneProgramInOnAllProfiles()

@@ -17,6 +17,6 @@ internal sealed class StatusCommandTests
         Assert.That(StatusCommand.FindUnresponsive([node], asked), Is.Null, "It has exited.");
         Assert.That(
             StatusCommand.FindUnresponsive([node with { IsUnresponsive = true }], asked)?.Message,
-            fails ? Does.Contain(path).And.Contain("does not answer") : Is.Null);
+            fails ? Does.Contain(path).And.Contain("does not respond") : Is.Null);
     }
 }

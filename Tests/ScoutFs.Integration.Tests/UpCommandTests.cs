@@ -74,7 +74,7 @@ internal sealed class UpCommandTests
         }
 
         Assert.That(await first.EndAsync(), Is.EqualTo(1), first.Text);
-        Assert.That(first.Text, Does.Contain("was killed by signal 9").And.Contains("recovers it"));
+        Assert.That(first.Text, Does.Contain("was killed by signal 9").And.Contains("to recover the volume"));
         var second = await StartAsync();
         Assert.That(await File.ReadAllTextAsync(Path.Combine(MountPoint, "letter")), Is.EqualTo("synced"));
         second.Interrupt();
@@ -99,7 +99,7 @@ internal sealed class UpCommandTests
             node.Kill();
         }
 
-        await up.WaitForAsync($"Removed what a mount had left on {places[1]}");
+        await up.WaitForAsync($"Removed the stale mount at {places[1]}");
         while (MountTable.Find(places[1]) is null)
             await Task.Delay(100);
         Assert.That(await File.ReadAllTextAsync(Path.Combine(places[1], "from0")), Is.EqualTo("dear reader"));
@@ -139,10 +139,10 @@ internal sealed class UpCommandTests
     {
         var up = await StartAsync();
         var again = (await CliRun.RunAsync("up", MountPoint)).Expect(0);
-        Assert.That(again.Output, Does.StartWith($"A volume is mounted at {MountPoint} already."));
+        Assert.That(again.Output, Does.StartWith($"A volume is already mounted at {MountPoint}."));
         string elsewhere = Path.Combine(_directory.FullName, "elsewhere");
         (await CliRun.RunAsync("up", elsewhere, "--meta", MountPoint + ".meta.img", "--data", MountPoint + ".data.img"))
-            .ExpectFailure("up failed: Device or resource busy (16)", $"is mounted at {MountPoint} already");
+            .ExpectFailure("up failed: Device or resource busy (16)", $"is already mounted at {MountPoint}");
         _ = (await CliRun.RunAsync("umount", MountPoint)).Expect(0);
         Assert.That(await up.EndAsync(), Is.Zero, up.Text);
     }
@@ -152,7 +152,7 @@ internal sealed class UpCommandTests
     {
         _ = _directory.CreateSubdirectory("volume/letters");
         (await CliRun.RunAsync("up", MountPoint)).ExpectFailure(
-            "up failed: Directory not empty (39)", "which the volume would hide");
+            "up failed: Directory not empty (39)", "the mount would hide its files");
         Assert.That(_directory.EnumerateFileSystemInfos().Count(), Is.EqualTo(1));
     }
 
@@ -182,7 +182,8 @@ internal sealed class UpCommandTests
 
     [Test]
     public async Task Up_OneDeviceOnly_IsAUsageError() =>
-        (await CliRun.RunAsync("up", "--meta", "meta.img")).ExpectUsageError("up", "--meta and --data belong together");
+        (await CliRun.RunAsync("up", "--meta", "meta.img")).ExpectUsageError(
+            "up", "--meta and --data must be given together");
 
     /// <summary>Takes what is written once the volume is mounted, and does not return.</summary>
     private sealed class StoppedTerminal : MemoryStream

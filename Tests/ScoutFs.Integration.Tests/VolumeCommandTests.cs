@@ -110,7 +110,7 @@ internal sealed class VolumeCommandTests
 
     [TestCase("/more/huge", "offline", "(61)")]
     [TestCase("/more", "directory", "(21)")]
-    [TestCase("/proj/sub/ff", "no regular file", "(22)")]
+    [TestCase("/proj/sub/ff", "not a regular file", "(22)")]
     [TestCase("/nothing", "/nothing", "(2)")]
     public async Task Cat_WhatHasNoContents_SaysWhy(string path, string text, string number)
     {

@@ -53,7 +53,7 @@ internal sealed class VolumeExportTests
         // Many file systems cannot hold files that large.
         string[] tooLarge = [.. Entries(golden).Where(entry => (decimal)entry["size"]! > 1L << 43).Select(PathOf)];
         int countLeftOut = result.Error.Split('\n').Count(
-            line => line.Contains("left out", StringComparison.Ordinal));
+            line => line.Contains("is skipped", StringComparison.Ordinal));
         Assert.That(countLeftOut, Is.Zero.Or.EqualTo(tooLarge.Length), result.Error);
         var inodes = new Dictionary<long, string>();
         using (Assert.EnterMultipleScope())
@@ -124,7 +124,7 @@ internal sealed class VolumeExportTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(result.ExitCode, Is.EqualTo(1));
-            Assert.That(result.Error, Does.Contain("exists already")
+            Assert.That(result.Error, Does.Contain("already exists")
                 .And.EndsWith("scoutfs: export failed: File exists (17)\n"));
             Assert.That(await File.ReadAllTextAsync(kept), Is.EqualTo("mine"));
         }

@@ -147,7 +147,7 @@ internal sealed class VolumeImportTests
         _ = (await PutAsync(input, "/conflict")).Expect(0);
         var run = await ImportAsync(tree, "/");
         Assert.That(run.ExitCode, Is.EqualTo(1), run.Output);
-        Assert.That(run.Error, Does.Contain("/conflict").And.Contain("left alone"));
+        Assert.That(run.Error, Does.Contain("/conflict").And.Contain("was skipped"));
         Assert.That((await RunAsync("cat", "/good")).Expect(0).Output, Is.EqualTo("good"));
     }
 
@@ -233,7 +233,7 @@ internal sealed class VolumeImportTests
 
         _ = (await RunAsync("mkdir", $"/{taken}")).Expect(0);
         var run = (await ImportAsync(tree, "/")).Expect(1);
-        Assert.That(run.Error, Does.Contain($"/{taken}: it is no directory in the tree"));
+        Assert.That(run.Error, Does.Contain($"/{taken}: it is not a directory in the source"));
         foreach (string other in ((string[])["a", "b", "c"]).Where(name => name != taken))
         {
             Assert.That((await RunAsync("cat", $"/{other}")).Expect(0).Output, Is.EqualTo("precious"));
@@ -321,7 +321,7 @@ internal sealed class VolumeImportTests
         using var input = new MemoryStream("x"u8.ToArray());
         _ = (await RunAsync("mkdir", "-p", "/a/b/c", "/a/b", "/z")).Expect(0);
         _ = (await PutAsync(input, "/a/b/file")).Expect(0);
-        (await RunAsync("mkdir", "/a/b")).ExpectFailure("mkdir failed: File exists (17)", "/a/b exists already");
+        (await RunAsync("mkdir", "/a/b")).ExpectFailure("mkdir failed: File exists (17)", "/a/b already exists");
         (await RunAsync("mv", "/a", "/a/b/c")).ExpectFailure("mv failed: Invalid argument (22)", "into itself");
         _ = (await RunAsync("mv", "/a", "/z")).Expect(0);
         (await RunAsync("rm", "/z")).ExpectFailure("rm failed: Is a directory (21)", "-r");

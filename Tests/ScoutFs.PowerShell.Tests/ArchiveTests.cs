@@ -54,7 +54,7 @@ internal sealed class ArchiveTests
         var failure = _shell.RunFailing("Get-ScoutFsFile $mount/absent");
         Assert.That(failure.FullyQualifiedErrorId, Is.EqualTo(
             "ScoutFs.NotFound,ScoutFs.PowerShell.Archive.GetFileCommand"));
-        Assert.That(_shell.RunFailing("Get-ScoutFsFile /dev/null").Exception.Message, Does.Contain("in no volume"));
+        Assert.That(_shell.RunFailing("Get-ScoutFsFile /dev/null").Exception.Message, Does.Contain("not on a volume"));
         failure = _shell.RunFailing("Get-ScoutFsFile -Ino 987654321");
         Assert.That(failure.FullyQualifiedErrorId, Does.StartWith("ScoutFs.NotFound,"));
     }

@@ -93,7 +93,7 @@ internal sealed class OfflineTests
             _shell.Run("\"$(Get-ScoutFsQuorum $meta)\"").Single().BaseObject,
             Is.EqualTo("1,127.0.0.1,5001 2,127.0.0.1,5002"));
         var failure = _shell.RunFailing("Set-ScoutFsQuorum $meta '1,nowhere,5001' -Confirm:$false");
-        Assert.That(failure.Exception.Message, Is.EqualTo("'nowhere' is no IPv4 address"));
+        Assert.That(failure.Exception.Message, Is.EqualTo("'nowhere' is not an IPv4 address"));
         Assert.That(failure.FullyQualifiedErrorId, Does.StartWith("ScoutFs.Invalid,"));
         Assert.That(_shell.Warnings, Is.Empty);
         _ = _shell.Run("Set-ScoutFsQuorum $meta $before -Confirm:$false");

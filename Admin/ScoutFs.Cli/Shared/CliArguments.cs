@@ -65,8 +65,10 @@ internal static class CliArguments
         addresses.Validators.Add(result =>
         {
             foreach (var token in result.Tokens.Where(token => !QuorumSlot.TryParseAddress(token.Value, out _)))
+            {
                 result.AddError(
                     token.Value.Length == 0 ? EmptyMessage(name) : $"'{token.Value}' is not an IPv4 address");
+            }
         });
         return addresses;
     }

@@ -19,7 +19,7 @@ public static class CommandWords
         Word("\"fence [^\"]*\"", "Get-ScoutFsFence"),
         Word("\"status\"", "Get-ScoutFsVolume"),
         Word("\"umount\"", "Dismount-ScoutFsVolume"),
-        Word(" Leave --forget out\\.", ""),
+        Word(" Omit --forget\\.", ""),
         Word(Program + " cluster init\"?", "Initialize-ScoutFsCluster"),
         Word(Program + " cluster join\"?", "Join-ScoutFsCluster"),
         Word("--token or --token-file", "-Token"),
