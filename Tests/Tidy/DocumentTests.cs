@@ -39,6 +39,32 @@ public sealed partial class DocumentTests
         select file.At(line.Number, $"link to {target}, which does not exist"));
 
     [Test]
+    public void Links_WithAnchor_LeadToHeadings() => Report.None(
+        from file in Documents
+        from line in Numbered(file)
+        from Match link in AnchorLink().Matches(line.Text)
+        let folder = Path.Combine(SourceTree.Root, Path.GetDirectoryName(file.Path)!)
+        let name = link.Groups["path"].Length > 0 ? link.Groups["path"].Value : file.Name
+        let target = Path.GetRelativePath(SourceTree.Root, Path.Combine(folder, name)).Replace('\\', '/')
+        let anchor = link.Groups["anchor"].Value
+        where SourceTree.Find(target) is { } page && !Anchors(page).Contains(anchor, StringComparer.OrdinalIgnoreCase)
+        select file.At(line.Number, $"{target} has no heading for #{anchor}"));
+
+    [Test]
+    public void Version_EveryPackage_IsThatOfTheProduct()
+    {
+        string version = XDocument.Parse(Text("Directory.Build.props")).Descendants("Version").Single().Value;
+        Assert.That(Text("Admin/ScoutFs.PowerShell/Module/ScoutFs.psd1"), Does.Contain($"ModuleVersion = '{version}'"));
+        Assert.That(Text("Installer/Debian/changelog"), Does.StartWith($"scoutfs ({version}) "));
+        Assert.That(Text("docs/reference/version-compatibility.md"), Does.Contain(version));
+        Report.None(
+            from file in SourceTree.Texts
+            where file.Path.EndsWith(".csproj", StringComparison.Ordinal) && ProjectRules.IsProduct(file)
+                && file.Text.Contains("<Version>", StringComparison.Ordinal)
+            select file.At(0, "sets its own version; Directory.Build.props has the version of the product"));
+    }
+
+    [Test]
     public void Verbs_Documents_AreThoseOfTheBuild()
     {
         HashSet<string> verbs =
@@ -177,6 +203,12 @@ public sealed partial class DocumentTests
         }
     }
 
+    /// <summary>The anchors that GitHub generates for the headings of a page.</summary>
+    private static IEnumerable<string> Anchors(SourceFile page) => page.Lines
+        .Where(line => line.StartsWith('#'))
+        .Select(line => string.Concat(line.TrimStart('#').Trim()
+            .Where(c => char.IsLetterOrDigit(c) || c is ' ' or '-' or '_')).Replace(' ', '-'));
+
     private static string Text(string path)
     {
         SourceFile? file = SourceTree.Find(path);
@@ -190,6 +222,9 @@ public sealed partial class DocumentTests
     /// <summary>A relative link, without an anchor.</summary>
     [GeneratedRegex(@"\]\((?<path>[^)#:\s]+)(#[^)]*)?\)")]
     private static partial Regex Link();
+
+    [GeneratedRegex(@"\]\((?<path>[^)#:\s]*)#(?<anchor>[^)]+)\)")]
+    private static partial Regex AnchorLink();
 
     [GeneratedRegex(@"case ""(?<verb>[a-z-]+)"":")]
     private static partial Regex Verb();
