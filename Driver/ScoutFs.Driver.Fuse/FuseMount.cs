@@ -23,22 +23,22 @@ public sealed partial class FuseMount : IAsyncDisposable
     private readonly FuseOperations _operations;
     private readonly FuseConnection _connection;
     private readonly FuseDeviceTransport _device;
-    private readonly UtabEntry? _umountNote;
-    private readonly ConnectionWatchdog? _abortWatch;
+    private readonly UtabEntry? _utabEntry;
+    private readonly ConnectionWatchdog? _watchdog;
     private FuseRingTransport? _ring;
 
     private FuseMount(FuseMountPoint point, FuseOptions options, FileSystem fs, SafeFileHandle device, ILogger log)
     {
         MountPoint = options.MountPoint;
         _point = point;
-        _abortWatch = options.IsShared ? ConnectionWatchdog.TryStart(point.FindAbortPath()) : null;
-        if (options.IsShared && _abortWatch is null)
+        _watchdog = options.IsShared ? ConnectionWatchdog.TryStart(point.FindAbortPath()) : null;
+        if (options.IsShared && _watchdog is null)
             LogUnwatched(log);
         _notifier = new FuseNotifier(device);
         _operations = new FuseOperations(fs, options, _notifier, point.Device);
         _connection = new FuseConnection(device, _operations, log) { Cut = () => point.Unmount(isForced: true) };
         _device = new FuseDeviceTransport(_connection);
-        _umountNote = point.IsRoot ? new UtabEntry(options) : null;
+        _utabEntry = point.IsRoot ? new UtabEntry(options) : null;
         if (options.UsesIoUring == true)
             _ring = FuseRingTransport.TryCreate(_connection);
         _operations.OffersIoUring = _ring is not null;
@@ -88,8 +88,8 @@ public sealed partial class FuseMount : IAsyncDisposable
         }
 
         point.RaiseReadAhead();
-        mount._umountNote?.Leave();
-        mount.TellLimit(log);
+        mount._utabEntry?.Leave();
+        mount.LogRequestLimit(log);
         return mount;
     }
 
@@ -116,7 +116,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         if (!Completion.IsCompleted)
             Unmount(isForced: true);
         await Completion;
-        _umountNote?.Remove();
+        _utabEntry?.Remove();
         DisposeParts();
     }
 
@@ -159,7 +159,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _connection.Leave();
     }
 
-    private void TellLimit(ILogger log)
+    private void LogRequestLimit(ILogger log)
     {
         if (_operations.Deadline.LimitSec is > 0 and < RequestDeadline.MaxSec and var seconds)
             LogLimit(log, seconds);
@@ -167,7 +167,7 @@ public sealed partial class FuseMount : IAsyncDisposable
 
     private void DisposeParts()
     {
-        _abortWatch?.Dispose();
+        _watchdog?.Dispose();
         _ring?.Dispose();
         _device.Dispose();
         _connection.Dispose();

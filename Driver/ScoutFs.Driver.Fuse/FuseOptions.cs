@@ -3,62 +3,60 @@ using ScoutFs.Driver.Fuse.Operations;
 
 namespace ScoutFs.Driver.Fuse;
 
-/// <summary>How a filesystem is put on a directory of Linux.</summary>
+/// <summary>Options of a FUSE mount.</summary>
 public sealed record FuseOptions
 {
     /// <summary>Directory to mount on, absolute; it must exist.</summary>
     public required string MountPoint { get; init; }
 
-    /// <summary>What the system's table of mounts shows as the device.</summary>
+    /// <summary>The source that the mount table shows.</summary>
     public string Source { get; init; } = "scoutfs";
 
-    /// <summary>Whether other users than the one who mounts may use it. Root only, or where /etc/fuse.conf allows
-    /// it.</summary>
+    /// <summary>Whether other users may access the mount. Requires root or user_allow_other in
+    /// /etc/fuse.conf.</summary>
     public bool AllowsOthers { get; init; }
 
     /// <summary>POSIX ACLs (mount option acl).</summary>
     public bool HasAcl { get; init; } = true;
 
-    /// <summary>Options of the system for any mount, separated by commas: ro, nosuid, nodev, noexec, noatime…; empty
-    /// for none.</summary>
+    /// <summary>Comma-separated generic mount options, such as ro, nosuid, nodev, noexec and noatime.</summary>
     public string GeneralOptions { get; init; } = "";
 
-    /// <summary>Whoever ends the network unmounts this first (general option _netdev).</summary>
+    /// <summary>The mount must be unmounted before the network stops (_netdev).</summary>
     public bool NeedsNetwork { get; init; }
 
-    /// <summary>Other nodes change the volume as well: the kernel asks for everything each time, and keeps
-    /// nothing.</summary>
+    /// <summary>Cluster mode: other nodes also change the volume, so kernel caching is restricted.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>Files of a shared volume may have shared mappings.</summary>
+    /// <summary>Allows shared mmap in cluster mode.</summary>
     public bool HasSharedMappings { get; init; } = true;
 
-    /// <summary>Who brings contents from the archive; may change later.</summary>
+    /// <summary>Which processes may trigger a recall; can be changed while mounted.</summary>
     public RecallRules Recalls { get; init; } = RecallRules.Open;
 
-    /// <summary>Nothing is changed through this mount (general option ro).</summary>
+    /// <summary>The mount is read-only (ro).</summary>
     public bool IsReadOnly => HasGeneral("ro");
 
-    /// <summary>Seconds after which the kernel ends the mount if it has no answer, 1..65535; 0: as the system
-    /// wants it.</summary>
+    /// <summary>Request timeout after which the kernel aborts the mount, 1..65535; 0 for the kernel's
+    /// default.</summary>
     public int RequestTimeoutSec { get; init; }
 
-    /// <summary>How often files are looked for whose reads the kernel answers from its cache alone.</summary>
+    /// <summary>Interval of the atime refresh for files that are read only from the page cache.</summary>
     public TimeSpan UnseenReadsInterval { get; init; } = TimeSpan.FromHours(6);
 
-    /// <summary>Changes of names are durable before their callers go on (general options dirsync and sync).</summary>
+    /// <summary>Directory changes are committed before the call returns (dirsync or sync).</summary>
     public bool SyncsNames => HasGeneral("dirsync") || SyncsAll;
 
-    /// <summary>Changes of attributes, too (general option sync); of contents the kernel sees to it.</summary>
+    /// <summary>Attribute changes are too (sync). The kernel itself syncs file data.</summary>
     public bool SyncsAll => HasGeneral("sync");
 
-    /// <summary>Threads that serve requests, 1..64; 0: chosen for the machine.</summary>
+    /// <summary>Number of request threads, 1..64; 0 for automatic.</summary>
     public int Workers { get; init; }
 
-    /// <summary>Keep idle processors awake while many requests come, where the system allows it.</summary>
+    /// <summary>Keeps CPUs out of deep idle states under load, if the kernel permits.</summary>
     public bool KeepsProcessorsAwake { get; init; } = true;
 
-    /// <summary>Talk to the kernel through io_uring; null: when the kernel offers it.</summary>
+    /// <summary>Uses FUSE over io_uring; null: if the kernel offers it.</summary>
     public bool? UsesIoUring { get; init; }
 
     private bool HasGeneral(string name) => Array.IndexOf(GeneralOptions.Split(','), name) >= 0;

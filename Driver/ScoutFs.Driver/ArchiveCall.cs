@@ -6,14 +6,14 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver;
 
 /// <summary>One call of the archive interface.</summary>
-/// <param name="Ino">Inode of the open file that it is made on.</param>
-/// <param name="Address">Where its structure lies in the caller's memory.</param>
-/// <param name="Caller">Who calls.</param>
-/// <param name="Cancelled">The caller does not wait any more.</param>
+/// <param name="Ino">Inode of the open file on which the call is made.</param>
+/// <param name="Address">Address of its structure in the caller's memory.</param>
+/// <param name="Caller">The calling process.</param>
+/// <param name="Cancelled">Canceled when the caller stops waiting.</param>
 internal readonly record struct ArchiveCall(
     ulong Ino, ulong Address, IArchiveCaller Caller, CancellationToken Cancelled)
 {
-    /// <summary>Makes a structure of its bytes.</summary>
+    /// <summary>Copies bytes into a structure.</summary>
     public static T ToStructure<T>(ReadOnlySpan<byte> bytes)
         where T : unmanaged
     {

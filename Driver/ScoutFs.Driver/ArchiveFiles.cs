@@ -9,15 +9,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver;
 
-/// <summary>What archive agents do to files while programs use them: calls of the engine, with the rule of
-/// <see cref="IPageCacheControl"/> around them. Rights are the caller's matter.</summary>
-/// <remarks>Inodes are in use while a call lasts. Any thread, any number of calls at a time.</remarks>
+/// <summary>Archive operations on files that applications may be using: engine calls, wrapped in the coherence rule of
+/// <see cref="IPageCacheControl"/>. The caller checks permissions.</summary>
+/// <remarks>The caller keeps the inodes open during a call. Thread-safe; calls may run concurrently.</remarks>
 /// <param name="fs">The mounted volume.</param>
-/// <param name="caches">What the system holds of its files.</param>
+/// <param name="caches">Controls the OS page cache.</param>
 public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
 {
-    /// <summary>Frees blocks whose contents the archive has (archive §9.5).</summary>
-    /// <returns>As <see cref="FileSystem.ReleaseAsync"/>; also Stale while changes wait to become a new
+    /// <summary>Releases blocks whose data is in the archive.</summary>
+    /// <returns>As <see cref="FileSystem.ReleaseAsync"/>; also Stale while deferred writes are about to create a new
     /// version.</returns>
     public async ValueTask<FsError> ReleaseAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
@@ -25,9 +25,8 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         if (length == 0)
             return FsError.None;
 
-        // Changes that only the system knows of make the version a new one, and this one stale. What was cached is
-        // still right. But who reads it from now on is to wait for the archive as everybody else, and who releases
-        // wants the memory, too.
+        // Dirty pages are written back first, which changes data_version and makes this release stale. Clean pages are
+        // still valid, but are dropped so that all readers wait for a recall and the memory is freed too.
         var error = FsError.Stale;
         await caches.InvalidateAsync(ino, offset, length, async () =>
         {
@@ -38,7 +37,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         return error;
     }
 
-    /// <summary>Brings contents back (archive §9.6).</summary>
+    /// <summary>Stages data into offline blocks.</summary>
     /// <returns>As <see cref="FileSystem.StageAsync"/>.</returns>
     public async ValueTask<(FsError Error, int Staged)> StageAsync(
         ulong ino,
@@ -49,28 +48,28 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
     {
         var (error, staged) = await fs.StageAsync(ino, offset, bytes, dataVersion, cancellationToken);
 
-        // Contents that are cached are of the same version. Whoever waits for others must not be waited for here.
+        // Cached pages belong to the same version. Invalidating them could block on a reader of other offline blocks.
         if (staged > 0)
             caches.DropAttributes(ino);
         return (error, staged);
     }
 
-    /// <summary>Moves blocks between files (archive §9.13).</summary>
+    /// <summary>Moves blocks between files.</summary>
     /// <returns>As <see cref="FileSystem.MoveBlocksAsync"/>.</returns>
     public async ValueTask<FsError> MoveBlocksAsync(BlockMove move, CancellationToken cancellationToken)
     {
         if (!move.IsPermitted || move.FromIno == move.ToIno)
             return await fs.MoveBlocksAsync(move, cancellationToken);
 
-        // Staging gives the target what its version means: what is cached of it stays right. Else both files get other
-        // contents, in the order of their numbers, as somebody may be moving blocks the other way.
+        // Staging does not change the target's version, so its cached pages stay valid. Otherwise the data of both
+        // files changes. Lock them in inode order, because another call may be moving blocks the other way.
         var error = FsError.None;
         if (move.IsStaging)
             await ReplaceAsync(isSource: true, MoveAsync);
         else
             await ReplaceAsync(move.FromIno < move.ToIno, () => ReplaceAsync(move.FromIno > move.ToIno, MoveAsync));
 
-        // Also after an error: earlier pieces stay moved.
+        // Also after an error, because earlier chunks stay moved.
         caches.DropAttributes(move.ToIno);
         return error;
 
@@ -81,7 +80,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
             : caches.ReplaceAsync(move.ToIno, move.ToOffset, move.Length, step);
     }
 
-    /// <summary>Makes offline blocks holes (archive §9.15).</summary>
+    /// <summary>Converts offline blocks to holes.</summary>
     /// <returns>As <see cref="FileSystem.PunchOfflineAsync"/>.</returns>
     public async ValueTask<FsError> PunchOfflineAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
@@ -97,14 +96,13 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         return error;
     }
 
-    /// <summary>Reads an inode for an agent: what programs have made of the file, and stays true over a crash
-    /// (archive §9.16).</summary>
+    /// <summary>Reads an inode for an agent. The result includes all application writes and survives a crash.</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeItem Item)> PinVersionAsync(ulong ino, CancellationToken cancellationToken) =>
         PinVersionAsync(ino, skipsHold: false, cancellationToken);
 
-    /// <summary>The same, optionally without <see cref="IPageCacheControl.HoldAsync"/>. The version may then lack changes in
-    /// mappings or the remainder of a write(2), which will make another one.</summary>
+    /// <summary>The same, optionally without <see cref="IPageCacheControl.HoldAsync"/>. The version may then lack mmap
+    /// changes or the remainder of a write(2), which will create another version.</summary>
     /// <returns>None and the inode; NotFound, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, InodeItem Item)> PinVersionAsync(
         ulong ino, bool skipsHold, CancellationToken cancellationToken)
@@ -124,9 +122,9 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         if (error == FsError.None)
             error = await fs.WaitUntilDurableAsync(claim, cancellationToken);
 
-        // Whoever has read the file since the last call may have seen changes that were refused. So that no copy is
-        // taken for this version, the answer is a number that no version has, and agents hear of the file again. Of a
-        // file that is partly archived no copies are taken.
+        // A reader may have seen rejected writes in the page cache since the last call. To keep such a copy from
+        // passing for this version, return a data_version that never occurs and put the file into the change feed
+        // again. Agents do not copy files that are partly offline.
         const ulong never = 1UL << 63;
         if (error == FsError.None && caches.TakeWriteError(ino) && inode.OfflineBlocks == 0UL)
         {
@@ -137,13 +135,13 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
         return (error, inode);
     }
 
-    /// <summary>Sets archive attributes (archive §9.7).</summary>
-    /// <returns>As <see cref="FileSystem.RestoreAsync"/>; WouldBlock when a file is to be retained whose changes wait
-    /// for the archive.</returns>
+    /// <summary>Sets archive attributes.</summary>
+    /// <returns>As <see cref="FileSystem.RestoreAsync"/>; WouldBlock if retention is set on a file with deferred
+    /// writes.</returns>
     public async ValueTask<FsError> RestoreAsync(
         ulong ino, ArchiveAttributes changes, CancellationToken cancellationToken)
     {
-        // What programs have changed in mapped files before belongs to what is retained.
+        // Earlier mmap changes belong to the retained data, so they are written back first.
         var error = FsError.None;
         if (changes.IsRetained == true)
             _ = await caches.HoldAsync(ino, SetAsync);
@@ -153,7 +151,7 @@ public sealed class ArchiveFiles(FileSystem fs, IPageCacheControl caches)
             caches.DropAttributes(ino);
         return error;
 
-        // Those that wait for the archive could not be kept after it.
+        // Deferred writes could not be applied once retention is set.
         async ValueTask SetAsync() => (error, _) = changes.IsRetained == true && caches.HasWaitingChanges(ino)
             ? (FsError.WouldBlock, default)
             : await fs.RestoreAsync(ino, changes, cancellationToken);

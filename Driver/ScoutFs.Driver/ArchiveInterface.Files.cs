@@ -9,10 +9,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver;
 
-/// <content>Calls about the file that they are made on (archive §§9.5–9.7, 9.13, 9.15).</content>
+/// <content>Calls that act on the file on which they are made.</content>
 public sealed partial class ArchiveInterface
 {
-    // Where the fields of ArchiveAttrX end, by their bits in the mask.
+    // End offset of each field of ArchiveAttrX, indexed by its bit in the mask.
     private static ReadOnlySpan<byte> FieldEnds => [24, 32, 40, 48, 56, 68, 80, 88, 96, 104];
 
     private async ValueTask<(FsError Error, int Result)> ReleaseAsync(ArchiveCall call, ArchiveRelease release)
@@ -65,7 +65,7 @@ public sealed partial class ArchiveInterface
         if (done == 0)
             return (error, 0);
 
-        // Contents that are cached are of the same version. Whoever waits for others must not be waited for here.
+        // Cached pages belong to the same version. Invalidating them could block on a reader of other offline blocks.
         _caches.DropAttributes(call.Ino);
         return (FsError.None, done);
     }
@@ -128,8 +128,8 @@ public sealed partial class ArchiveInterface
         }));
     }
 
-    // Callers built when the structure was shorter have no more memory than the fields that they know: no other is
-    // touched.
+    // A caller built against an older, shorter structure has no memory past the fields that it knows, so access only up
+    // to the last requested field.
     private async ValueTask<(FsError Error, int Result)> GetAttributesAsync(ArchiveCall call, ArchiveAttrXMask asked)
     {
         if (asked.Flags != 0)

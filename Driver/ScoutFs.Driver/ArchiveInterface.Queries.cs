@@ -7,12 +7,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver;
 
-/// <content>Questions about many inodes and their names (archive §§9.3, 9.4, 9.9, 9.12).</content>
+/// <content>Queries over many inodes and their names.</content>
 public sealed partial class ArchiveInterface
 {
     private const int PieceLinks = 64;
 
-    // More candidates than the search keeps would be dropped anyway.
+    // The search keeps no more candidates than this anyway.
     private const int MaxFoundInos = 1_000_000;
 
     private async ValueTask<(FsError Error, int Result)> WalkInodesAsync(ArchiveCall call, ArchiveWalkInodes walk)
@@ -23,7 +23,7 @@ public sealed partial class ArchiveInterface
         var at = new IndexedInode(walk.First.Major, walk.First.Ino);
         var last = new IndexedInode(walk.Last.Major, walk.Last.Ino);
 
-        // What is committed while the call goes on is for the next one.
+        // Changes that commit during this call are left for the next one.
         var (error, committed) = await _fs.GetCommittedSeqAsync(call.Cancelled);
         if (error != FsError.None)
             return (error, 0);
@@ -129,10 +129,10 @@ public sealed partial class ArchiveInterface
     private async ValueTask<(FsError Error, int Result)> ListInodesAsync(
         ArchiveCall call, ArchiveGetAllocatedInos wanted)
     {
-        if (!IsRoom(wanted.Inos, wanted.InosBytes, sizeof(ulong)))
+        if (!IsValidBuffer(wanted.Inos, wanted.InosBytes, sizeof(ulong)))
             return (FsError.Invalid, 0);
 
-        // There are no more in a group than come as one piece.
+        // An inode group always fits in one batch.
         return await ListAsync<ulong, ulong>(
             call,
             wanted.Inos,
@@ -209,7 +209,7 @@ public sealed partial class ArchiveInterface
         return new IndexedInode(seq, ino);
     }
 
-    // Places are numbers of several parts.
+    // Increments a two-part position, with carry.
     private static (ulong High, ulong Low) Next(ulong high, ulong low) =>
         low == ulong.MaxValue ? (high + 1, 0) : (high, low + 1);
 }

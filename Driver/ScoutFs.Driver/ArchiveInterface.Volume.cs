@@ -9,7 +9,7 @@ using ScoutFs.Volume.Quota;
 
 namespace ScoutFs.Driver;
 
-/// <content>Calls about the whole volume (archive §§9.8, 9.10, 9.11, 9.14).</content>
+/// <content>Calls that act on the whole volume.</content>
 public sealed partial class ArchiveInterface
 {
     private ValueTask<(FsError Error, int Result)> ListWaitingAsync(ArchiveCall call, ArchiveDataWaiting wanted)
@@ -102,7 +102,7 @@ public sealed partial class ArchiveInterface
         ArchiveCall call, ArchiveReadXattrTotals wanted)
     {
         const int entryBytes = 40;
-        if (!IsRoom(wanted.Totals, wanted.TotalsBytes, entryBytes))
+        if (!IsValidBuffer(wanted.Totals, wanted.TotalsBytes, entryBytes))
             return (FsError.Invalid, 0);
         var at = ToName(wanted.Name);
         var greatest = new TotalName(ulong.MaxValue, ulong.MaxValue, ulong.MaxValue);
@@ -204,7 +204,7 @@ public sealed partial class ArchiveInterface
         return rule;
     }
 
-    // Without the caller's padding: rules are compared as a whole.
+    // Omits the caller's padding, because rules are compared byte for byte.
     private static QuotaRuleItem ToItem(in ArchiveQuotaRule rule)
     {
         var item = new QuotaRuleItem

@@ -7,17 +7,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver;
 
-/// <summary>The calls by which archive agents steer a volume, as programs make them: structures in their memory, their
-/// rights, counts and errors (archive §9).</summary>
+/// <summary>Implements the archive ioctls of Linux scoutfs: their structures, permission checks, counts and
+/// errors.</summary>
 /// <remarks>
-/// <para>The engine does the work (<see cref="FileSystem"/>). Here a call's structure is read, rights are checked in
-/// the order of the specification, and results are handed over: in pieces, so that no call needs much memory, and
-/// never while anything is locked.</para>
-/// <para>Any thread, any number of calls at a time.</para>
+/// <para>The engine (<see cref="FileSystem"/>) does the work. This class reads a call's structure, checks permissions
+/// in the same order as Linux scoutfs, and copies out the results. It copies in batches, to bound memory use, and never
+/// while a lock is held.</para>
+/// <para>Thread-safe; calls may run concurrently.</para>
 /// </remarks>
 public sealed partial class ArchiveInterface
 {
-    // Entries handed over at a time, of up to 48 bytes.
+    // Entries per batch, each of up to 48 bytes.
     private const int PieceEntries = 1024;
 
     private readonly FileSystem _fs;
@@ -26,7 +26,7 @@ public sealed partial class ArchiveInterface
 
     /// <summary>Creates the interface of a mount.</summary>
     /// <param name="fs">The mounted volume.</param>
-    /// <param name="caches">What the system holds of its files.</param>
+    /// <param name="caches">Controls the OS page cache.</param>
     public ArchiveInterface(FileSystem fs, IPageCacheControl caches)
     {
         _fs = fs;
@@ -34,7 +34,7 @@ public sealed partial class ArchiveInterface
         _files = new ArchiveFiles(fs, caches);
     }
 
-    // What a call asks of its caller before anything else, in the order of checks.
+    // The preconditions of a call, in the order in which they are checked.
     [Flags]
     private enum Needs
     {
@@ -46,14 +46,14 @@ public sealed partial class ArchiveInterface
         Search = 1 << 4,
     }
 
-    /// <summary>Makes a call.</summary>
-    /// <param name="request">Its number, an <see cref="ArchiveRequest"/> or anything else.</param>
-    /// <param name="ino">The regular file or directory that it is made on, in use while the call lasts.</param>
-    /// <param name="address">Where its structure lies in the caller's memory.</param>
-    /// <param name="caller">Who calls.</param>
-    /// <param name="cancellationToken">The caller does not wait any more.</param>
-    /// <returns>None, and 0 or a count; UnknownRequest; BadAddress, BadHandle, NotPermitted and whatever the call
-    /// lists.</returns>
+    /// <summary>Handles an ioctl.</summary>
+    /// <param name="request">The ioctl number, which need not be an <see cref="ArchiveRequest"/>.</param>
+    /// <param name="ino">The regular file or directory on which it is made, kept open during the call.</param>
+    /// <param name="address">Address of its structure in the caller's memory.</param>
+    /// <param name="caller">The calling process.</param>
+    /// <param name="cancellationToken">Canceled when the caller stops waiting.</param>
+    /// <returns>None with 0 or a count; or UnknownRequest, BadAddress, BadHandle, NotPermitted, or an error of the
+    /// specific call.</returns>
     public ValueTask<(FsError Error, int Result)> HandleAsync(
         uint request, ulong ino, ulong address, IArchiveCaller caller, CancellationToken cancellationToken)
     {
@@ -129,9 +129,9 @@ public sealed partial class ArchiveInterface
     private static (FsError Error, int Result) Written(bool isWritten, int result = 0) =>
         isWritten ? (FsError.None, result) : (FsError.BadAddress, 0);
 
-    // Hands entries over piece by piece.
-    // next: fills the list, which holds the last piece still, with up to so many entries; less are the last ones.
-    // keepsCount: an error after some entries is not told; the caller meets it when it goes on.
+    // Copies entries to the caller in batches.
+    // next: replaces the previous batch in the list with up to the given number of entries; a short batch is the last.
+    // keepsCount: an error after some entries is suppressed; the caller gets it from its next call.
     private static async ValueTask<(FsError Error, int Result)> ListAsync<TFrom, TTo>(
         ArchiveCall call,
         ulong address,
@@ -141,14 +141,14 @@ public sealed partial class ArchiveInterface
         bool keepsCount = false)
         where TTo : unmanaged
     {
-        int most = (int)Math.Min(limit, int.MaxValue);
+        int max = (int)Math.Min(limit, int.MaxValue);
         int done = 0;
         int bytesEach = Disk.SizeOf<TTo>();
         var piece = new List<TFrom>();
         byte[] bytes = [];
-        while (done < most)
+        while (done < max)
         {
-            int wanted = Math.Min(PieceEntries, most - done);
+            int wanted = Math.Min(PieceEntries, max - done);
             var error = await next(piece, wanted);
             if (error == FsError.None && piece.Count > 0)
             {
@@ -176,7 +176,7 @@ public sealed partial class ArchiveInterface
         return (FsError.None, done);
     }
 
-    // The caller's pointer to 8-byte numbers, with room for one entry at least.
-    private static bool IsRoom(ulong address, ulong bytes, int entryBytes) =>
+    // Whether the caller's buffer is 8-byte aligned and holds at least one entry.
+    private static bool IsValidBuffer(ulong address, ulong bytes, int entryBytes) =>
         address % sizeof(ulong) == 0 && bytes >= (ulong)entryBytes;
 }

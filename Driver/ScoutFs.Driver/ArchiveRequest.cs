@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver;
 
-/// <summary>Calls of the archive interface by their Linux ioctl numbers: programs have them built in, never renumber
-/// (archive §9.1).</summary>
-/// <remarks>Bits 16..29 are the size of the call's structure. Bits 30 and 31 should say whether it is read or written,
-/// and are wrong for several.</remarks>
+/// <summary>The Linux ioctl numbers of the archive interface. They are compiled into applications: never change
+/// them.</summary>
+/// <remarks>Bits 16..29 are the size of the call's structure. Bits 30 and 31 should give the direction, but are wrong
+/// for several calls.</remarks>
 public enum ArchiveRequest : uint
 {
     WalkInodes = 0x4048e801,
@@ -36,8 +36,8 @@ public enum ArchiveRequest : uint
     InjectTotlDelta = 0x4028e819,
 }
 
-/// <summary>A place in an index of inodes. All structures here are in the caller's memory, in the machine's byte order;
-/// 32-bit programs have the same.</summary>
+/// <summary>A position in an inode index. All structures here are in the caller's memory, in native byte order, with
+/// the same layout for 32-bit processes.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct ArchiveInodeEntry
 {
@@ -160,10 +160,10 @@ internal struct ArchiveListXattrHidden
 [StructLayout(LayoutKind.Sequential)]
 internal struct ArchiveSearchXattrs
 {
-    /// <summary>The search reached the last inode, and everything fitted.</summary>
+    /// <summary>The search reached the last inode, and all results fit.</summary>
     public const ulong IsEnd = 1;
 
-    /// <summary>Where <see cref="OutputFlags"/> lie, which are written back.</summary>
+    /// <summary>Offset of <see cref="OutputFlags"/>, which is copied back to the caller.</summary>
     public const int OutputFlagsOffset = 32;
 
     public ulong NextIno;
@@ -308,7 +308,7 @@ internal struct ArchiveAttrX
     public ulong Project;
 }
 
-/// <summary>An entry that names an inode; the name with a NUL follows its last field.</summary>
+/// <summary>A directory entry that refers to an inode. The NUL-terminated name follows the last field.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct ArchiveReferringEntry
 {
@@ -324,7 +324,7 @@ internal struct ArchiveReferringEntry
     public byte NameBytes;
 }
 
-/// <summary>Start of <see cref="ArchiveAttrX"/>: which fields of it count.</summary>
+/// <summary>Start of <see cref="ArchiveAttrX"/>, which selects its valid fields.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct ArchiveAttrXMask
 {

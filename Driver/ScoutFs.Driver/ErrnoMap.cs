@@ -2,7 +2,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver;
 
-/// <summary>Errors of the engine as Linux programs know them.</summary>
+/// <summary>Maps engine errors to Linux errno values.</summary>
 public static class ErrnoMap
 {
     public const int NoEntry = 2;
@@ -25,7 +25,7 @@ public static class ErrnoMap
 
     private const int KernelLimit = 512;
 
-    /// <summary>The errno of an error, positive; total, which a test proves.</summary>
+    /// <summary>Returns the positive errno of an error. A test verifies that every error is mapped.</summary>
     public static int Of(FsError error) => error switch
     {
         FsError.None => 0,
@@ -46,7 +46,7 @@ public static class ErrnoMap
         FsError.Offline or FsError.NoXattr => 61,
         FsError.Cancelled => Interrupted,
 
-        // ENOLINK, "link has been severed", as the reference answers after a forced unmount (engine §11.6).
+        // ENOLINK, "link has been severed", which Linux scoutfs returns after a forced unmount.
         FsError.Isolated => 67,
         FsError.NotEmpty => 39,
         FsError.TooManyLinks => 31,
@@ -63,7 +63,7 @@ public static class ErrnoMap
         FsError.OtherVolume => 18,
         FsError.UnknownRequest => NotTty,
 
-        // The kernel takes no greater numbers from filesystems.
+        // The kernel accepts no larger errno from a filesystem.
         > FsError.AgentError and < FsError.AgentError + KernelLimit => error - FsError.AgentError,
         _ => Io,
     };

@@ -18,25 +18,24 @@ public enum OpenUses
     /// <summary>Writing.</summary>
     Write = 1 << 1,
 
-    /// <summary>Writing where the call says, through the cache, without waiting for the device: neither appending, nor
-    /// direct, nor synchronous.</summary>
+    /// <summary>Plain buffered writing: without O_APPEND, O_DIRECT, O_SYNC or O_DSYNC.</summary>
     Stage = 1 << 2,
 }
 
-/// <summary>Whoever makes a call of the archive interface: rights, open files and memory.</summary>
-/// <remarks>Asked only what a call depends on. Valid until the call is answered.</remarks>
+/// <summary>The process that calls the archive interface: its permissions, open files and memory.</summary>
+/// <remarks>A call queries only what it depends on. Valid until the call returns.</remarks>
 public interface IArchiveCaller
 {
     /// <summary>The caller's memory.</summary>
     ICallerMemory Memory { get; }
 
-    /// <summary>The volume can be changed through the mount that is called.</summary>
+    /// <summary>The mount through which the call is made is writable.</summary>
     bool MayChange { get; }
 
-    /// <summary>Administrator: capability SYS_ADMIN on Linux.</summary>
+    /// <summary>The caller is an administrator: CAP_SYS_ADMIN on Linux.</summary>
     bool IsAdministrator { get; }
 
-    /// <summary>May read and search everywhere: capability DAC_READ_SEARCH on Linux.</summary>
+    /// <summary>The caller may read and search any directory: CAP_DAC_READ_SEARCH on Linux.</summary>
     bool MaySearchAll { get; }
 
     /// <summary>Whether the file that the call is made on is open for a use.</summary>

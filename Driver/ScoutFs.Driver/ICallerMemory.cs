@@ -3,14 +3,14 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver;
 
-/// <summary>Memory of the program that made a call, at addresses that it gave.</summary>
-/// <remarks>An access may have to wait for pages that come from this very volume: implementations must not hold up
-/// other calls meanwhile, and callers hold nothing that others need.</remarks>
+/// <summary>Accesses the memory of a calling process, at addresses that it passed.</summary>
+/// <remarks>An access may fault in pages from this same volume. Implementations must not block other calls while it
+/// does, and callers must not hold anything that other calls need.</remarks>
 public interface ICallerMemory
 {
-    /// <summary>Reads all of a range; false when the caller may not.</summary>
+    /// <summary>Reads a whole range; returns false if it is not readable.</summary>
     ValueTask<bool> ReadAsync(ulong address, Memory<byte> target);
 
-    /// <summary>Writes all of a range; false when the caller may not, and part of it may be written.</summary>
+    /// <summary>Writes a whole range; returns false if it is not writable, perhaps after a partial write.</summary>
     ValueTask<bool> WriteAsync(ulong address, ReadOnlyMemory<byte> source);
 }

@@ -3,7 +3,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver;
 
-/// <summary>Kinds of directory entries as Linux programs know them.</summary>
+/// <summary>Maps directory entry types to Linux d_type values.</summary>
 internal static class LinuxEntryType
 {
     /// <summary>DT_FIFO, DT_CHR, DT_DIR, DT_BLK, DT_REG, DT_LNK or DT_SOCK; 0: unknown.</summary>

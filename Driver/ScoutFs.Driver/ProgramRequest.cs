@@ -2,18 +2,18 @@ using ScoutFs.Volume.Data;
 
 namespace ScoutFs.Driver;
 
-/// <summary>What a program has asked of a file, and has no answer to yet.</summary>
+/// <summary>A pending application request on a file.</summary>
 /// <param name="Ino">Inode number.</param>
 /// <param name="Offset">First byte.</param>
 /// <param name="Length">Bytes.</param>
-/// <param name="Op">What it does.</param>
-/// <param name="ProcessId">The program's process; 0: not known.</param>
-/// <param name="Program">Its name; empty: not known.</param>
+/// <param name="Op">The operation.</param>
+/// <param name="ProcessId">PID of the caller; 0 if unknown.</param>
+/// <param name="Program">Its process name; empty if unknown.</param>
 public readonly record struct ProgramRequest(
     ulong Ino, ulong Offset, ulong Length, DataWaitOp Op, int ProcessId, string Program)
 {
-    /// <summary>Whether an operation of the engine that waits for a block may be part of it.</summary>
-    /// <remarks>Whoever changes a file needs blocks elsewhere in it, too.</remarks>
+    /// <summary>Whether an engine operation that waits for a block may belong to this request.</summary>
+    /// <remarks>A change can wait for any block of the file, so only reads are matched by range.</remarks>
     public bool MayBe(in DataWait wait)
     {
         const ulong blockBytes = Volume.Format.FormatConstants.SmallBlockBytes;

@@ -12,11 +12,11 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Driver.Fuse.Coherence;
 
 /// <summary>Corrects the size that the kernel has cached for an open file after other nodes have changed it.</summary>
-/// <remarks>It never asks for a size on behalf of a mapping, and drops answers that have crossed a word to forget
-/// attributes, though their callers get them. Behind the end that it knows a program gets SIGBUS, and in the last page
-/// it clears what is there. Any thread.</remarks>
+/// <remarks>The kernel never requests the size for a page fault, and discards replies that crossed an invalidation,
+/// although their callers still see them. An access past the cached size gets SIGBUS, and the kernel zeroes the tail of
+/// the last page. Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
-/// <param name="notifier">Way to the kernel.</param>
+/// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
 internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMountFiles files)
 {
@@ -28,22 +28,22 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     // For the same reason, other nodes wait no longer than this for a lock that is kept for such a call.
     private static readonly TimeSpan LongestLoan = TimeSpan.FromMilliseconds(500);
 
-    // Inodes that may be longer than the kernel knows; locked by itself, as is the limit.
-    private readonly HashSet<ulong> _doubted = [];
+    // Inodes that may be longer than the kernel knows. The set is the lock for itself and for the limit.
+    private readonly HashSet<ulong> _stale = [];
     private int _limit = FewInodes;
 
-    // Inodes whose cached size may be wrong in either direction, with the number of their last doubt. Locked likewise.
+    // Inodes whose cached size may be wrong in either direction, with the serial of their last MarkStale. Same lock.
     private readonly Dictionary<ulong, long> _unverified = [];
     private long _countDoubts;
 
-    /// <summary>The sizes of inodes may change without the kernel knowing it.</summary>
+    /// <summary>Records that the sizes of inodes may change without the kernel's knowledge.</summary>
     public void MarkStale(params ReadOnlySpan<ulong> inos)
     {
-        lock (_doubted)
+        lock (_stale)
         {
             foreach (ulong ino in inos)
             {
-                _ = _doubted.Add(ino);
+                _ = _stale.Add(ino);
                 _unverified[ino] = ++_countDoubts;
             }
 
@@ -52,7 +52,7 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
             foreach (ulong ino in _unverified.Keys)
             {
                 if (!fs.IsInUse(ino) && _unverified.Remove(ino))
-                    _ = _doubted.Remove(ino);
+                    _ = _stale.Remove(ino);
             }
 
             _limit = Math.Max(FewInodes, 2 * _unverified.Count);
@@ -78,14 +78,14 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     /// <param name="ino">Inode number.</param>
     /// <param name="isLocked">The kernel holds the inode lock, so no write has taken its offset from the old size.
     /// </param>
-    /// <param name="borrower">The mount's borrower of locks.</param>
+    /// <param name="borrower">The mount's holder of page cache leases.</param>
     public async ValueTask CorrectAsync(ulong ino, bool isLocked, IPageCacheLeaseHolder borrower)
     {
         long start = Stopwatch.GetTimestamp();
         bool isDone = await CompareAsync(ino, isLocked, refreshes: false);
         while (!isDone && Stopwatch.GetElapsedTime(start) < Timeout)
         {
-            // While the loan keeps the lock here, no invalidation can cross a reply.
+            // While the lease keeps the lock on this node, no invalidation can cross a reply.
             var (_, loan) = await fs.BorrowAsync(ino, LockMode.Read, borrower, default);
             var refreshed = RefreshAsync(ino, isLocked);
             _ = await Task.WhenAny(refreshed, Task.Delay(LongestLoan));
@@ -105,17 +105,16 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         MarkStale(ino);
     }
 
-    /// <summary>Returns when the kernel knows that a file is as long as at the call, or that cannot be learnt.
-    /// </summary>
+    /// <summary>Raises the kernel's size of a file to at least its current size, unless that cannot be read.</summary>
     public async ValueTask SettleAsync(OpenFileState file, CancellationToken interrupted)
     {
         if (await file.Sizing.EnterAsync(interrupted) != FsError.None)
             return;
         try
         {
-            lock (_doubted)
+            lock (_stale)
             {
-                if (!_doubted.Remove(file.Ino))
+                if (!_stale.Remove(file.Ino))
                     return;
             }
 
@@ -150,16 +149,16 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
 
     private long LastDoubtOf(ulong ino)
     {
-        lock (_doubted)
+        lock (_stale)
             return _unverified.GetValueOrDefault(ino);
     }
 
     private void MarkVerified(ulong ino, long doubt)
     {
-        lock (_doubted)
+        lock (_stale)
         {
             if (_unverified.GetValueOrDefault(ino) == doubt && _unverified.Remove(ino))
-                _ = _doubted.Remove(ino);
+                _ = _stale.Remove(ino);
         }
     }
 

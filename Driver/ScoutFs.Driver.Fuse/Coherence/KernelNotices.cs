@@ -7,7 +7,7 @@ using ScoutFs.Volume.Mounting;
 namespace ScoutFs.Driver.Fuse.Coherence;
 
 /// <summary>Keeps file sizes and directory locations current in the kernels of all nodes, which use both without a
-/// request (DESIGN.md, "Change notices").</summary>
+/// request (see docs/internals/fuse.md).</summary>
 /// <remarks>Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 /// <param name="pages">Open files.</param>

@@ -7,12 +7,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>A file of a shared volume that is open, or of which the kernel has pages.</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>In cluster mode, the state of a file that is open or has cached pages.</summary>
+/// <remarks>Thread-safe.</remarks>
 /// <param name="ino">Inode number.</param>
 internal sealed class OpenFileState(ulong ino)
 {
-    /// <summary>Behind the last page that a file can have.</summary>
+    /// <summary>The end offset of the last page that a file can have.</summary>
     public const ulong End = long.MaxValue - PageBytes + 1;
 
     private const ulong PageBytes = FormatConstants.SmallBlockBytes;
@@ -28,19 +28,19 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>Inode number.</summary>
     public ulong Ino { get; } = ino;
 
-    /// <summary>Pages are read, and programs write, one at a time.</summary>
+    /// <summary>Serializes page reads and application writes.</summary>
     public AsyncMutex AsyncMutex { get; } = new();
 
-    /// <summary>The kernel is told its size by one at a time.</summary>
+    /// <summary>Serializes updates of the kernel's i_size.</summary>
     public AsyncMutex Sizing { get; } = new();
 
-    /// <summary>Times that it is open; guarded by the set of such files.</summary>
+    /// <summary>Number of opens; guarded by the open file table.</summary>
     public int OpenCount { get; set; }
 
-    /// <summary>Those of them by which pages can be changed; likewise.</summary>
+    /// <summary>Number of opens that allow writable mappings; same guard.</summary>
     public int WriterCount { get; set; }
 
-    /// <summary>Those of them that are open for reading; likewise.</summary>
+    /// <summary>Number of opens for reading; same guard.</summary>
     public int ReaderCount { get; set; }
 
     /// <summary>The append whose next request is expected, or null; accessed with Interlocked.</summary>
@@ -56,8 +56,8 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>Tick count at which the kernel was told to drop all pages; 0 once it has.</summary>
     public long DropStartedMs { get; set; }
 
-    /// <summary>Least mode under which the kernel has got pages since it gave all back; Null: it has got none.
-    /// </summary>
+    /// <summary>The weakest lock mode under which pages were cached since the last full invalidation; Null if none
+    /// were.</summary>
     public LockMode Lent
     {
         get => _lent;
@@ -70,7 +70,7 @@ internal sealed class OpenFileState(ulong ino)
     /// <summary>Changes whenever the kernel begins to wait for more pages.</summary>
     public int AskedCount => Volatile.Read(ref _countAsked);
 
-    /// <summary>The whole pages that some bytes lie in.</summary>
+    /// <summary>Rounds a byte range outward to whole pages.</summary>
     public static (ulong From, ulong To) PagesOf(ulong offset, ulong length)
     {
         ulong from = Math.Min(offset, End);
@@ -78,7 +78,7 @@ internal sealed class OpenFileState(ulong ino)
         return (from / PageBytes * PageBytes, (to + PageBytes - 1) / PageBytes * PageBytes);
     }
 
-    /// <summary>The kernel keeps pages locked and empty until it has them from us.</summary>
+    /// <summary>Records a READ. The kernel keeps its pages locked and empty until the reply.</summary>
     public void OnAsked((ulong From, ulong To) pages)
     {
         lock (_latch)
@@ -88,14 +88,14 @@ internal sealed class OpenFileState(ulong ino)
         }
     }
 
-    /// <summary>It gets its answer without further waiting.</summary>
+    /// <summary>Records that a READ will be answered without further waiting.</summary>
     public void OnAnswered((ulong From, ulong To) pages)
     {
         lock (_latch)
             _ = _unanswered.Remove(pages);
     }
 
-    /// <summary>The parts of a range for which the kernel does not wait, ascending.</summary>
+    /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
     public List<(ulong From, ulong To)> ListAnswered((ulong From, ulong To) pages)
     {
         var parts = new List<(ulong From, ulong To)>();

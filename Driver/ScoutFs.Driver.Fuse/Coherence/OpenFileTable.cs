@@ -5,18 +5,18 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>The files of a shared volume that are open, or of which the kernel has pages.</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>In cluster mode, the files that are open or have cached pages.</summary>
+/// <remarks>Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
 internal sealed class OpenFileTable(FileSystem fs)
 {
     private const int FewFiles = 1024;
 
-    // Locked by itself, as is the limit.
+    // The dictionary is the lock for itself and for the limit.
     private readonly Dictionary<ulong, OpenFileState> _files = [];
     private int _limit = FewFiles;
 
-    /// <summary>A file is being opened.</summary>
+    /// <summary>Records an open.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="access">What it is opened for.</param>
     public OpenFileState Open(ulong ino, SharedAccess access)
@@ -34,7 +34,7 @@ internal sealed class OpenFileTable(FileSystem fs)
         }
     }
 
-    /// <summary>A file was closed, and its mappings have been written out; parameters as when it was opened.</summary>
+    /// <summary>Records a close, after mappings were written back. The parameters are those of the open.</summary>
     public void Close(ulong ino, SharedAccess access)
     {
         lock (_files)
@@ -47,21 +47,24 @@ internal sealed class OpenFileTable(FileSystem fs)
         }
     }
 
-    /// <summary>Finds a file that is open; null: it is not.</summary>
+    /// <summary>Finds an open file; returns null if it is not open.</summary>
     public OpenFileState? FindOpen(ulong ino)
     {
         lock (_files)
             return _files.TryGetValue(ino, out var file) && file.OpenCount > 0 ? file : null;
     }
 
-    /// <summary>Those of some files of which the kernel may have pages.</summary>
+    /// <summary>Selects the given files that may have cached pages.</summary>
     public OpenFileState[] ListWithPages(IEnumerable<ulong> inos)
     {
         lock (_files)
-            return [.. inos.Select(_files.GetValueOrDefault).OfType<OpenFileState>().Where(static file => file.HasPages)];
+        {
+            return
+                [.. inos.Select(_files.GetValueOrDefault).OfType<OpenFileState>().Where(static file => file.HasPages)];
+        }
     }
 
-    // Pages go with their inode.
+    // The kernel drops a file's pages when it forgets the inode.
     private void Prune()
     {
         foreach (var (ino, file) in _files)

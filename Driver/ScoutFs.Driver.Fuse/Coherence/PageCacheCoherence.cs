@@ -13,31 +13,32 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>Lends the kernel pages of files under their lock, and has it write out and drop them before the lock goes
-/// (DESIGN.md, "Pages are lent").</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>Lets the kernel cache pages while this node holds their cluster lock, and flushes and invalidates them
+/// before the lock is released (see docs/internals/fuse.md).</summary>
+/// <remarks>Thread-safe.</remarks>
 /// <param name="fs">The filesystem.</param>
-/// <param name="notifier">Way to the kernel.</param>
+/// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="files">Opens files of this mount.</param>
-internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, SelfMountFiles files) : IPageCacheLeaseHolder
+internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, SelfMountFiles files)
+    : IPageCacheLeaseHolder
 {
     private const int PollMs = 1;
 
-    // Changes of a file that is partly archived would have to wait here, while other nodes make theirs. So pages that
-    // can be changed are given only of a file that is all there.
+    // Writeback of a partly offline file would have to wait on this node while others make their own changes. Writable
+    // pages are therefore handed out only for a file that is fully online.
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
 
     /// <summary>Files that are open or have pages.</summary>
     public OpenFileTable Files { get; } = new(fs);
 
-    /// <summary>What the kernel knows of the sizes of files.</summary>
+    /// <summary>Keeps the kernel's file sizes current.</summary>
     public InodeSizeSync Sizes { get; } = new(fs, notifier, files);
 
-    /// <summary>A file is being opened: its mappings may be used from the answer on.</summary>
+    /// <summary>Handles an open. The file can be mapped as soon as the reply is sent.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="access">What it is opened for.</param>
-    /// <param name="interrupted">Ends a wait.</param>
-    /// <returns>None; Cancelled, and it is not open.</returns>
+    /// <param name="interrupted">Cancels a wait.</param>
+    /// <returns>None, or Cancelled, in which case the file is not open.</returns>
     public async ValueTask<FsError> OpenAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
     {
         var file = Files.Open(ino, access);
@@ -56,14 +57,14 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         return FsError.None;
     }
 
-    /// <summary>A program learns the size of a file: it may use mappings up to there.</summary>
+    /// <summary>Raises the kernel's size before an application learns the size and uses mappings up to it.</summary>
     public ValueTask SettleSizeAsync(ulong ino, CancellationToken interrupted) =>
         Files.FindOpen(ino) is { } file ? Sizes.SettleAsync(file, interrupted) : default;
 
     /// <summary>See <see cref="InodeSizeSync.CorrectAsync"/>.</summary>
     public ValueTask CorrectSizeAsync(ulong ino, bool isLocked) => Sizes.CorrectAsync(ino, isLocked, this);
 
-    /// <summary>Reads pages for the kernel; parameters and outcome are those of any read.</summary>
+    /// <summary>Reads into the page cache. Parameters and result are those of a normal read.</summary>
     public async ValueTask<(FsError Error, int Read)> ReadAsync(
         ulong ino, ulong offset, Memory<byte> target, bool waits, bool isAccess, CancellationToken interrupted)
     {
@@ -76,7 +77,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             if (error == FsError.None)
                 return (error, read);
 
-            // Without a loan: whoever brings the contents needs the lock.
+            // Wait without a lease, because the agent that stages the file needs the lock.
             if (error == FsError.Offline && waits)
             {
                 (error, _) = file.WriterCount > 0
@@ -91,9 +92,8 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
     }
 
-    /// <summary>Releases contents of a file to the archive, while the kernel has no pages of it that can be changed.
-    /// </summary>
-    /// <returns>What the step does.</returns>
+    /// <summary>Runs a release of file data while the kernel has no writable pages of the file.</summary>
+    /// <returns>The result of the step.</returns>
     public async ValueTask<bool> ReleaseAsync(ulong ino, Func<ValueTask<bool>> step)
     {
         var file = Files.Open(ino, SharedAccess.None);
@@ -111,8 +111,8 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
     }
 
-    /// <summary>How many bytes of pages that the kernel writes out belong to the file: it may not know yet that another
-    /// node has made it shorter.</summary>
+    /// <summary>Returns how many bytes of a writeback lie before EOF. The kernel may not know yet that another node has
+    /// truncated the file.</summary>
     public async ValueTask<int> CountWithinAsync(ulong ino, ulong offset, int bytes)
     {
         var (error, item) = await fs.GetAttributesAsync(ino, CancellationToken.None);
@@ -123,7 +123,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     public Task GiveBackAsync(LockRange range) => GiveBackAsync(
         Enumerable.Range(0, (int)FormatConstants.LockGroupSize).Select(nr => range.Start.First + (ulong)nr));
 
-    /// <summary>Has the kernel write out and drop all that it has of some files.</summary>
+    /// <summary>Makes the kernel write back and drop all pages of the given files.</summary>
     public async Task GiveBackAsync(IEnumerable<ulong> inos)
     {
         try
@@ -133,13 +133,13 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
         catch (Exception failure)
         {
-            fs.Isolate($"Pages of mapped files cannot be taken back from the kernel: {failure.Message}");
+            fs.Isolate($"Cannot invalidate the cached pages of mapped files: {failure.Message}");
         }
     }
 
     /// <summary>Has the kernel write back and drop pages, while no read of the file's pages can succeed.</summary>
-    /// <remarks>The kernel would wait for a page that it is asking for, so those are left out. Where it has begun to
-    /// ask for another one it may be waiting already: a new thread goes round that.</remarks>
+    /// <remarks>The kernel would block on a page with a pending READ, so those are skipped. If a new READ arrives, the
+    /// notification may already be blocked on its page, so another thread repeats it without that page.</remarks>
     public async Task DropAsync(OpenFileState file, (ulong From, ulong To) pages)
     {
         int asked = file.AskedCount;

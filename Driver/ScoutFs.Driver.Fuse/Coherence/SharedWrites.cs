@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>Performs the writes of applications on a cluster mount (DESIGN.md, "Appends between nodes").</summary>
+/// <summary>Performs the writes of applications on a cluster mount (see docs/internals/fuse.md).</summary>
 /// <remarks>The kernel holds the inode lock for a whole call, so a file has one request at a time. Thread-safe.
 /// </remarks>
 /// <param name="fs">The filesystem.</param>
@@ -114,7 +114,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         {
             try
             {
-                if (await PutInTurnAsync(request, file, isAppend: false, traits) is { Error: not FsError.Offline } done)
+                if (await PutLockedAsync(request, file, isAppend: false, traits) is { Error: not FsError.Offline } done)
                     return done;
             }
             finally
@@ -129,7 +129,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return new Outcome(FsError.Cancelled);
     }
 
-    // With a loan, the caller has the turn already.
+    // If a lease is passed in, the caller already holds the file's mutex.
     private async ValueTask<Outcome> AppendAsync(
         FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? loan)
     {
@@ -145,7 +145,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                     (refusal, loan) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
                 if (refusal != FsError.None)
                     return new Outcome(refusal);
-                var outcome = await PutInTurnAsync(request, file, isAppend: true, WriteFlags.None);
+                var outcome = await PutLockedAsync(request, file, isAppend: true, WriteFlags.None);
                 if (outcome.SizeBytes != wanted.Offset + (ulong)outcome.Written)
                     pages.Sizes.MarkStale(file.Ino);
                 if (outcome.Written == wanted.Length && remainingBytes > wanted.Length)
@@ -173,7 +173,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     }
 
     // The kernel has dropped the pages of the range, but it may have read one again and would write that back later.
-    private async ValueTask<Outcome> PutInTurnAsync(
+    private async ValueTask<Outcome> PutLockedAsync(
         FuseRequest request, OpenFileState file, bool isAppend, WriteFlags traits)
     {
         var wanted = request.Arguments<FuseWriteIn>();
@@ -200,7 +200,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return outcome;
     }
 
-    // Without the turn and the loan: the archive agent opens the file, perhaps on another node.
+    // Wait without the mutex and the lease, because the archive agent opens the file, perhaps on another node.
     private async ValueTask<FsError> WaitUntilOnlineAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseWriteIn>();

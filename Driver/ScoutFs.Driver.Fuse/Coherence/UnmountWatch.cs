@@ -7,7 +7,7 @@ using ScoutFs.Driver.Fuse.Transport;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>Breaks the deadlock between an unmount and page invalidation (DESIGN.md, "Pages are lent").</summary>
+/// <summary>Breaks the deadlock between an unmount and page invalidation (see docs/internals/fuse.md).</summary>
 /// <remarks>An unmount waits for the notifications in flight and blocks new ones. A notification may wait for a page
 /// under readahead, whose READ waits for a recall or for a lock that only a new notification can release. No
 /// application has a file open at that point, so the READs can fail.</remarks>

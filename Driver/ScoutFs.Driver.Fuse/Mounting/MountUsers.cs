@@ -7,10 +7,9 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Driver.Fuse.Mounting;
 
-/// <summary>Finds out who keeps a mounted filesystem in use, for a sentence, from what the kernel shows in /proc and
-/// /sys.</summary>
-/// <remarks>Besides programs, the kernel itself has files open: for what is mounted in the tree or on top of it, and
-/// for loop devices. No process stands for these.</remarks>
+/// <summary>Finds what keeps a mount busy, from /proc and /sys, for error messages.</summary>
+/// <remarks>Besides processes, the kernel itself holds files open for submounts, overlays and loop devices. No process
+/// represents those.</remarks>
 internal sealed class MountUsers
 {
     private const int MaxNamed = 5;
@@ -19,10 +18,10 @@ internal sealed class MountUsers
     private readonly string _proc;
     private readonly string _blockDevices;
 
-    /// <summary>Looks for users of a mount point.</summary>
+    /// <summary>Creates a finder for the users of a mount point.</summary>
     /// <param name="directory">Absolute, without symbolic links.</param>
-    /// <param name="proc">Where the kernel shows processes.</param>
-    /// <param name="blockDevices">Where it shows block devices.</param>
+    /// <param name="proc">Path of procfs.</param>
+    /// <param name="blockDevices">The sysfs directory of block devices.</param>
     public MountUsers(string directory, string proc = "/proc", string blockDevices = "/sys/block")
     {
         _directory = directory;
@@ -30,11 +29,12 @@ internal sealed class MountUsers
         _blockDevices = blockDevices;
     }
 
-    /// <summary>All of them, with what ends their use where it is no program; empty when none is found.</summary>
+    /// <summary>Lists the users, with the command that releases each one that is not a process; empty if none is
+    /// found.</summary>
     public string Describe() => Join(Mounts().Concat(LoopDevices()).Concat(Processes(Uses)));
 
-    /// <summary>Names processes.</summary>
-    /// <param name="isMeant">Gets the directory of each.</param>
+    /// <summary>Lists the processes that match a filter.</summary>
+    /// <param name="isMeant">The filter, called with each process's /proc directory.</param>
     public string DescribeProcesses(Func<string, bool> isMeant) => Join(Processes(isMeant));
 
     private static string Join(IEnumerable<string> users)
@@ -68,7 +68,7 @@ internal sealed class MountUsers
         }
     }
 
-    // What it is used for has to end first; one that mount(8) has set up goes then by itself.
+    // The device's own user must stop first. A loop device that mount(8) set up then detaches automatically.
     private string EndOf(string device)
     {
         if (MountLines().FirstOrDefault(line => line.Source == device) is { } mounted)
@@ -92,7 +92,7 @@ internal sealed class MountUsers
     private static string NameOf(string process) =>
         Read(() => [File.ReadAllText(Path.Combine(process, "comm")).Trim()]).FirstOrDefault() ?? "a program";
 
-    // Whether it is in the tree or has files of it open.
+    // Whether the process has its working directory, root, executable, a descriptor or a mapping on the mount.
     private bool Uses(string process)
     {
         try
@@ -115,7 +115,7 @@ internal sealed class MountUsers
     private bool IsBelow(string path) =>
         path == _directory || path.StartsWith(_directory + "/", StringComparison.Ordinal);
 
-    // All of it comes and goes with what it describes.
+    // Entries in /proc and /sys can vanish at any time.
     private static string[] Read(Func<string[]> read)
     {
         try

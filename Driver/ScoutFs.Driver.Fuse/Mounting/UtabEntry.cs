@@ -7,39 +7,39 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Mounting;
 
-/// <summary>Has umount(8) start <c>/sbin/umount.fuse.scoutfs</c>, which returns when the volume was left.</summary>
+/// <summary>Makes umount(8) run <c>/sbin/umount.fuse.scoutfs</c>, which waits until the volume is released.</summary>
 /// <remarks>
-/// umount(8) asks the kernel what is mounted on a directory, hears "fuse", and unmounts it by itself. Only where
-/// mount(8) has noted something about the directory does it look for the whole type. So mount(8) is made to note the
-/// helper, and umount(8) to forget it. Neither is a reason for a mount to fail.
+/// umount(8) normally gets the type "fuse" from the kernel and unmounts the directory itself. It looks up the subtype
+/// only if utab has an entry for the directory. This class therefore runs mount(8) to record the helper there, and
+/// umount(8) to remove the entry. A failure of either does not fail the mount.
 /// </remarks>
-/// <param name="options">What is mounted where.</param>
-/// <param name="notes">Where mount(8) keeps its notes, a line each.</param>
-/// <param name="helper">The helper; without it nothing is noted.</param>
+/// <param name="options">The source and mount point.</param>
+/// <param name="notes">Path of utab, which has one line per entry.</param>
+/// <param name="helper">Path of the helper; no entry is made if it is missing.</param>
 internal sealed class UtabEntry(
     FuseOptions options, string notes = "/run/mount/utab", string helper = "/sbin/umount.fuse.scoutfs")
 {
     private const string Option = "helper=fuse.scoutfs";
 
-    // Each killed node may have left one.
+    // Each killed daemon may have left a stale entry.
     private const int MaxLines = 16;
 
-    // Two milliseconds are usual.
+    // A run normally takes 2 ms.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Notes the helper, once; after the mount serves requests.</summary>
+    /// <summary>Adds the entry, replacing stale ones. Call it after the mount serves requests.</summary>
     public void Leave()
     {
         if (!File.Exists(helper))
             return;
         Remove();
 
-        // Whoever calls mount(8) with _netdev has it noted by that, but not beside our note.
+        // mount(8) records _netdev itself, but not when our entry exists, so include it here.
         string list = options.NeedsNetwork ? "_netdev," + Option : Option;
         _ = Run("mount", "-c", "-f", "-i", "-t", "fuse.scoutfs", "-o", list, "--", options.Source, options.MountPoint);
     }
 
-    /// <summary>Forgets it.</summary>
+    /// <summary>Removes the entry.</summary>
     public void Remove()
     {
         for (int i = 0; i < MaxLines && IsNoted(); i++)
@@ -82,7 +82,7 @@ internal sealed class UtabEntry(
         }
         catch (Exception failure) when (failure is Win32Exception or InvalidOperationException)
         {
-            // There is no such program here, or it has just ended.
+            // The program is not installed, or has just exited.
         }
 
         return false;

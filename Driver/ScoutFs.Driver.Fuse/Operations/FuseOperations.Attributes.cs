@@ -155,9 +155,9 @@ internal sealed partial class FuseOperations
 
     private void KeepTime(ulong ino)
     {
-        _keptTimes.Add(ino);
-        if (_parked.Has(ino))
-            _parked.KeepTime(ino);
+        _mtimeGuard.Add(ino);
+        if (_deferred.Has(ino))
+            _deferred.KeepTime(ino);
     }
 
     // An empty mask means that an unprivileged process is about to write, and the kernel wants the resulting mode.
@@ -166,8 +166,8 @@ internal sealed partial class FuseOperations
     private async ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
         ulong ino, ulong size, CancellationToken interrupted)
     {
-        var (error, item) = _parked.Has(ino)
-            ? await _parked.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
+        var (error, item) = _deferred.Has(ino)
+            ? await _deferred.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
             : await _fs.TruncateAsync(ino, size, interrupted);
         if (_notices is not null && error == FsError.None)
             await _notices.OnTruncatedAsync(ino, size);

@@ -19,14 +19,14 @@ internal sealed partial class FuseOperations
 
     private readonly ConcurrentBag<List<EntryInUse>> _inUseLists = [];
     private readonly ConcurrentBag<List<ListedEntry>> _lists = [];
-    private readonly ReaddirLimits _listingEnds = new();
+    private readonly ReaddirLimits _readdirLimits = new();
 
     // Positions 0 and 1 are "." and "..". The offset returned with an entry is the position of the next entry.
     private async ValueTask ReadDirAsync(FuseRequest request)
     {
         var wanted = request.Arguments<FuseReadIn>();
         bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
-        var room = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
+        var space = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
         int used = 0;
         if (wanted.Offset < 2)
         {
@@ -40,14 +40,14 @@ internal sealed partial class FuseOperations
 
             await _fs.NoteAccessAsync(request.Header.Node, request.Interrupted);
             if (wanted.Offset == 0)
-                AddDots(room.Span, ref used, isPlus, request.Header.Node, 1);
-            AddDots(room.Span, ref used, isPlus, parent, 2);
+                AddDots(space.Span, ref used, isPlus, request.Header.Node, 1);
+            AddDots(space.Span, ref used, isPlus, parent, 2);
         }
 
         ulong lastPos = await FindLastPosAsync(request, isStart: wanted.Offset < 2);
         (var listed, used) = isPlus
-            ? await ListInodesAsync(request, wanted.Offset, lastPos, room, used)
-            : await ListNamesAsync(request, wanted.Offset, lastPos, room, used);
+            ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
+            : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else
@@ -56,16 +56,16 @@ internal sealed partial class FuseOperations
 
     private async ValueTask<ulong> FindLastPosAsync(FuseRequest request, bool isStart)
     {
-        if (!isStart && _listingEnds.TryFind(request.Header.Node, out ulong lastPos))
+        if (!isStart && _readdirLimits.TryFind(request.Header.Node, out ulong lastPos))
             return lastPos;
         var (error, directory) = await _fs.GetAttributesAsync(request.Header.Node, request.Interrupted);
         return error == FsError.None
-            ? _listingEnds.Begin(request.Header.Node, directory.NextReaddirPos)
+            ? _readdirLimits.Begin(request.Header.Node, directory.NextReaddirPos)
             : ulong.MaxValue;
     }
 
     private async ValueTask<(FsError Error, int Used)> ListNamesAsync(
-        FuseRequest request, ulong fromPos, ulong lastPos, Memory<byte> room, int used)
+        FuseRequest request, ulong fromPos, ulong lastPos, Memory<byte> space, int used)
     {
         if (!_lists.TryTake(out var entries))
             entries = [];
@@ -73,14 +73,14 @@ internal sealed partial class FuseOperations
             request.Header.Node,
             fromPos,
             entries,
-            new ReaddirBudget(DirentBytes, room.Length - used) { LastPos = lastPos },
+            new ReaddirBudget(DirentBytes, space.Length - used) { LastPos = lastPos },
             request.Interrupted);
-        LinkDots(room.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
+        LinkDots(space.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
-            AddDirent(room.Span, ref used, entry.Ino, next, entry.Type, entry.Name);
+            AddDirent(space.Span, ref used, entry.Ino, next, entry.Type, entry.Name);
         }
 
         entries.Clear();
@@ -90,7 +90,7 @@ internal sealed partial class FuseOperations
 
     // Each entry of READDIRPLUS counts as a lookup, so its inode is opened in the engine.
     private async ValueTask<(FsError Error, int Used)> ListInodesAsync(
-        FuseRequest request, ulong fromPos, ulong lastPos, Memory<byte> room, int used)
+        FuseRequest request, ulong fromPos, ulong lastPos, Memory<byte> space, int used)
     {
         if (!_inUseLists.TryTake(out var entries))
             entries = [];
@@ -98,16 +98,16 @@ internal sealed partial class FuseOperations
             request.Header.Node,
             fromPos,
             entries,
-            new ReaddirBudget(EntryBytes + DirentBytes, room.Length - used) { LastPos = lastPos },
+            new ReaddirBudget(EntryBytes + DirentBytes, space.Length - used) { LastPos = lastPos },
             request.Interrupted);
-        LinkDots(room.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
+        LinkDots(space.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
             var item = await WithPreallocationAsync(entry.Ino, entry.Item, request.Interrupted);
-            AddEntry(room.Span, ref used, EntryOf(request, entry.Ino, item));
-            AddDirent(room.Span, ref used, entry.Ino, next, InodeAccess.TypeOf(entry.Item.Mode), entry.Name);
+            AddEntry(space.Span, ref used, EntryOf(request, entry.Ino, item));
+            AddDirent(space.Span, ref used, entry.Ino, next, InodeAccess.TypeOf(entry.Item.Mode), entry.Name);
         }
 
         entries.Clear();
@@ -115,32 +115,32 @@ internal sealed partial class FuseOperations
         return (error, used);
     }
 
-    private static void AddDots(Span<byte> room, ref int used, bool isPlus, ulong ino, int dots)
+    private static void AddDots(Span<byte> space, ref int used, bool isPlus, ulong ino, int dots)
     {
         // Node ID 0: the kernel takes no reference to "." and "..".
         if (isPlus)
-            AddEntry(room, ref used, default);
-        AddDirent(room, ref used, ino, (ulong)dots, DirentType.Directory, ".."u8[..dots]);
+            AddEntry(space, ref used, default);
+        AddDirent(space, ref used, ino, (ulong)dots, DirentType.Directory, ".."u8[..dots]);
     }
 
     // Fills in the offset of "..", which is known only after the first real entry has been read.
-    private static void LinkDots(Span<byte> room, int dotsEnd, ulong next)
+    private static void LinkDots(Span<byte> space, int dotsEnd, ulong next)
     {
         const int nameBytes = 8;
         if (dotsEnd == 0 || next == 0)
             return;
-        var dirent = room[(dotsEnd - nameBytes - DirentBytes)..];
+        var dirent = space[(dotsEnd - nameBytes - DirentBytes)..];
         MemoryMarshal.AsRef<FuseDirent>(dirent).NextOffset = next;
     }
 
-    private static void AddEntry(Span<byte> room, ref int used, in FuseEntryOut entry)
+    private static void AddEntry(Span<byte> space, ref int used, in FuseEntryOut entry)
     {
-        MemoryMarshal.Write(room[used..], entry);
+        MemoryMarshal.Write(space[used..], entry);
         used += EntryBytes;
     }
 
     private static void AddDirent(
-        Span<byte> room, ref int used, ulong ino, ulong next, DirentType type, ReadOnlySpan<byte> name)
+        Span<byte> space, ref int used, ulong ino, ulong next, DirentType type, ReadOnlySpan<byte> name)
     {
         var dirent = new FuseDirent
         {
@@ -149,11 +149,11 @@ internal sealed partial class FuseOperations
             NameBytes = (uint)name.Length,
             Type = LinuxEntryType.Of(type),
         };
-        MemoryMarshal.Write(room[used..], dirent);
+        MemoryMarshal.Write(space[used..], dirent);
         used += DirentBytes;
-        name.CopyTo(room[used..]);
+        name.CopyTo(space[used..]);
         int padded = (name.Length + 7) & ~7;
-        room[(used + name.Length)..(used + padded)].Clear();
+        space[(used + name.Length)..(used + padded)].Clear();
         used += padded;
     }
 

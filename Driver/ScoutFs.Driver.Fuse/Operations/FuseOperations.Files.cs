@@ -19,9 +19,9 @@ internal sealed partial class FuseOperations
     private const uint PunchHole = 2;
     private const uint ZeroRange = 16;
 
-    private readonly ReadaheadRetries _refusedReads = new();
-    private readonly PendingWriteOverlay _untaken = new();
-    private readonly InFlightWrites _atWork = new();
+    private readonly ReadaheadRetries _readaheadRetries = new();
+    private readonly PendingWriteOverlay _pendingWrites = new();
+    private readonly InFlightWrites _inFlight = new();
 
     // A buffered READ of several pages is readahead, which must not wait for a recall: no process may need its data.
     private async ValueTask ReadAsync(FuseRequest request)
@@ -34,8 +34,8 @@ internal sealed partial class FuseOperations
             : IsDirect(wanted.FileFlags);
         bool isAccess = (wanted.FileFlags & FuseReadIn.NoAccessTime) == 0;
         bool isAhead = wanted.Length > FormatConstants.SmallBlockBytes && !isDirect;
-        bool isLast = (!isAhead && _refusedReads.Forget(thread)) || isDirect;
-        if (!isAhead && _refusedReads.TakeFailure(thread, ino, wanted.Offset, out var failure))
+        bool isLast = (!isAhead && _readaheadRetries.Forget(thread)) || isDirect;
+        if (!isAhead && _readaheadRetries.TakeFailure(thread, ino, wanted.Offset, out var failure))
         {
             request.Reply(failure);
             return;
@@ -45,22 +45,22 @@ internal sealed partial class FuseOperations
         bool waits = !isAhead && _recalls.IsForAll;
         FsError error;
         int read;
-        PendingWrite[]? untaken;
+        PendingWrite[]? pending;
         do
         {
-            untaken = _untaken.Find(ino);
+            pending = _pendingWrites.Find(ino);
             (error, read) = await FetchAsync(waits);
             bool isWanted = error == FsError.Offline
-                && (!isAhead || _refusedReads.IsWanted(thread, ino, wanted.Offset, wanted.Length));
+                && (!isAhead || _readaheadRetries.IsWanted(thread, ino, wanted.Offset, wanted.Length));
             if (isWanted && MayRecall(thread, ino))
                 (error, read) = await FetchAsync(waitsForStaging: true);
         }
-        while (error == FsError.None && !_untaken.TryShow(ino, untaken, wanted.Offset, target.Span, ref read));
+        while (error == FsError.None && !_pendingWrites.TryShow(ino, pending, wanted.Offset, target.Span, ref read));
 
         if (error != FsError.None)
         {
             if (!isAhead && !isLast && error >= FsError.AgentError)
-                _refusedReads.AddFailure(thread, ino, wanted.Offset, error);
+                _readaheadRetries.AddFailure(thread, ino, wanted.Offset, error);
             request.Reply(error);
             return;
         }
@@ -82,7 +82,7 @@ internal sealed partial class FuseOperations
 
         // Direct writes bypass the page cache.
         bool isDirect = IsDirect(wanted.FileFlags) && !isOfPages;
-        long change = isDirect ? 0 : _atWork.Begin(ino, wanted.Offset, bytes, isOfPages);
+        long change = isDirect ? 0 : _inFlight.Begin(ino, wanted.Offset, bytes, isOfPages);
         FsError error;
         int written;
         try
@@ -94,7 +94,7 @@ internal sealed partial class FuseOperations
         finally
         {
             if (!isDirect)
-                _atWork.End(ino, change);
+                _inFlight.End(ino, change);
         }
 
         if (error != FsError.None)
@@ -114,7 +114,7 @@ internal sealed partial class FuseOperations
         bool clearsSetId = (wanted.WriteFlags & FuseWriteIn.KillSetId) != 0;
         if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
             return (FsError.Offline, 0);
-        if (await _parked.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+        if (await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
             return (FsError.Cancelled, 0);
 
         // With FOPEN_DIRECT_IO, the kernel also leaves the removal of file capabilities to us.
@@ -126,18 +126,18 @@ internal sealed partial class FuseOperations
 
         // Direct writes are not visible in the page cache.
         bool isDirect = IsDirect(wanted.FileFlags);
-        var untaken = writing.IsCompleted || isDirect
+        var pending = writing.IsCompleted || isDirect
             ? null
-            : _untaken.Add(ino, wanted.Offset, bytes);
+            : _pendingWrites.Add(ino, wanted.Offset, bytes);
         var (error, written) = await writing;
-        if (untaken is not null)
-            _untaken.Remove(untaken);
+        if (pending is not null)
+            _pendingWrites.Remove(pending);
 
         // Other processes may have read the failed write from the page cache. If it was waiting for a recall, the file
         // is offline and no agent is copying it, so an invalidation is enough.
-        if (untaken is not null && (error == FsError.Cancelled || error >= FsError.AgentError))
+        if (pending is not null && (error == FsError.Cancelled || error >= FsError.AgentError))
             _caches.ReadAgain(ino, wanted.Offset, wanted.Length);
-        else if (untaken is not null && error != FsError.None)
+        else if (pending is not null && error != FsError.None)
             _caches.OnRefused(ino, wanted.Offset, wanted.Length);
         if (!isDirect && wanted.Offset % FormatConstants.SmallBlockBytes != 0)
             _caches.OnAdded(ino, wanted.Offset, startedMs);
@@ -178,13 +178,13 @@ internal sealed partial class FuseOperations
             bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
         if (bytes.IsEmpty)
             return FsError.None;
-        var traits = _keptTimes.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
-        var error = _parked.Has(ino)
+        var traits = _mtimeGuard.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
+        var error = _deferred.Has(ino)
             ? FsError.Offline
             : await _fs.WriteBackAsync(ino, offset, bytes, traits | WriteFlags.NeverWaits, default);
         if (error == FsError.Offline)
         {
-            error = _parked.TryAdd(ino, offset, bytes, traits)
+            error = _deferred.TryAdd(ino, offset, bytes, traits)
                 ? FsError.None
                 : await _fs.WriteBackAsync(ino, offset, bytes, traits, interrupted);
         }
@@ -224,7 +224,7 @@ internal sealed partial class FuseOperations
         ulong ino = request.Header.Node;
         if (!_recalls.IsForAll && await IsRefusedChangeAsync(request))
             return FsError.Offline;
-        if (await _parked.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
+        if (await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted) == FsError.Cancelled)
             return FsError.Cancelled;
         return keepsBlocks
             ? await _fs.ZeroAsync(
@@ -254,15 +254,15 @@ internal sealed partial class FuseOperations
         if (await HasHolesAsync(ino))
             await _caches.WriteOutHeldAsync(ino);
         var (error, offset) = await _fs.SeekAsync(ino, wanted.Offset, isHole, request.Interrupted);
-        ulong untaken = _untaken.FindNext(ino, isHole ? offset : wanted.Offset, out ulong end);
-        while (isHole && error == FsError.None && untaken == offset)
+        ulong pending = _pendingWrites.FindNext(ino, isHole ? offset : wanted.Offset, out ulong end);
+        while (isHole && error == FsError.None && pending == offset)
         {
             (error, offset) = await _fs.SeekAsync(ino, end, isHole, request.Interrupted);
-            untaken = _untaken.FindNext(ino, offset, out end);
+            pending = _pendingWrites.FindNext(ino, offset, out end);
         }
 
-        if (!isHole && untaken != ulong.MaxValue && (error == FsError.PastEnd || untaken < offset))
-            (error, offset) = (FsError.None, untaken);
+        if (!isHole && pending != ulong.MaxValue && (error == FsError.PastEnd || pending < offset))
+            (error, offset) = (FsError.None, pending);
 
         if (error == FsError.None)
             request.Reply(offset);
@@ -285,9 +285,9 @@ internal sealed partial class FuseOperations
         }
 
         ulong ino = request.Header.Node;
-        var error = await _parked.DrainAsync(ino, isAlone: true, request.Interrupted);
+        var error = await _deferred.DrainAsync(ino, isAlone: true, request.Interrupted);
         if (error == FsError.None)
-            error = _parked.TakeLoss(ino);
+            error = _deferred.TakeLoss(ino);
 
         // Taking the lock makes another node that changed the file commit first.
         if (error == FsError.None && _options.IsShared

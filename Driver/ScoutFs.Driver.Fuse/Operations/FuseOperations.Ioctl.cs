@@ -77,9 +77,9 @@ internal sealed partial class FuseOperations
     private static void ReplyResult(FuseRequest request, int result, ReadOnlySpan<byte> returned)
     {
         int headBytes = Unsafe.SizeOf<FuseIoctlOut>();
-        var room = request.RoomFor(headBytes + returned.Length).Span;
-        MemoryMarshal.Write(room, new FuseIoctlOut { Result = result });
-        returned.CopyTo(room[headBytes..]);
+        var space = request.RoomFor(headBytes + returned.Length).Span;
+        MemoryMarshal.Write(space, new FuseIoctlOut { Result = result });
+        returned.CopyTo(space[headBytes..]);
         request.ReplyRoom(headBytes + returned.Length);
     }
 }

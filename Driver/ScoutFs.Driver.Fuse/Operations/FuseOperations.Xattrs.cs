@@ -132,10 +132,10 @@ internal sealed partial class FuseOperations
     // A buffer size of 0 requests only the length.
     private static void ReplySized(FuseRequest request, ReadOnlySpan<byte> value)
     {
-        uint room = request.Arguments<FuseXattrSize>().Bytes;
-        if (room == 0)
+        uint space = request.Arguments<FuseXattrSize>().Bytes;
+        if (space == 0)
             request.Reply(new FuseXattrSize { Bytes = (uint)value.Length });
-        else if (room < value.Length)
+        else if (space < value.Length)
             request.Reply(FsError.BufferTooSmall);
         else
             request.Reply(value);

@@ -32,8 +32,8 @@ internal sealed partial class FuseOperations
     private readonly bool _syncsNames;
     private readonly ulong _entryValidSec;
     private readonly FuseFileCaches _caches;
-    private readonly DeferredWriteback _parked;
-    private readonly MtimeGuard _keptTimes;
+    private readonly DeferredWriteback _deferred;
+    private readonly MtimeGuard _mtimeGuard;
     private readonly PageCacheCoherence? _pages;
     private readonly KernelNames? _names;
     private readonly KernelNotices? _notices;
@@ -74,12 +74,12 @@ internal sealed partial class FuseOperations
             fs.Notices?.SetRecipient(_notices.ReceiveAsync);
         }
 
-        _parked = new DeferredWriteback(fs, files, _untaken);
-        _caches = new FuseFileCaches(fs, files, _parked, notifier) { Pages = _pages };
-        _keptTimes = new MtimeGuard(files);
+        _deferred = new DeferredWriteback(fs, files, _pendingWrites);
+        _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages };
+        _mtimeGuard = new MtimeGuard(files);
         AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
-        _parked.Lost = (ino, offset, bytes, error) =>
+        _deferred.Lost = (ino, offset, bytes, error) =>
         {
             _caches.OnRefused(ino, offset, (ulong)bytes);
             ChangesLost(ino, offset, bytes, error);
@@ -103,7 +103,7 @@ internal sealed partial class FuseOperations
     public IPageCacheControl Caches => _caches;
 
     /// <summary>mmap writeback that waits for a recall.</summary>
-    public DeferredWriteback Parked => _parked;
+    public DeferredWriteback Parked => _deferred;
 
     /// <summary>The kernel's request timeout; valid after INIT.</summary>
     public RequestDeadline Deadline { get; } = new();

@@ -5,21 +5,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Operations;
 
-/// <summary>Reads that were refused, and for which the kernel comes again on behalf of the same caller.</summary>
+/// <summary>Recognizes the kernel's retry of a failed readahead on behalf of the same thread.</summary>
 /// <remarks>
-/// <para>Reads ahead are refused where they would have to wait for the archive. After that the kernel asks again for
-/// what its caller really wants. Mostly that is a single page, but kernels whose cache has larger pieces ask for a
-/// whole piece. It is known by coming next from the same thread, inside the range that was refused: refused again, it
-/// would be an error for the reader.</para>
-/// <para>A read ahead of a single page looks like one that is wanted, and waits. When the archive ends that with an
-/// error, the kernel asks once more, and must get the same error instead of another wait. Any thread.</para>
+/// <para>Readahead fails if it would have to wait for a recall. The kernel then requests only what its caller needs:
+/// usually one page, or a whole folio on kernels with large folios. The retry is the same thread's next read inside the
+/// failed range. Failing it too would return an error to the application.</para>
+/// <para>Readahead of a single page looks like a demand read, and waits. If the agent fails that recall, the kernel
+/// retries once, and must get the same error instead of another wait. Thread-safe.</para>
 /// </remarks>
 internal sealed class ReadaheadRetries
 {
-    // Threads that ended leave theirs behind.
+    // Bounds the entries that exited threads leave behind.
     private const int MaxThreads = 1 << 16;
 
-    // The kernel comes again at once; later it is a new try of the program.
+    // The kernel retries immediately. A later read is a new attempt by the application.
     private const int SameReadMs = 100;
 
     private readonly Lock _latch = new();
@@ -28,8 +27,9 @@ internal sealed class ReadaheadRetries
     private volatile bool _hasAny;
     private volatile bool _hasFailures;
 
-    /// <summary>Whether a read that cannot be served at once is wanted, and must wait; else it is refused.</summary>
-    /// <param name="thread">Id of the caller's thread.</param>
+    /// <summary>Whether a read of offline data is a retry, which must wait. Otherwise it is recorded as
+    /// failed.</summary>
+    /// <param name="thread">The caller's thread ID.</param>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes.</param>
@@ -52,8 +52,8 @@ internal sealed class ReadaheadRetries
         }
     }
 
-    /// <summary>A thread has asked for the page that it wants.</summary>
-    /// <returns>Whether it was refused before, so that this is the kernel's last question.</returns>
+    /// <summary>Clears a thread's entry when it makes a demand read of one page.</summary>
+    /// <returns>True if its readahead failed before, so that this is the kernel's last attempt.</returns>
     public bool Forget(uint thread)
     {
         if (!_hasAny)
@@ -66,7 +66,7 @@ internal sealed class ReadaheadRetries
         }
     }
 
-    /// <summary>The archive has ended a read of a single page with an error.</summary>
+    /// <summary>Records that the agent failed the recall for a single-page read.</summary>
     public void AddFailure(uint thread, ulong ino, ulong offset, FsError error)
     {
         lock (_latch)
@@ -78,7 +78,7 @@ internal sealed class ReadaheadRetries
         }
     }
 
-    /// <summary>Whether the kernel repeats a read that the archive has just ended with an error.</summary>
+    /// <summary>Whether this read is the kernel's retry of one whose recall has just failed.</summary>
     public bool TakeFailure(uint thread, ulong ino, ulong offset, out FsError error)
     {
         error = FsError.None;

@@ -3,13 +3,12 @@ using System.Threading;
 
 namespace ScoutFs.Driver.Fuse.Operations;
 
-/// <summary>Where listings that are under way end: at what was the last entry of the directory when they
-/// began.</summary>
+/// <summary>Ends each readdir in progress at the entry that was last when it began.</summary>
 /// <remarks>
-/// <para>The kernel does not tell listings of one directory apart, so they share an end: that of the one that began
-/// last. Any thread.</para>
-/// <para>Nobody tells when a listing is given up, so old ends are forgotten together when there are many. What goes on
-/// after that ends at what is the last entry then.</para>
+/// <para>Requests do not identify the listing, so all listings of a directory share the limit of the most recent one.
+/// Thread-safe.</para>
+/// <para>Nothing reports an abandoned listing, so all limits are cleared when the table is full. A listing that
+/// continues then ends at the entry that is last at that time.</para>
 /// </remarks>
 internal sealed class ReaddirLimits
 {
@@ -18,15 +17,15 @@ internal sealed class ReaddirLimits
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, ulong> _lastPositions = new(MaxDirectories);
 
-    /// <summary>Finds the last position of a listing that is under way.</summary>
-    /// <returns>False: none is known.</returns>
+    /// <summary>Finds the last position of a listing in progress.</summary>
+    /// <returns>False if none is recorded.</returns>
     public bool TryFind(ulong directory, out ulong lastPos)
     {
         lock (_latch)
             return _lastPositions.TryGetValue(directory, out lastPos);
     }
 
-    /// <summary>Notes where a listing ends that begins now.</summary>
+    /// <summary>Records the limit of a new listing.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="nextPos">Position that the next entry of the directory will get.</param>
     /// <returns>Its last position.</returns>

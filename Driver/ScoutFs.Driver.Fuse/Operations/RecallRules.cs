@@ -5,27 +5,28 @@ using ScoutFs.Driver.Fuse.Callers;
 
 namespace ScoutFs.Driver.Fuse.Operations;
 
-/// <summary>Who brings contents from the archive by using files. Others get an error at once.</summary>
-/// <param name="IsOn">Programs do at all.</param>
-/// <param name="Never">Names of programs that do not.</param>
+/// <summary>Which processes trigger a recall when they access an offline file. The others fail immediately.</summary>
+/// <param name="IsOn">Recalls on access are enabled.</param>
+/// <param name="Never">Names of programs that never trigger one.</param>
 public sealed record RecallRules(bool IsOn, ImmutableArray<string> Never)
 {
-    // As much of a program's name as Linux keeps.
+    // Linux truncates a process name (comm) to this length.
     private const int NameBytes = 15;
 
-    /// <summary>Everybody does.</summary>
+    /// <summary>Every process may trigger a recall.</summary>
     public static RecallRules Open { get; } = new(true, []);
 
-    /// <summary>Nobody needs to be asked for his name.</summary>
+    /// <summary>True if no process name needs to be looked up, because all are allowed.</summary>
     public bool IsForAll => IsOn && Never.IsEmpty;
 
-    /// <summary>Whether the program behind a request may.</summary>
-    /// <param name="thread">Id of its thread.</param>
+    /// <summary>Whether the process behind a request may trigger a recall.</summary>
+    /// <param name="thread">Its thread ID.</param>
     public bool Allows(uint thread)
     {
         if (!IsOn || Never.IsEmpty)
             return IsOn;
-        return CallerProcessName.Find((int)thread) is not { } caller || !Never.Any(name => IsSame(name, caller.Program));
+        return CallerProcessName.Find((int)thread) is not { } caller
+            || !Never.Any(name => IsSame(name, caller.Program));
     }
 
     private static bool IsSame(string name, string program) => program.Length < NameBytes

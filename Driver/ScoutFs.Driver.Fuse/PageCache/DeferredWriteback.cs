@@ -26,9 +26,9 @@ internal sealed class DeferredWriteback
 
     private readonly FileSystem _fs;
     private readonly SelfMountFiles _files;
-    private readonly PendingWriteOverlay _untaken;
+    private readonly PendingWriteOverlay _pendingWrites;
     private readonly Lock _latch = new();
-    private readonly Dictionary<ulong, ParkedFile> _parked = [];
+    private readonly Dictionary<ulong, DeferredFile> _deferred = [];
 
     // The error of each file whose deferred writes were lost, kept until the next fsync reports it.
     private readonly Dictionary<ulong, FsError> _losses = [];
@@ -39,11 +39,11 @@ internal sealed class DeferredWriteback
     private bool _isOver;
 
     /// <summary>Creates the queue of a mount.</summary>
-    public DeferredWriteback(FileSystem fs, SelfMountFiles files, PendingWriteOverlay untaken)
+    public DeferredWriteback(FileSystem fs, SelfMountFiles files, PendingWriteOverlay pendingWrites)
     {
         _fs = fs;
         _files = files;
-        _untaken = untaken;
+        _pendingWrites = pendingWrites;
     }
 
     /// <summary>Called when a file gets its first deferred write, and when its last one is gone.</summary>
@@ -61,7 +61,7 @@ internal sealed class DeferredWriteback
         if (_count == 0)
             return false;
         lock (_latch)
-            return _parked.ContainsKey(ino);
+            return _deferred.ContainsKey(ino);
     }
 
     /// <summary>Defers a write until the file can accept it.</summary>
@@ -77,16 +77,16 @@ internal sealed class DeferredWriteback
             if (_isOver || _bytes + bytes.Length > MaxBytes)
                 return false;
             _bytes += bytes.Length;
-            var write = _untaken.Add(ino, offset, bytes.ToArray());
-            if (_parked.TryGetValue(ino, out var file))
+            var write = _pendingWrites.Add(ino, offset, bytes.ToArray());
+            if (_deferred.TryGetValue(ino, out var file))
             {
                 file.Writes.Add((write, traits));
                 return true;
             }
 
-            file = new ParkedFile(ino);
+            file = new DeferredFile(ino);
             file.Writes.Add((write, traits));
-            _parked.Add(ino, file);
+            _deferred.Add(ino, file);
             _count++;
             Watchers.Begun();
             _ = Task.Run(() => GuardAsync(file));
@@ -121,10 +121,10 @@ internal sealed class DeferredWriteback
     {
         if (_count == 0)
             return FsError.None;
-        ParkedFile? file;
+        DeferredFile? file;
         lock (_latch)
         {
-            if (!_parked.TryGetValue(ino, out file))
+            if (!_deferred.TryGetValue(ino, out file))
                 return FsError.None;
             if (isAlone)
                 file.Waiter = ++_lastWaiter | (1UL << 63);
@@ -158,7 +158,7 @@ internal sealed class DeferredWriteback
             Task ended;
             lock (_latch)
             {
-                if (!_parked.TryGetValue(ino, out var file))
+                if (!_deferred.TryGetValue(ino, out var file))
                     return true;
                 ended = file.Ended.Task;
             }
@@ -176,7 +176,7 @@ internal sealed class DeferredWriteback
         if (_count == 0)
             return 0;
         lock (_latch)
-            return _parked.TryGetValue(ino, out var file) ? file.Waiter : 0;
+            return _deferred.TryGetValue(ino, out var file) ? file.Waiter : 0;
     }
 
     /// <summary>Pauses a file's deferred writes, changes its size, and trims the writes past the new EOF.</summary>
@@ -187,11 +187,11 @@ internal sealed class DeferredWriteback
     public async ValueTask<(FsError Error, InodeItem Item)> CutAsync(
         ulong ino, ulong size, Func<ValueTask<(FsError Error, InodeItem Item)>> resize)
     {
-        ParkedFile? file;
+        DeferredFile? file;
         Task? idle = null;
         lock (_latch)
         {
-            if (_parked.TryGetValue(ino, out file))
+            if (_deferred.TryGetValue(ino, out file))
                 idle = file.PauseAsync();
         }
 
@@ -214,7 +214,7 @@ internal sealed class DeferredWriteback
     {
         lock (_latch)
         {
-            if (!_parked.TryGetValue(ino, out var file))
+            if (!_deferred.TryGetValue(ino, out var file))
                 return;
             for (int i = 0; i < file.Writes.Count; i++)
                 file.Writes[i] = (file.Writes[i].Write, file.Writes[i].Traits | WriteFlags.KeepsTime);
@@ -227,12 +227,12 @@ internal sealed class DeferredWriteback
         lock (_latch)
         {
             _isOver = true;
-            foreach (var file in _parked.Values)
+            foreach (var file in _deferred.Values)
                 file.Stop.Cancel();
         }
     }
 
-    private void CutAt(ulong size, ParkedFile file, int index)
+    private void CutAt(ulong size, DeferredFile file, int index)
     {
         var write = file.Writes[index].Write;
         if (write.Offset + (ulong)write.Bytes.Length <= size)
@@ -243,11 +243,11 @@ internal sealed class DeferredWriteback
         if (left > 0)
             return;
         file.Writes.RemoveAt(index);
-        _untaken.Remove(write);
+        _pendingWrites.Remove(write);
     }
 
     // An exception means an internal error in the engine, after which nothing more may be written.
-    private async Task GuardAsync(ParkedFile file)
+    private async Task GuardAsync(DeferredFile file)
     {
         try
         {
@@ -259,13 +259,13 @@ internal sealed class DeferredWriteback
             lock (_latch)
             {
                 foreach (var (write, _) in file.Writes)
-                    _untaken.Remove(write);
+                    _pendingWrites.Remove(write);
                 End(file);
             }
         }
     }
 
-    private async Task ApplyAsync(ParkedFile file)
+    private async Task ApplyAsync(DeferredFile file)
     {
         while (true)
         {
@@ -307,22 +307,22 @@ internal sealed class DeferredWriteback
                     _countLosses = _losses.Count;
             }
 
-            _untaken.Remove(next);
+            _pendingWrites.Remove(next);
             if (error != FsError.None)
                 Lost(file.Ino, next.Offset, next.Bytes.Length, error);
         }
     }
 
-    private void End(ParkedFile file)
+    private void End(DeferredFile file)
     {
-        _ = _parked.Remove(file.Ino);
+        _ = _deferred.Remove(file.Ino);
         _count--;
         file.End();
         Watchers.Ended();
     }
 
     // Guarded by _latch.
-    private sealed class ParkedFile(ulong ino)
+    private sealed class DeferredFile(ulong ino)
     {
         private int _pauses;
         private TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);

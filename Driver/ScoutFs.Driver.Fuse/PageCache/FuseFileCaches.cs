@@ -22,7 +22,7 @@ namespace ScoutFs.Driver.Fuse.PageCache;
 internal sealed class FuseFileCaches : IPageCacheControl
 {
     // A file counts as actively written through mmap for this long after a writeback.
-    private const int AtWorkMs = 10_000;
+    private const int ActiveMappingMs = 10_000;
 
     // Bounds the tracked inodes when no agent consumes the entries.
     private const int MaxInodes = 1 << 12;
@@ -41,7 +41,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
 
     private readonly FileSystem _fs;
     private readonly SelfMountFiles _files;
-    private readonly DeferredWriteback _parked;
+    private readonly DeferredWriteback _deferred;
     private readonly FuseNotifier _notifier;
 
     // By inode: invalidations of rejected writes that are in progress, or have completed since an agent last asked.
@@ -51,11 +51,11 @@ internal sealed class FuseFileCaches : IPageCacheControl
     private readonly Dictionary<ulong, long> _writtenBack = [];
 
     /// <summary>Creates the cache control of a mount.</summary>
-    public FuseFileCaches(FileSystem fs, SelfMountFiles files, DeferredWriteback parked, FuseNotifier notifier)
+    public FuseFileCaches(FileSystem fs, SelfMountFiles files, DeferredWriteback deferred, FuseNotifier notifier)
     {
         _fs = fs;
         _files = files;
-        _parked = parked;
+        _deferred = deferred;
         _notifier = notifier;
     }
 
@@ -76,7 +76,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     }
 
     /// <inheritdoc/>
-    public bool HasWaitingChanges(ulong ino) => _parked.Has(ino);
+    public bool HasWaitingChanges(ulong ino) => _deferred.Has(ino);
 
     /// <summary>Writes back the dirty mmap pages of a file whose inode lock the current request holds.</summary>
     public async ValueTask WriteOutHeldAsync(ulong ino)
@@ -103,7 +103,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     {
         var result = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
-            await SettleParkedAsync(ino);
+            await DrainDeferredAsync(ino);
             await step();
         }));
         await EndRefusalsAsync(ino);
@@ -115,7 +115,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     {
         // The kernel has no pages of an inode that it does not know.
         var written = _files.WriteOutAsync([.. inos.Where(_notifier.DropAttributes)]);
-        return await Task.WhenAny(written, Task.Delay(WriteBackTimeout)) == written && !inos.Any(_parked.Has);
+        return await Task.WhenAny(written, Task.Delay(WriteBackTimeout)) == written && !inos.Any(_deferred.Has);
     }
 
     /// <inheritdoc/>
@@ -127,9 +127,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
         bool isSuperfluous = false;
         _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
-            await SettleParkedAsync(ino);
+            await DrainDeferredAsync(ino);
             isSuperfluous = await (Pages is null ? step() : Pages.ReleaseAsync(ino, step))
-                && !WasWrittenBackSince(ino, Environment.TickCount64 - AtWorkMs);
+                && !WasWrittenBackSince(ino, Environment.TickCount64 - ActiveMappingMs);
         })
         {
             After = handle =>
@@ -144,7 +144,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
     public async ValueTask ReplaceAsync(ulong ino, ulong offset, ulong length, Func<ValueTask> step) =>
         _ = await RunHeldAsync(ino, new WriteExclusion(async () =>
         {
-            await SettleParkedAsync(ino);
+            await DrainDeferredAsync(ino);
             await step();
         })
         {
@@ -222,9 +222,9 @@ internal sealed class FuseFileCaches : IPageCacheControl
     private static (long Offset, long Length) RangeOf(ulong offset, ulong length)
     {
         const ulong block = FormatConstants.SmallBlockBytes;
-        const ulong most = long.MaxValue - block + 1;
-        ulong from = Math.Min(offset, most) / block * block;
-        ulong end = length > most - from ? most : Math.Min(most, (offset + length + block - 1) / block * block);
+        const ulong max = long.MaxValue - block + 1;
+        ulong from = Math.Min(offset, max) / block * block;
+        ulong end = length > max - from ? max : Math.Min(max, (offset + length + block - 1) / block * block);
         return ((long)from, (long)(Math.Max(end, from + block) - from));
     }
 
@@ -237,10 +237,10 @@ internal sealed class FuseFileCaches : IPageCacheControl
             FuseNative.ReadWrite | FuseNative.Direct);
     }
 
-    private async ValueTask SettleParkedAsync(ulong ino)
+    private async ValueTask DrainDeferredAsync(ulong ino)
     {
-        if (_parked.Has(ino))
-            _ = await _parked.TryDrainAsync(ino);
+        if (_deferred.Has(ino))
+            _ = await _deferred.TryDrainAsync(ino);
     }
 
     private async ValueTask<HoldResult> RunHeldAsync(ulong ino, WriteExclusion hold)
@@ -252,11 +252,11 @@ internal sealed class FuseFileCaches : IPageCacheControl
             ino,
             handle => _files.Hold(handle, hold),
             hold.Range is null ? 0 : FuseNative.ReadWrite);
-        for (int looks = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(PollInterval)) != used; looks++)
+        for (int polls = 0; !hold.HasBegun && await Task.WhenAny(used, Task.Delay(PollInterval)) != used; polls++)
         {
             // The lock holder may be waiting for a recall that depends on this call. Or, before it sends any request,
             // it may be waiting for a page whose READ is blocked on a recall.
-            hold.IsOfWriters &= looks < MaxPolls;
+            hold.IsOfWriters &= polls < MaxPolls;
             waiter = FindWaiter(ino, hold.IsOfWriters);
             if (waiter != 0 && hold.TryBegin())
                 return await RunBesideAsync(ino, hold, waiter);
@@ -277,7 +277,7 @@ internal sealed class FuseFileCaches : IPageCacheControl
         return FindWaiter(ino, hold.IsOfWriters) == waiter ? HoldResult.Beside : HoldResult.Disturbed;
     }
 
-    private ulong FindWaiter(ulong ino, bool isWriter) => _parked.FindWaiter(ino) is var waiter and not 0
+    private ulong FindWaiter(ulong ino, bool isWriter) => _deferred.FindWaiter(ino) is var waiter and not 0
         ? waiter
         : _fs.FindWaiting(ino, isWriter);
 

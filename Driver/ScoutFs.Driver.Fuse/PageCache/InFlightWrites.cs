@@ -4,14 +4,15 @@ using System.Threading;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Writes of the kernel that are not done yet, so that none undoes a newer one.</summary>
+/// <summary>Tracks in-flight FUSE writes so that a write(2) cannot overwrite newer mmap writeback of its
+/// page.</summary>
 /// <remarks>
-/// <para>A program's bytes are in the kernel's page before we hear of them, and others may change that page through a
-/// mapping at once. The kernel then hands it over as a whole beside the first write. It has the bytes of that write or
-/// newer ones, so they are put into the write as well: it does not matter any more which of both the engine takes last.
-/// </para>
-/// <para>The other way round the kernel waits: it sends no program's write to a page that it is handing over.</para>
-/// <para>Any thread. Allocates nothing once it has grown.</para>
+/// <para>The data of a write(2) is in the page cache before its request arrives, and another process may immediately
+/// change that page through mmap. The kernel then writes back the whole page concurrently with the first request. The
+/// page contains that write's bytes or newer ones, so they are copied into the write, and the order in which the engine
+/// applies the two no longer matters.</para>
+/// <para>The reverse order is safe: the kernel sends no write(2) for a page that is under writeback.</para>
+/// <para>Thread-safe. Does not allocate in steady state.</para>
 /// </remarks>
 internal sealed class InFlightWrites
 {
@@ -20,19 +21,19 @@ internal sealed class InFlightWrites
     private readonly Group[] _groups = new Group[GroupCount];
     private long _lastId;
 
-    /// <summary>Creates it for a mount.</summary>
+    /// <summary>Creates the tracker of a mount.</summary>
     public InFlightWrites()
     {
         for (int i = 0; i < GroupCount; i++)
             _groups[i] = new Group();
     }
 
-    /// <summary>A write begins.</summary>
+    /// <summary>Registers a write.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="bytes">The bytes; a program's may be replaced by newer ones until <see cref="End"/>.</param>
-    /// <param name="isOfPages">They are whole pages that were changed through a mapping.</param>
-    /// <returns>A number for <see cref="End"/>.</returns>
+    /// <param name="bytes">The data. That of a write(2) may be replaced by newer bytes until <see cref="End"/>.</param>
+    /// <param name="isOfPages">True for mmap writeback of whole pages.</param>
+    /// <returns>An ID for <see cref="End"/>.</returns>
     public long Begin(ulong ino, ulong offset, Memory<byte> bytes, bool isOfPages)
     {
         var change = new Change(Interlocked.Increment(ref _lastId), ino, offset, bytes, isOfPages);
@@ -51,7 +52,7 @@ internal sealed class InFlightWrites
         return change.Id;
     }
 
-    /// <summary>The write is done or refused; to be called before the kernel hears of it.</summary>
+    /// <summary>Unregisters a write that has completed or failed. Call it before replying.</summary>
     public void End(ulong ino, long id)
     {
         var group = _groups[ino % GroupCount];

@@ -5,38 +5,37 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Files that got a time of change from a program a moment ago, which older changes must not
-/// replace.</summary>
+/// <summary>Keeps late mmap writeback from replacing an mtime that an application has just set.</summary>
 /// <remarks>
-/// <para>What a program changes in a mapped file reaches us when the kernel writes it out, perhaps half a minute later,
-/// and nothing tells when it was made. So the kernel is made to write out a file soon after it has got a time. What
-/// comes until then was made before, or at most a few milliseconds later.</para>
-/// <para>Whoever copies many files sets many times, and most mounts see no mapped file change for hours. There nothing
-/// is written out, and only what comes within two seconds counts as older. Any thread.</para>
+/// <para>A change through mmap arrives only at writeback, perhaps 30 seconds later, with no indication of when it was
+/// made. A writeback of the file is therefore forced soon after its mtime is set. Whatever arrives until then was
+/// written before, or at most a few milliseconds after.</para>
+/// <para>A bulk copy sets many mtimes, and most mounts see no mmap writeback for hours. On those no writeback is
+/// forced, and only what arrives within two seconds counts as older. Thread-safe.</para>
 /// </remarks>
 /// <param name="files">Opens files of the mount.</param>
 internal sealed class MtimeGuard(SelfMountFiles files)
 {
-    // They share the way to the kernel.
+    // Files are batched so that they share the cost of reaching the mount.
     private const int BatchMs = 10;
     private const int MaxFiles = 1 << 16;
 
-    // Where somebody keeps a file from being written out for longer, older changes replace its time.
+    // If a file's writeback is blocked for longer than this, older changes replace its mtime.
     private const int TimeoutMs = 1000;
 
-    // After a change of any mapped file others are expected for so long.
+    // After any mmap writeback, more is expected for this long.
     private const int ExpectedMs = 600_000;
     private const int UnexpectedMs = 2000;
 
     private readonly Lock _latch = new();
 
-    // When each got its time.
+    // When each file's mtime was set.
     private readonly Dictionary<ulong, long> _times = [];
     private readonly List<ulong> _batch = [];
     private long _expectedUntilMs;
     private bool _isWorking;
 
-    /// <summary>A program has given a file a time of change.</summary>
+    /// <summary>Records that an application has set a file's mtime.</summary>
     public void Add(ulong ino)
     {
         long now = Environment.TickCount64;
@@ -53,7 +52,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
         _ = Task.Run(WriteOutAsync);
     }
 
-    /// <summary>Changes of a mapped file have come: whether they were made before it got its time.</summary>
+    /// <summary>Called for each mmap writeback; returns whether its changes predate the mtime that was set.</summary>
     public bool AreOlder(ulong ino)
     {
         long now = Environment.TickCount64;

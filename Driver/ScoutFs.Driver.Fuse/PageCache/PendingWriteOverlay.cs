@@ -4,11 +4,11 @@ using System.Threading;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Bytes that the kernel has handed over and the engine has not taken yet.</summary>
+/// <summary>Overlays reads with writes that the kernel has sent and the engine has not yet accepted.</summary>
 /// <remarks>
-/// A program's bytes are in the kernel's cache before we are asked to write them, and others read them there. Where the
-/// write has to wait, the kernel may forget the page, and ask for it again: it must get these bytes, or everybody would
-/// go on reading the old ones after the write has ended. Any thread.
+/// The data of a write is in the page cache, and visible, before its request arrives. While the write is blocked, the
+/// kernel may evict the page and read it again. That read must return the new data, or the old data would stay cached
+/// after the write completes. Thread-safe.
 /// </remarks>
 internal sealed class PendingWriteOverlay
 {
@@ -16,10 +16,10 @@ internal sealed class PendingWriteOverlay
     private readonly Dictionary<ulong, List<PendingWrite>> _byIno = [];
     private volatile int _count;
 
-    /// <summary>Notes a write that waits.</summary>
+    /// <summary>Registers a blocked write.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="bytes">The bytes; they stay in place until <see cref="Remove"/>.</param>
+    /// <param name="bytes">The data; must stay valid until <see cref="Remove"/>.</param>
     public PendingWrite Add(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes)
     {
         var write = new PendingWrite(ino, offset, bytes);
@@ -34,7 +34,7 @@ internal sealed class PendingWriteOverlay
         return write;
     }
 
-    /// <summary>The engine has taken the bytes, or refused them.</summary>
+    /// <summary>Unregisters a write that the engine has accepted or rejected.</summary>
     public void Remove(PendingWrite write)
     {
         lock (_latch)
@@ -48,7 +48,7 @@ internal sealed class PendingWriteOverlay
         }
     }
 
-    /// <summary>Writes that wait when a read of the file begins; null: none.</summary>
+    /// <summary>Returns the pending writes of a file at the start of a read, or null.</summary>
     public PendingWrite[]? Find(ulong ino)
     {
         if (_count == 0)
@@ -57,13 +57,13 @@ internal sealed class PendingWriteOverlay
             return _byIno.TryGetValue(ino, out var writes) ? [.. writes] : null;
     }
 
-    /// <summary>Puts waiting bytes over what was read.</summary>
+    /// <summary>Copies pending writes over the result of a read.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="before">From <see cref="Find"/> before the read.</param>
     /// <param name="offset">First byte that was read.</param>
-    /// <param name="target">What was wanted.</param>
-    /// <param name="read">Bytes that were read; more, where the file is about to grow.</param>
-    /// <returns>False: one of them has ended meanwhile, so that the file must be read again.</returns>
+    /// <param name="target">The read's buffer.</param>
+    /// <param name="read">Bytes that were read; increased if a pending write extends the file.</param>
+    /// <returns>False if a write completed during the read, which must then be repeated.</returns>
     public bool TryShow(ulong ino, PendingWrite[]? before, ulong offset, Span<byte> target, ref int read)
     {
         if (before is null && _count == 0)
@@ -85,11 +85,11 @@ internal sealed class PendingWriteOverlay
         return true;
     }
 
-    /// <summary>Finds the first byte from one on that waits.</summary>
+    /// <summary>Finds the first pending byte at or after an offset.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte of interest.</param>
-    /// <param name="end">Byte behind those that wait together with it.</param>
-    /// <returns>All ones when there is none.</returns>
+    /// <param name="end">End offset of the write that contains it.</param>
+    /// <returns>Its offset, or <c>ulong.MaxValue</c> if there is none.</returns>
     public ulong FindNext(ulong ino, ulong offset, out ulong end)
     {
         ulong found = ulong.MaxValue;
@@ -119,7 +119,7 @@ internal sealed class PendingWriteOverlay
     }
 }
 
-/// <summary>A write that the engine has not taken yet.</summary>
+/// <summary>A write that the engine has not yet accepted.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte.</param>
 /// <param name="bytes">The bytes.</param>
@@ -134,6 +134,6 @@ internal sealed class PendingWrite(ulong ino, ulong offset, ReadOnlyMemory<byte>
     /// <summary>The bytes.</summary>
     public ReadOnlyMemory<byte> Bytes { get; set; } = bytes;
 
-    /// <summary>The engine has taken or refused them; guarded by the set.</summary>
+    /// <summary>The engine has accepted or rejected the write; guarded by the overlay's lock.</summary>
     public bool IsOver { get; set; }
 }

@@ -12,11 +12,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>Opens files of our own mount, to use what the kernel does with them only for programs.</summary>
+/// <summary>Opens files through our own mount, to use kernel operations that are available only on
+/// descriptors.</summary>
 /// <remarks>
-/// Each use has a thread of its own, which shares no open file with the rest of the process: it may wait for requests
-/// to the mount, and must not keep the connection alive once the process was killed. Files are open for as long as a
-/// use lasts, since nobody can unmount meanwhile. Any thread.
+/// Each use runs on a thread with a private descriptor table: it may block on requests to the mount, and must not keep
+/// the connection open after the process is killed. A file stays open only during its use, because it prevents an
+/// unmount. Thread-safe.
 /// </remarks>
 internal sealed class SelfMountFiles
 {
@@ -26,19 +27,20 @@ internal sealed class SelfMountFiles
     private readonly string _mountPoint;
     private readonly (uint Major, uint Minor) _device;
     private readonly BlockingThreads _threads = new(sharesHandles: false);
-    private readonly ConcurrentDictionary<int, bool> _atWork = [];
-    private int _countAtWork;
+    private readonly ConcurrentDictionary<int, bool> _inFlight = [];
+    private int _inFlightCount;
 
-    // By the thread that has the kernel ask.
+    // Keyed by the thread that causes the request.
     private readonly ConcurrentDictionary<int, WriteExclusion> _holds = [];
 
-    // Not every root has that right.
+    // open_by_handle_at(2) requires a capability that root may lack, as in a container.
     private volatile bool _mayOpenByNumber = FuseNative.EffectiveUser() == 0;
 
-    /// <summary>Opens files of a mount.</summary>
+    /// <summary>Creates the opener of a mount.</summary>
     /// <param name="fs">Its filesystem.</param>
-    /// <param name="mountPoint">Where it is mounted.</param>
-    /// <param name="device">Its device number, "0:57"; empty: there is no mount, and nothing can be opened.</param>
+    /// <param name="mountPoint">Its mount point.</param>
+    /// <param name="device">Its device number, such as "0:57"; empty if there is no mount, so nothing can be
+    /// opened.</param>
     public SelfMountFiles(FileSystem fs, string mountPoint, string device)
     {
         _fs = fs;
@@ -53,10 +55,9 @@ internal sealed class SelfMountFiles
 
     /// <summary>Opens a file and uses it.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="use">What to do with the handle, which belongs to the thread that runs it and is closed
-    /// afterwards.</param>
-    /// <param name="flags">How to open it; 0: for reading.</param>
-    /// <returns>False when it cannot be opened.</returns>
+    /// <param name="use">Receives the descriptor, which is valid only on that thread and is closed afterward.</param>
+    /// <param name="flags">Flags of open(2); 0 for O_RDONLY.</param>
+    /// <returns>False if the file cannot be opened.</returns>
     public async Task<bool> UseAsync(ulong ino, Action<int> use, int flags = 0)
     {
         if (_device == default)
@@ -89,9 +90,9 @@ internal sealed class SelfMountFiles
         return _device == default || error != FsError.None || await RunAsync(() => LookUp([.. path, 0]));
     }
 
-    /// <summary>Waits until nobody writes to a file, and has a step run then; in a use of the file.</summary>
+    /// <summary>Runs a step with the file's inode lock held. Call it from within a use of the file.</summary>
     /// <param name="handle">The file.</param>
-    /// <param name="hold">The step; somebody else may run it before.</param>
+    /// <param name="hold">The step, which another thread may start first.</param>
     public void Hold(int handle, WriteExclusion hold)
     {
         if (FuseNative.HasChanges(handle))
@@ -110,9 +111,9 @@ internal sealed class SelfMountFiles
         hold.After?.Invoke(handle);
     }
 
-    /// <summary>Runs the step for which one of our own threads has the kernel ask, if the request is that.</summary>
-    /// <param name="thread">Who asks.</param>
-    /// <returns>Null: it is somebody else's request.</returns>
+    /// <summary>Runs the step that one of our own threads sent this request for.</summary>
+    /// <param name="thread">The caller's thread ID.</param>
+    /// <returns>Null for any other request.</returns>
     public Task? TryRunHeldAsync(uint thread)
     {
         if (!IsOwn(thread) || !_holds.TryGetValue((int)thread, out var hold))
@@ -120,11 +121,11 @@ internal sealed class SelfMountFiles
         return hold.TryBegin() ? hold.RunHeldAsync() : Task.CompletedTask;
     }
 
-    /// <summary>Whether a request to the mount comes from a use of an own file. Any thread.</summary>
-    public bool IsOwn(uint thread) => Volatile.Read(ref _countAtWork) != 0
-        && _atWork.ContainsKey((int)thread);
+    /// <summary>Whether a request was caused by one of this class's threads. Thread-safe.</summary>
+    public bool IsOwn(uint thread) => Volatile.Read(ref _inFlightCount) != 0
+        && _inFlight.ContainsKey((int)thread);
 
-    /// <summary>Has the kernel write out what programs have changed in files through mappings.</summary>
+    /// <summary>Writes back the dirty mmap pages of files.</summary>
     /// <param name="inos">Inode numbers.</param>
     public async Task WriteOutAsync(ulong[] inos)
     {
@@ -141,9 +142,9 @@ internal sealed class SelfMountFiles
             _ = await UseAsync(ino, WriteOut);
     }
 
-    /// <summary>Has the kernel drop what it has cached of files that nobody uses at the moment, so that their next
-    /// reader asks us.</summary>
-    /// <remarks>Only root may open the files without the mount being busy; others leave them cached.</remarks>
+    /// <summary>Drops the unused cached pages of files, so that the next read reaches the daemon.</summary>
+    /// <remarks>Only root can open the files without making the mount busy. For other users this does
+    /// nothing.</remarks>
     /// <param name="inos">Inode numbers of regular files.</param>
     public async Task DropCachedAsync(ulong[] inos)
     {
@@ -154,15 +155,15 @@ internal sealed class SelfMountFiles
     private Task<bool> RunAsync(Func<bool> work) => _threads.RunAsync(() =>
     {
         int thread = FuseNative.CurrentThread();
-        _atWork[thread] = true;
-        _ = Interlocked.Increment(ref _countAtWork);
+        _inFlight[thread] = true;
+        _ = Interlocked.Increment(ref _inFlightCount);
         bool result = work();
-        _ = Interlocked.Decrement(ref _countAtWork);
-        _ = _atWork.TryRemove(thread, out _);
+        _ = Interlocked.Decrement(ref _inFlightCount);
+        _ = _inFlight.TryRemove(thread, out _);
         return result;
     });
 
-    // Opening a fifo waits for a partner, and opening a device may move a tape.
+    // Select regular files: opening a FIFO blocks, and opening a device may move a tape.
     private async ValueTask<ulong[]> FindFilesAsync(ulong[] inos)
     {
         var files = new List<ulong>(inos.Length);
@@ -176,7 +177,7 @@ internal sealed class SelfMountFiles
         return [.. files];
     }
 
-    // Nobody has asked for this: a mount that is not used any more must not be busy for it.
+    // This is background work, which must not make an idle mount busy, so it uses a clone of the mount.
     private bool UseAll(ulong[] inos, Action<int> use)
     {
         int mount = FuseNative.OpenMount(_mountPoint);
@@ -215,13 +216,15 @@ internal sealed class SelfMountFiles
             Hold(handle, new WriteExclusion(static () => default));
     }
 
-    // While the kernel lets nobody write: beside a write it would cache old contents for good.
+    // Hold the inode lock: concurrently with a write, the kernel could reread the old data and keep it indefinitely.
     private void DropCached(int handle)
     {
         if (!FuseNative.IsCached(handle, 0, 0))
             return;
         var companion = BlockingThreads.Companion;
-        Hold(handle, new WriteExclusion(async () => await companion.RunAsync(() => FuseNative.DropUnused(handle, 0, 0))));
+        Hold(
+            handle,
+            new WriteExclusion(async () => await companion.RunAsync(() => FuseNative.DropUnused(handle, 0, 0))));
     }
 
     private bool Use(ulong ino, byte[] path, int flags, Action<int> use)
@@ -258,7 +261,7 @@ internal sealed class SelfMountFiles
 
     private int OpenRoot() => CheckRoot(FuseNative.OpenHandle(_mountPoint, RootFlags));
 
-    // Something else may lie at the mount point by now.
+    // Something else may be mounted there by now.
     private int CheckRoot(int root)
     {
         if (root < 0 || FuseNative.IsOn(root, _device))
@@ -267,7 +270,7 @@ internal sealed class SelfMountFiles
         return -1;
     }
 
-    // Only root may open by number. Files without a name stay closed then.
+    // Only root can open by inode number. Other users need a path, so they cannot open unlinked files.
     private async ValueTask<byte[]> FindPathAsync(ulong ino)
     {
         var (error, _, path) = await _fs.FindPathAsync(ino, 0, 0, MaxPathBytes, CancellationToken.None);

@@ -4,15 +4,17 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse.PageCache;
 
-/// <summary>A step that runs while no program writes to a file; once, wherever its time comes first.</summary>
-/// <param name="step">What to do.</param>
+/// <summary>A step that runs exactly once, while no application writes the file, on whichever path gets there
+/// first.</summary>
+/// <param name="step">The step.</param>
 internal sealed class WriteExclusion(Func<ValueTask> step)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _hasBegun;
 
-    /// <summary>What gets other contents; null: nothing.</summary>
-    /// <remarks>While somebody reads what the kernel has not got, it takes nothing from others.</remarks>
+    /// <summary>The range whose data the step replaces, or null.</summary>
+    /// <remarks>The kernel cannot drop such a range while a READ of uncached pages is pending, so readers can block it
+    /// too.</remarks>
     public (long Offset, long Length)? Range
     {
         get;
@@ -23,26 +25,25 @@ internal sealed class WriteExclusion(Func<ValueTask> step)
         }
     }
 
-    /// <summary>What else to do with the file, soon after the step.</summary>
+    /// <summary>An action on the descriptor, run soon after the step.</summary>
     public Action<int>? After { get; init; }
 
-    /// <summary>Of those who wait for the archive only writers can be in the way.</summary>
+    /// <summary>True if, of the processes that wait for a recall, only writers can block the step.</summary>
     public bool IsOfWriters { get; set; } = true;
 
-    /// <summary>Has the kernel write out what was changed through mappings, before the step; null: nothing
-    /// was.</summary>
+    /// <summary>Writes back dirty mmap pages before the step; null if there are none.</summary>
     public Func<Task>? WriteOut { get; set; }
 
-    /// <summary>Ends as the step does.</summary>
+    /// <summary>Completes with the outcome of the step.</summary>
     public Task Ended => _ended.Task;
 
     /// <summary>The step has begun.</summary>
     public bool HasBegun => Volatile.Read(ref _hasBegun) != 0;
 
-    /// <summary>Takes the step over, to run it.</summary>
+    /// <summary>Claims the right to run the step.</summary>
     public bool TryBegin() => Interlocked.Exchange(ref _hasBegun, 1) == 0;
 
-    /// <summary>Runs the step while the kernel lets nobody write.</summary>
+    /// <summary>Runs the writeback and the step while the kernel holds the inode lock.</summary>
     public async Task RunHeldAsync()
     {
         if (WriteOut is not null)
@@ -50,7 +51,8 @@ internal sealed class WriteExclusion(Func<ValueTask> step)
         await RunAsync();
     }
 
-    /// <summary>Runs the step. Whoever answers the kernel is not concerned by what it throws.</summary>
+    /// <summary>Runs the step. Its exception goes to <c>Ended</c>, not to the code that replies to the
+    /// kernel.</summary>
     public async Task RunAsync()
     {
         try

@@ -45,7 +45,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     /// <summary>Invalidates the attributes of an inode. Never blocks on requests while the inode is in use.</summary>
     /// <returns>False if the kernel does not know the inode yet, or has forgotten it.</returns>
     public bool DropAttributes(ulong ino) =>
-        Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = ino, Offset = -1 });
+        Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = ino, Offset = -1 });
 
     /// <summary>Raises the kernel's i_size of a file, and returns once the kernel has the new size.</summary>
     /// <remarks>Sends NOTIFY_STORE for the last byte, from unreadable memory. The kernel updates the size first and
@@ -59,7 +59,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         var told = _threads.RunAsync(() =>
         {
             Volatile.Write(ref thread, FuseNative.CurrentThread());
-            return Tell(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
+            return Notify(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
         });
         while (await Task.WhenAny(told, Task.Delay(1)) != told)
         {
@@ -74,7 +74,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     /// <param name="ino">Inode number.</param>
     /// <param name="ranges">Whole pages, none empty.</param>
     public Task DropPagesAsync(ulong ino, List<(ulong From, ulong To)> ranges) => _threads.RunAsync(
-        () => ranges.TrueForAll(range => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode
+        () => ranges.TrueForAll(range => Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode
         {
             Node = ino,
             Offset = (long)range.From,
@@ -83,7 +83,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
 
     /// <summary>Invalidates the cached listing of a directory.</summary>
     public Task DropListingAsync(ulong directory) =>
-        _threads.RunAsync(() => Tell(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory }));
+        _threads.RunAsync(() => Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory }));
 
     /// <summary>Invalidates directory entries. The kernel forgets their inodes at the last close.</summary>
     /// <remarks>Each notification waits for the directory's inode lock, whose holder may be waiting for a cluster
@@ -94,13 +94,13 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         foreach (var (directory, name) in entries)
         {
             var entry = new FuseInvalidateEntry { Parent = directory, NameBytes = (uint)name.Length };
-            _ = Tell(FuseInvalidateEntry.Kind, entry, tail: [.. name, 0]);
+            _ = Notify(FuseInvalidateEntry.Kind, entry, tail: [.. name, 0]);
         }
 
         return true;
     });
 
-    private unsafe bool Tell<T>(int kind, in T body, int unreadableBytes = 0, ReadOnlySpan<byte> tail = default)
+    private unsafe bool Notify<T>(int kind, in T body, int unreadableBytes = 0, ReadOnlySpan<byte> tail = default)
         where T : unmanaged
     {
         if (device is null)

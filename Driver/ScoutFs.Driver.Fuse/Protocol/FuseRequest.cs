@@ -8,30 +8,31 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 
-/// <summary>One request of the kernel and the reply to it, in memory that a transport provides.</summary>
-/// <remarks>Reused for one request after another. One caller at a time, except for <see cref="Interrupt"/>.</remarks>
+/// <summary>One FUSE request and its reply, in memory that a transport provides.</summary>
+/// <remarks>The object is reused for successive requests. Not thread-safe, except for <see cref="Interrupt"/> and the
+/// members that say so.</remarks>
 [SuppressMessage(
     "Design",
     "CA1001:Types that own disposable fields should be disposable",
-    Justification = "A source without a timer has nothing to give back, and may be cancelled after its request.")]
+    Justification = "A source without a timer holds no resources, and may be canceled after its request ends.")]
 internal abstract class FuseRequest
 {
     private readonly Lock _latch = new();
     private readonly byte[] _arguments = new byte[MaxArgumentBytes];
     private CancellationTokenSource _interrupt = new();
 
-    // Guarded by _latch: the request that may be interrupted, or 0, and whether it was.
+    // Guarded by _latch: the unique ID of the request in flight, or 0, and whether it was interrupted.
     private ulong _unique;
     private bool _isInterrupted;
     private ulong _lastSeen;
 
-    /// <summary>Most bytes of fixed arguments that a request has.</summary>
+    /// <summary>Maximum size of a request's fixed arguments.</summary>
     public const int MaxArgumentBytes = 88;
 
     /// <summary>The request's header.</summary>
     public FuseInHeader Header { get; private set; }
 
-    /// <summary>Names and contents behind the fixed arguments; valid until the reply is written.</summary>
+    /// <summary>Names and data after the fixed arguments; valid until the reply is written.</summary>
     public Memory<byte> Payload { get; private set; }
 
     /// <summary>Cancelled when the caller was interrupted by a signal.</summary>
@@ -40,19 +41,19 @@ internal abstract class FuseRequest
     /// <summary>Positive errno of the reply, 0 for success.</summary>
     public int Errno { get; private set; }
 
-    /// <summary>Bytes of the reply behind its header.</summary>
+    /// <summary>Size of the reply without its header.</summary>
     public int ReplyBytes { get; private set; }
 
     /// <summary>The kernel expects no reply.</summary>
     public bool HasNoReply { get; private set; }
 
-    /// <summary>Inode that the reply makes known to the kernel, which is in use from then on; 0: none.</summary>
+    /// <summary>The inode to which the reply gives the kernel a reference, or 0.</summary>
     public ulong EntryNode { get; set; }
 
-    /// <summary>Begins with a request that was received.</summary>
+    /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
     /// <param name="arguments">Its fixed arguments; copied.</param>
-    /// <param name="payload">What follows them; stays in place until the reply.</param>
+    /// <param name="payload">The bytes after them; must stay valid until the reply.</param>
     public void Begin(in FuseInHeader header, ReadOnlySpan<byte> arguments, Memory<byte> payload)
     {
         Header = header;
@@ -66,7 +67,7 @@ internal abstract class FuseRequest
             _unique = header.Unique;
     }
 
-    /// <summary>Ends it: an interruption that comes now is for another one.</summary>
+    /// <summary>Ends the request, so that later interrupts do not affect it.</summary>
     public void End()
     {
         lock (_latch)
@@ -75,20 +76,20 @@ internal abstract class FuseRequest
             if (!_isInterrupted)
                 return;
 
-            // The old one may be cancelled at any moment.
+            // Replace the source, because its queued cancellation may run at any time.
             _isInterrupted = false;
             _interrupt = new CancellationTokenSource();
         }
     }
 
-    /// <summary>Whether it is that request, and still at work. Any thread.</summary>
+    /// <summary>Whether the given request is in flight in this object. Thread-safe.</summary>
     public bool Is(ulong unique)
     {
         lock (_latch)
             return _unique == unique;
     }
 
-    /// <summary>Whether the same request was at work already when this was called last. Any thread.</summary>
+    /// <summary>Whether the current request was already in flight at the previous call. Thread-safe.</summary>
     public bool HasLasted(out ulong unique)
     {
         lock (_latch)
@@ -99,8 +100,8 @@ internal abstract class FuseRequest
         }
     }
 
-    /// <summary>Describes it if it needs contents of a file and is still at work. Any thread.</summary>
-    /// <param name="request">Without the name of the program; the process is that thread of it.</param>
+    /// <summary>Describes the request if it is in flight and accesses file data. Thread-safe.</summary>
+    /// <param name="request">Has no process name, and a thread ID in place of the PID.</param>
     public bool TryDescribe(out ProgramRequest request)
     {
         request = default;
@@ -121,16 +122,16 @@ internal abstract class FuseRequest
         }
     }
 
-    /// <summary>Cancels the request if it is that one and still at work. Any thread.</summary>
+    /// <summary>Cancels the given request if it is still in flight in this object. Thread-safe.</summary>
     public bool Interrupt(ulong unique)
     {
         lock (_latch)
         {
-            // 0 stands for no request, also when all that there may be are interrupted.
+            // 0 means no request. Callers that interrupt every request object may pass it.
             if (_unique == 0 || _unique != unique)
                 return false;
 
-            // What waits must not go on here, under the latch and on the transport's thread.
+            // Cancel on the thread pool: continuations must not run under the lock or on the transport's thread.
             _isInterrupted = true;
             _ = ThreadPool.UnsafeQueueUserWorkItem(static source => source.Cancel(), _interrupt, preferLocal: false);
             return true;
@@ -151,21 +152,21 @@ internal abstract class FuseRequest
     /// <summary>The second name of the payload.</summary>
     public ReadOnlyMemory<byte> SecondName => NameAt(Name.Length + 1);
 
-    /// <summary>Room for the reply's payload, at an address that devices can read to.</summary>
-    /// <param name="bytes">How much is needed, at most a transfer.</param>
+    /// <summary>Returns the buffer for the reply's payload, aligned for direct I/O.</summary>
+    /// <param name="bytes">Required size, at most the maximum transfer size.</param>
     public abstract Memory<byte> RoomFor(int bytes);
 
-    /// <summary>Answers with an error; None is success without a payload.</summary>
+    /// <summary>Replies with an error; None is success without a payload.</summary>
     public void Reply(FsError error) => Fail(ErrnoMap.Of(error));
 
-    /// <summary>Answers with an errno.</summary>
+    /// <summary>Replies with an errno.</summary>
     public void Fail(int errno)
     {
         Errno = errno;
         ReplyBytes = 0;
     }
 
-    /// <summary>Answers with a structure.</summary>
+    /// <summary>Replies with a structure.</summary>
     public void Reply<T>(in T value)
         where T : unmanaged
     {
@@ -174,21 +175,21 @@ internal abstract class FuseRequest
         MemoryMarshal.Write(RoomFor(ReplyBytes).Span, value);
     }
 
-    /// <summary>Answers with what was written into <see cref="RoomFor"/>.</summary>
+    /// <summary>Replies with the bytes that were written to <see cref="RoomFor"/>.</summary>
     public void ReplyRoom(int bytes)
     {
         Errno = 0;
         ReplyBytes = bytes;
     }
 
-    /// <summary>Answers with bytes.</summary>
+    /// <summary>Replies with a copy of the bytes.</summary>
     public void Reply(ReadOnlySpan<byte> bytes)
     {
         bytes.CopyTo(RoomFor(bytes.Length).Span);
         ReplyRoom(bytes.Length);
     }
 
-    /// <summary>There is nothing to answer.</summary>
+    /// <summary>Marks the request as one that has no reply.</summary>
     public void ReplyNothing() => HasNoReply = true;
 
     private ReadOnlyMemory<byte> NameAt(int start)

@@ -5,12 +5,12 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 
-/// <summary>Buffers of a whole transfer, each with room for a header before its first page.</summary>
-/// <remarks>Any thread. Never refuses: requests that wait hold them, and others must go on. What is not needed for long
-/// goes back to the system.</remarks>
+/// <summary>Pools buffers of the maximum transfer size, each with header space before its first data page.</summary>
+/// <remarks>Thread-safe. Renting never fails, because pending requests hold buffers and others must still run. Surplus
+/// buffers are left to the garbage collector.</remarks>
 internal sealed class FuseTransferBuffers
 {
-    /// <summary>Bytes before the contents, which begin at a page.</summary>
+    /// <summary>Bytes before the page-aligned data.</summary>
     public const int HeadBytes = 4096;
 
     private const int BufferBytes = HeadBytes + FuseWire.MaxTransferBytes + 4096;
@@ -19,7 +19,7 @@ internal sealed class FuseTransferBuffers
     private readonly Lock _latch = new();
     private readonly Stack<Memory<byte>> _idle = new();
 
-    /// <summary>Takes a buffer; its contents are what the last user left.</summary>
+    /// <summary>Rents a buffer, which is not cleared.</summary>
     public Memory<byte> Rent()
     {
         lock (_latch)
@@ -31,7 +31,7 @@ internal sealed class FuseTransferBuffers
         return AlignedBuffer.Create(BufferBytes);
     }
 
-    /// <summary>Gives a buffer back, if there is one, and forgets it.</summary>
+    /// <summary>Returns a buffer, unless it is empty, and resets the variable.</summary>
     public void Return(ref Memory<byte> buffer)
     {
         if (buffer.IsEmpty)

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 
-/// <summary>Kinds of requests; the kernel's numbers.</summary>
+/// <summary>FUSE request opcodes.</summary>
 internal enum FuseOpcode : uint
 {
     Lookup = 1,
@@ -48,7 +48,7 @@ internal enum FuseOpcode : uint
     Statx = 52,
 }
 
-/// <summary>What kernel and front end agree on when a mount begins.</summary>
+/// <summary>Feature flags negotiated in INIT.</summary>
 [System.Flags]
 internal enum FuseFlags : ulong
 {
@@ -74,8 +74,7 @@ internal enum FuseFlags : ulong
     RequestTimeout = 1UL << 42,
 }
 
-/// <summary>Start of every request. All structures here are the kernel's (linux/fuse.h), in the machine's byte
-/// order.</summary>
+/// <summary>Header of every request. All structures here follow linux/fuse.h, in native byte order.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseInHeader
 {
@@ -90,13 +89,13 @@ internal struct FuseInHeader
     public ushort Padding;
 }
 
-/// <summary>Start of every reply, and of every notification.</summary>
+/// <summary>Header of every reply and notification.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseOutHeader
 {
     public uint Length;
 
-    /// <summary>0 or a negative errno; the kind of a notification.</summary>
+    /// <summary>0 or a negative errno; in a notification, its code.</summary>
     public int Error;
     public ulong Unique;
 }
@@ -143,7 +142,7 @@ internal struct FuseAttrOut
     public FuseAttr Attr;
 }
 
-/// <summary>Which fields of <see cref="FuseSetAttrIn"/> count.</summary>
+/// <summary>Which fields of <see cref="FuseSetAttrIn"/> are valid.</summary>
 [System.Flags]
 internal enum FuseSetAttrValid : uint
 {
@@ -220,10 +219,11 @@ internal struct FuseCreateIn
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseOpenOut
 {
-    /// <summary>The kernel keeps nothing of the file's contents but what programs map, or have it copy.</summary>
+    /// <summary>FOPEN_DIRECT_IO: the kernel caches only pages that are mapped or that it copies for a
+    /// process.</summary>
     public const uint DirectIo = 1 << 0;
 
-    /// <summary>What it has of them stays.</summary>
+    /// <summary>FOPEN_KEEP_CACHE: the open does not invalidate cached pages.</summary>
     public const uint KeepCache = 1 << 1;
 
     public ulong Handle;
@@ -239,14 +239,15 @@ internal struct FuseRenameIn
     public uint Padding;
 }
 
-/// <summary>Also of directories, whose offset is a position.</summary>
+/// <summary>Arguments of READ, and of READDIR, where the offset is a directory position.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseReadIn
 {
-    /// <summary>O_DIRECT, whose bit is one of two, depending on the machine; files never have the other one.</summary>
+    /// <summary>O_DIRECT, which is one of these bits depending on the architecture. Files never have the
+    /// other.</summary>
     public const uint Direct = 0x4000 | 0x10000;
 
-    /// <summary>Of <see cref="ReadFlags"/>: a program reads into its own memory, not the kernel into pages.</summary>
+    /// <summary>FUSE_READ_LOCKOWNER in <see cref="ReadFlags"/>: the read is direct, not into the page cache.</summary>
     public const uint HasOwner = 1 << 1;
 
     /// <summary>O_NOATIME.</summary>
@@ -261,7 +262,7 @@ internal struct FuseReadIn
     public uint ReadFlags;
     public ulong LockOwner;
 
-    /// <summary>Of the open file: O_DIRECT and others.</summary>
+    /// <summary>Flags of the open file, such as O_DIRECT.</summary>
     public uint FileFlags;
     public uint Padding;
 }
@@ -269,7 +270,7 @@ internal struct FuseReadIn
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseWriteIn
 {
-    /// <summary>The kernel writes out what programs have changed in a mapped file.</summary>
+    /// <summary>FUSE_WRITE_CACHE: the write is writeback of mapped pages.</summary>
     public const uint IsWriteBack = 1 << 0;
 
     public const uint KillSetId = 1 << 2;
@@ -324,7 +325,7 @@ internal struct FuseSetXattrIn
     public uint Padding;
 }
 
-/// <summary>Of GETXATTR and LISTXATTR, both ways.</summary>
+/// <summary>Size argument and size reply of GETXATTR and LISTXATTR.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseXattrSize
 {
@@ -397,24 +398,24 @@ internal struct FuseSeekIn
     public uint Padding;
 }
 
-/// <summary>What the call reads of its caller follows, as far as the bits of its number tell the truth.</summary>
+/// <summary>Followed by the caller's input, as far as the ioctl number's direction and size bits describe it.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseIoctlIn
 {
-    /// <summary>The call is made on a directory.</summary>
+    /// <summary>The ioctl is made on a directory.</summary>
     public const uint IsDirectory = 1 << 4;
 
     public ulong Handle;
     public uint Flags;
     public uint Command;
 
-    /// <summary>What the caller gave, mostly an address in its memory.</summary>
+    /// <summary>The ioctl's argument, usually an address in the caller's memory.</summary>
     public ulong Argument;
     public uint SentBytes;
     public uint RoomBytes;
 }
 
-/// <summary>What goes to the caller's address follows.</summary>
+/// <summary>Followed by the bytes to copy out to the caller's address.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseIoctlOut
 {
@@ -424,7 +425,7 @@ internal struct FuseIoctlOut
     public uint RoomParts;
 }
 
-/// <summary>Notification that an inode changed; after the header, whose kind is <see cref="Kind"/>.</summary>
+/// <summary>Notification that an inode has changed. It follows a header with the code <see cref="Kind"/>.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseInvalidateInode
 {
@@ -432,10 +433,10 @@ internal struct FuseInvalidateInode
 
     public ulong Node;
 
-    /// <summary>First byte of contents that changed; negative: only attributes did.</summary>
+    /// <summary>Start of the range to invalidate; negative for attributes only.</summary>
     public long Offset;
 
-    /// <summary>Bytes; 0: up to the end.</summary>
+    /// <summary>Bytes; 0 means up to EOF.</summary>
     public long Length;
 }
 
@@ -450,7 +451,7 @@ internal struct FuseInvalidateEntry
     public uint Flags;
 }
 
-/// <summary>Contents for the kernel's cache follow; the file reaches at least to their end.</summary>
+/// <summary>Notification that stores the data that follows in the page cache, and raises i_size to its end.</summary>
 [StructLayout(LayoutKind.Sequential)]
 internal struct FuseStore
 {
@@ -468,7 +469,7 @@ internal struct FuseDirent
 {
     public ulong Ino;
 
-    /// <summary>Where a listing goes on behind this entry.</summary>
+    /// <summary>The position at which readdir continues after this entry.</summary>
     public ulong NextOffset;
     public uint NameBytes;
     public uint Type;
@@ -512,24 +513,24 @@ internal struct FuseStatxOut
     public unsafe fixed ulong Spare2[14];
 }
 
-/// <summary>Numbers of the protocol.</summary>
+/// <summary>Protocol constants.</summary>
 internal static class FuseWire
 {
-    /// <summary>Version of the protocol that is spoken: 7.45 and older minors.</summary>
+    /// <summary>Major protocol version. Versions up to 7.45 are supported.</summary>
     public const uint Major = 7;
 
-    /// <summary>Newest minor version that is known here.</summary>
+    /// <summary>Highest supported minor version.</summary>
     public const uint Minor = 45;
 
-    /// <summary>Most bytes in one read or write.</summary>
+    /// <summary>Maximum size of one READ or WRITE.</summary>
     public const int MaxTransferBytes = 1 << 20;
 
-    /// <summary>Bytes of a request before what a write brings: header and <see cref="FuseWriteIn"/>.</summary>
+    /// <summary>Bytes before the payload of a WRITE: the header and <see cref="FuseWriteIn"/>.</summary>
     public const int WriteHeadBytes = 80;
 
-    /// <summary>Bytes of a request's fixed arguments; names and contents follow.</summary>
-    /// <param name="opcode">Kind of request.</param>
-    /// <param name="hasXattrExt">SETXATTR has its long form.</param>
+    /// <summary>Size of a request's fixed arguments, which names and data follow.</summary>
+    /// <param name="opcode">The request's opcode.</param>
+    /// <param name="hasXattrExt">SETXATTR uses its extended form.</param>
     public static int ArgumentBytes(FuseOpcode opcode, bool hasXattrExt) => opcode switch
     {
         FuseOpcode.Forget or FuseOpcode.MkDir or FuseOpcode.Rename or FuseOpcode.Link or FuseOpcode.Open

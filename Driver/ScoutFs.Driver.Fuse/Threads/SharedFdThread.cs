@@ -4,9 +4,8 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.Fuse.Threads;
 
-/// <summary>A thread that shares the open files of another, and uses them while that one waits in a system
-/// call.</summary>
-/// <remarks>One piece of work at a time, from any thread.</remarks>
+/// <summary>A thread that shares another thread's descriptor table, to use it while that one is blocked.</summary>
+/// <remarks>Any thread may submit work, but only one item at a time.</remarks>
 internal sealed class SharedFdThread
 {
     private readonly object _latch = new();
@@ -16,7 +15,7 @@ internal sealed class SharedFdThread
     /// <summary>Starts the companion of the calling thread.</summary>
     public SharedFdThread() => new Thread(Work) { IsBackground = true, Name = "fuse companion" }.Start();
 
-    /// <summary>Does some work with the shared files.</summary>
+    /// <summary>Runs an action with the shared descriptors.</summary>
     public Task RunAsync(Action work)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -29,7 +28,7 @@ internal sealed class SharedFdThread
         return done.Task;
     }
 
-    /// <summary>The other thread ends.</summary>
+    /// <summary>Stops the thread; called when its owner exits.</summary>
     public void End()
     {
         lock (_latch)

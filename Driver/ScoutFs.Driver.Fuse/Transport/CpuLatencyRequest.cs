@@ -24,7 +24,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
     // A guest kernel does not know its wakeup cost, so only a latency of 0 helps there. Physical hosts may still use
     // shallow idle states.
-    private static readonly int QuickUs = X86Base.IsSupported && X86Base.CpuId(1, 0).Ecx >= 0 ? 10 : 0;
+    private static readonly int LatencyUs = X86Base.IsSupported && X86Base.CpuId(1, 0).Ecx >= 0 ? 10 : 0;
 
     private readonly SafeFileHandle _device;
     private readonly Timer _timer;
@@ -41,7 +41,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     private CpuLatencyRequest(SafeFileHandle device)
     {
         _device = device;
-        _timer = new Timer(_ => Look());
+        _timer = new Timer(_ => Poll());
     }
 
     /// <summary>Whether the latency request is active.</summary>
@@ -61,7 +61,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
         // Reset the limit, because opening the device already registers a request.
         var processors = new CpuLatencyRequest(device);
-        processors.Ask(Default);
+        processors.RequestLatency(Default);
         return processors;
     }
 
@@ -93,12 +93,12 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
             if (_isAwake || _isDisposed)
                 return;
             _isAwake = true;
-            Ask(QuickUs);
+            RequestLatency(LatencyUs);
             _ = _timer.Change(PollIntervalMs, Timeout.Infinite);
         }
     }
 
-    private void Look()
+    private void Poll()
     {
         lock (_latch)
         {
@@ -111,10 +111,10 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
             }
 
             _isAwake = false;
-            Ask(Default);
+            RequestLatency(Default);
         }
     }
 
-    private void Ask(int wakeUpUs) =>
+    private void RequestLatency(int wakeUpUs) =>
         _ = FuseNative.Write((int)_device.DangerousGetHandle(), (byte*)&wakeUpUs, sizeof(int));
 }

@@ -47,8 +47,8 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         while (_connection.Flags == 0)
         {
             int channel = (int)_connection.Device.DangerousGetHandle();
-            var turn = default(PollerState);
-            if (!ReadRequest(channel, request, ref buffer, ref turn))
+            var poller = default(PollerState);
+            if (!ReadRequest(channel, request, ref buffer, ref poller))
                 throw new FuseException("The kernel closed the FUSE connection before INIT; see the kernel log.");
             if (request.Header.Opcode != FuseOpcode.Init)
                 throw new FuseException("The kernel's first FUSE request is not INIT. Use Linux 4.18 or later.");
@@ -108,8 +108,8 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         int channel = (int)handle.DangerousGetHandle();
         var buffer = _buffers.Rent();
         var request = TakeIdle();
-        var turn = default(PollerState);
-        while (ReadRequest(channel, request, ref buffer, ref turn))
+        var poller = default(PollerState);
+        while (ReadRequest(channel, request, ref buffer, ref poller))
         {
             var task = _connection.HandleAsync(request);
             if (task.IsCompleted)
@@ -144,22 +144,22 @@ internal sealed partial class FuseDeviceTransport : IDisposable
 
     // False when the connection has ended.
     private unsafe bool ReadRequest(
-        int channel, FuseDeviceRequest request, ref Memory<byte> buffer, ref PollerState turn)
+        int channel, FuseDeviceRequest request, ref Memory<byte> buffer, ref PollerState poller)
     {
         // Offset the read so that the payload of a WRITE is page-aligned.
         const int start = FuseTransferBuffers.HeadBytes - FuseWire.WriteHeadBytes;
         while (true)
         {
             nint received;
-            var room = buffer.Span[start..];
-            fixed (byte* target = room)
-                received = FuseNative.Read(channel, target, room.Length);
+            var space = buffer.Span[start..];
+            fixed (byte* target = space)
+                received = FuseNative.Read(channel, target, space.Length);
             if (received < 0)
             {
                 // ENOENT: the request was interrupted before it was read.
                 int errno = Marshal.GetLastPInvokeError();
                 if (errno == ErrnoMap.Again)
-                    _pollScheduler?.OnEmpty(ref turn, channel);
+                    _pollScheduler?.OnEmpty(ref poller, channel);
                 if (errno is ErrnoMap.NoEntry or ErrnoMap.Interrupted or ErrnoMap.Again)
                     continue;
                 if (errno is not (ErrnoMap.NoDevice or ErrnoMap.ConnectionAborted))
@@ -167,16 +167,16 @@ internal sealed partial class FuseDeviceTransport : IDisposable
                 return false;
             }
 
-            var header = MemoryMarshal.Read<FuseInHeader>(room);
+            var header = MemoryMarshal.Read<FuseInHeader>(space);
             int headerBytes = Unsafe.SizeOf<FuseInHeader>();
-            _pollScheduler?.OnFound(ref turn, DurationOf(header, room[headerBytes..(int)received]));
+            _pollScheduler?.OnFound(ref poller, DurationOf(header, space[headerBytes..(int)received]));
             bool hasXattrExt = (_connection.Flags & FuseFlags.SetXattrExt) != 0;
             int argumentBytes = FuseWire.ArgumentBytes(header.Opcode, hasXattrExt);
             int headBytes = headerBytes + Math.Min(argumentBytes, (int)received - headerBytes);
             request.Channel = channel;
             request.Take(
                 header,
-                room[headerBytes..headBytes],
+                space[headerBytes..headBytes],
                 buffer.Slice(start + headBytes, (int)received - headBytes),
                 ref buffer);
             return true;

@@ -27,7 +27,7 @@ internal sealed class FuseInterruptions
 
     // Guarded by _latch: the requests to poll, each with the number of polls that did not find it.
     private readonly Dictionary<ulong, int> _noted = [];
-    private bool _isLooking;
+    private bool _isPolling;
 
     /// <summary>Creates the tracker of a connection.</summary>
     /// <param name="find">Finds an in-flight request by its unique ID.</param>
@@ -39,9 +39,9 @@ internal sealed class FuseInterruptions
         lock (_latch)
         {
             _noted[unique] = 0;
-            if (_isLooking)
+            if (_isPolling)
                 return;
-            _isLooking = true;
+            _isPolling = true;
         }
 
         _ = Task.Run(PollAsync);
@@ -81,12 +81,12 @@ internal sealed class FuseInterruptions
             lock (_latch)
                 uniques = [.. _noted.Keys];
             foreach (ulong unique in uniques)
-                LookAt(unique);
+                CheckCaller(unique);
             lock (_latch)
             {
                 if (_noted.Count == 0)
                 {
-                    _isLooking = false;
+                    _isPolling = false;
                     return;
                 }
             }
@@ -95,18 +95,18 @@ internal sealed class FuseInterruptions
         }
     }
 
-    private void LookAt(ulong unique)
+    private void CheckCaller(ulong unique)
     {
         var request = _find(unique);
         bool isOver = request is not null && IsCallerDying(request) && request.Interrupt(unique);
         lock (_latch)
         {
             // A request that disappears after it was found has completed. One that was never found may still be unread.
-            int looks = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;
-            if (isOver || (request is null && looks > MaxPollsForUnknown))
+            int polls = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;
+            if (isOver || (request is null && polls > MaxPollsForUnknown))
                 _ = _noted.Remove(unique);
             else
-                _noted[unique] = looks;
+                _noted[unique] = polls;
         }
     }
 

@@ -4,12 +4,12 @@ using System.Threading;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>Decides which of a transport's threads look out for requests, and which sleep.</summary>
+/// <summary>Decides which of a transport's threads polls for requests, and which sleep.</summary>
 /// <remarks>
-/// <para>Waking a thread costs more than most requests. So one thread is the lookout: it does not sleep while requests
-/// come in quick succession, and serves what it finds by itself. The others sleep. One is called when a request may
-/// take long, when nobody has looked out for a while, and when there are always more requests than are served.</para>
-/// <para>Any thread.</para>
+/// <para>Waking a thread costs more than most requests. One thread is therefore the poller: it spins while requests
+/// arrive in quick succession, and serves them itself. The others sleep. One is woken when a request may take long,
+/// when no thread has polled for a while, or when requests keep arriving faster than they are served.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class FusePollScheduler
 {
@@ -22,82 +22,82 @@ internal sealed class FusePollScheduler
 
     private readonly bool _canSpin;
 
-    // Guarded by _latch, on which threads wait: how many sleep, and how many of them are called.
+    // Guarded by _latch, on which threads wait: the number of sleeping threads, and of pending wakeups.
     private readonly object _latch = new();
     private int _sleepers;
     private int _calls;
     private volatile bool _hasEnded;
 
-    // The watch waits on it while there is nothing to watch.
+    // The monitor thread waits on this while the transport is idle.
     private readonly object _watchLatch = new();
 
-    // 0 or 1, interlocked: somebody looks out; sleeps until a request comes; the watch is awake.
+    // Interlocked flags: a poller exists; the poller is blocked in poll(2); the monitor thread is awake.
     private int _isTaken;
     private int _isDozing;
     private int _isWatched = 1;
 
-    // Counts that tell only whether something has happened; increments may get lost.
+    // Progress counters. Only changes matter, so lost increments are harmless.
     private long _found;
     private long _empty;
 
-    // Of the lookout: how long it looks before it sleeps.
+    // How long the poller spins before it blocks.
     private long _spinTime;
 
-    // How often requests came while a thread was away for a short transfer, 0..MaxCrowd; inexact as well.
+    // How often requests arrived during a short transfer, 0..MaxCrowd. Also approximate.
     private int _crowd;
 
-    /// <summary>Creates it.</summary>
-    /// <param name="canSpin">Requests may come in quick succession, and there is more than one processor.</param>
+    /// <summary>Creates the scheduler and starts its monitor thread.</summary>
+    /// <param name="canSpin">Requests may arrive in quick succession, and there is more than one CPU.</param>
     public FusePollScheduler(bool canSpin)
     {
         _canSpin = canSpin;
         new Thread(Watch) { IsBackground = true, Name = "fuse watch" }.Start();
     }
 
-    /// <summary>There is no request: returns when it is worth to look again.</summary>
-    /// <param name="turn">What the calling thread keeps between its calls; default at first.</param>
-    /// <param name="channel">Where it reads, without waiting.</param>
-    public void OnEmpty(ref PollerState turn, int channel)
+    /// <summary>Called when a read found no request; returns when it is worth reading again.</summary>
+    /// <param name="poller">The calling thread's state between calls; initially default.</param>
+    /// <param name="channel">The thread's nonblocking channel.</param>
+    public void OnEmpty(ref PollerState poller, int channel)
     {
-        if (turn.IsPoller)
+        if (poller.IsPoller)
         {
-            if (Stopwatch.GetTimestamp() - turn.Since < _spinTime)
+            if (Stopwatch.GetTimestamp() - poller.Since < _spinTime)
             {
                 Thread.SpinWait(1);
                 return;
             }
 
             _spinTime = _spinTime / 2 < MinSpin ? 0 : _spinTime / 2;
-            Doze(ref turn, channel);
+            Doze(ref poller, channel);
             return;
         }
 
-        CountCrowd(turn, isFound: false);
+        CountCrowd(poller, isFound: false);
         if (Interlocked.Exchange(ref _isTaken, 1) != 0)
         {
             Sleep();
 
-            // Woken for good, though the connection may live on for a while.
+            // After End no thread sleeps here, but the connection may stay open for a while.
             if (_hasEnded)
                 FuseNative.WaitForInput(channel);
-            turn = new PollerState(PollerPhase.Called, 0);
+            poller = new PollerState(PollerPhase.Called, 0);
             return;
         }
 
-        // Whoever stands in for another leaves the processor to what that one waits for.
+        // A stand-in does not spin, which leaves the CPU to the work that the previous poller waits for.
         _empty++;
-        bool standsIn = turn.State == PollerPhase.Called;
-        turn = new PollerState(PollerPhase.PollScheduler, Stopwatch.GetTimestamp());
+        bool standsIn = poller.State == PollerPhase.Called;
+        poller = new PollerState(PollerPhase.Polling, Stopwatch.GetTimestamp());
         if (standsIn)
-            Doze(ref turn, channel);
+            Doze(ref poller, channel);
     }
 
-    /// <summary>There is a request.</summary>
-    /// <param name="turn">See <see cref="OnEmpty"/>.</param>
-    /// <param name="duration">How long it may keep the thread.</param>
-    public void OnFound(ref PollerState turn, RequestDuration duration)
+    /// <summary>Called when a read found a request.</summary>
+    /// <param name="poller">See <see cref="OnEmpty"/>.</param>
+    /// <param name="duration">How long the request may occupy the thread.</param>
+    public void OnFound(ref PollerState poller, RequestDuration duration)
     {
-        if (turn.IsPoller)
+        if (poller.IsPoller)
         {
             if (_canSpin)
                 _spinTime = Math.Min(Math.Max(_spinTime, MinSpin) * 2, MaxSpin);
@@ -105,21 +105,21 @@ internal sealed class FusePollScheduler
         }
         else
         {
-            CountCrowd(turn, isFound: true);
+            CountCrowd(poller, isFound: true);
         }
 
         long found = ++_found;
-        turn = default;
+        poller = default;
         if (duration == RequestDuration.Short)
             return;
         bool callsOther = duration == RequestDuration.Long || _crowd >= CrowdToCall;
         if (callsOther)
             Call();
         if (duration == RequestDuration.Transfer)
-            turn = new PollerState(callsOther ? PollerPhase.AwayWithStandIn : PollerPhase.Away, found);
+            poller = new PollerState(callsOther ? PollerPhase.AwayWithStandIn : PollerPhase.Away, found);
     }
 
-    /// <summary>There will be no more requests: everybody wakes up.</summary>
+    /// <summary>Wakes all threads, because no more requests will arrive.</summary>
     public void End()
     {
         lock (_latch)
@@ -132,16 +132,16 @@ internal sealed class FusePollScheduler
             Monitor.Pulse(_watchLatch);
     }
 
-    // Somebody is back from a transfer. Was another thread missed meanwhile, or of no use?
-    private void CountCrowd(in PollerState turn, bool isFound)
+    // After a transfer, records whether a second thread would have helped, or was woken for nothing.
+    private void CountCrowd(in PollerState poller, bool isFound)
     {
-        if (turn.State == PollerPhase.Away && isFound)
+        if (poller.State == PollerPhase.Away && isFound)
             _crowd = Math.Min(_crowd + 1, MaxCrowd);
-        else if (turn.State == PollerPhase.AwayWithStandIn && turn.Since == Volatile.Read(ref _found))
+        else if (poller.State == PollerPhase.AwayWithStandIn && poller.Since == Volatile.Read(ref _found))
             _crowd = Math.Max(_crowd - 2, 0);
     }
 
-    private void Doze(ref PollerState turn, int channel)
+    private void Doze(ref PollerState poller, int channel)
     {
         long begin = Stopwatch.GetTimestamp();
         _ = Interlocked.Exchange(ref _isDozing, 1);
@@ -153,9 +153,9 @@ internal sealed class FusePollScheduler
                 Monitor.Pulse(_watchLatch);
         }
 
-        // Shorter than what patience would have covered: the next look may well pay.
-        turn = turn with { Since = Stopwatch.GetTimestamp() };
-        if (_canSpin && turn.Since - begin < MaxSpin)
+        // The wait was shorter than the maximum spin time, so spinning would have paid off.
+        poller = poller with { Since = Stopwatch.GetTimestamp() };
+        if (_canSpin && poller.Since - begin < MaxSpin)
             _spinTime = Math.Max(_spinTime * 4, MinSpin);
     }
 
@@ -165,7 +165,7 @@ internal sealed class FusePollScheduler
         {
             _ = Interlocked.Increment(ref _sleepers);
 
-            // Whoever stopped to look out before it could see this sleeper did not call it.
+            // Check _isTaken: a poller that left before it could see this sleeper has not woken it.
             while (!_hasEnded && _calls == 0 && Volatile.Read(ref _isTaken) != 0)
                 _ = Monitor.Wait(_latch);
             _calls = Math.Max(_calls - 1, 0);
@@ -210,7 +210,7 @@ internal sealed class FusePollScheduler
         }
     }
 
-    // The lookout wakes the watch if it wakes up itself after this; if it did before, the watch has to go on.
+    // A poller that wakes after this wakes the monitor. If it woke earlier, the monitor must keep running.
     private void FallAsleep()
     {
         _ = Interlocked.Exchange(ref _isWatched, 0);
@@ -219,39 +219,39 @@ internal sealed class FusePollScheduler
     }
 }
 
-/// <summary>What a thread that looks for requests keeps between two looks.</summary>
-/// <param name="State">What it does, or comes from.</param>
-/// <param name="Since">Of the lookout: when it began, in ticks of <see cref="Stopwatch"/>. Of one that was away: the
-/// number of requests that had been found when it left.</param>
+/// <summary>The state that a worker thread keeps between polls.</summary>
+/// <param name="State">Its current or last activity.</param>
+/// <param name="Since">For the poller, its start time in <see cref="Stopwatch"/> ticks. After a transfer, the number of
+/// requests that had been found when the transfer began.</param>
 internal readonly record struct PollerState(PollerPhase State, long Since)
 {
-    /// <summary>Others leave it to this thread.</summary>
-    public bool IsPoller => State == PollerPhase.PollScheduler;
+    /// <summary>True if this thread is the poller.</summary>
+    public bool IsPoller => State == PollerPhase.Polling;
 }
 
 /// <summary>See <see cref="PollerState"/>.</summary>
 internal enum PollerPhase
 {
-    /// <summary>It was serving requests.</summary>
+    /// <summary>The thread was serving requests.</summary>
     None,
 
-    /// <summary>It looks out.</summary>
-    PollScheduler,
+    /// <summary>The thread is the poller.</summary>
+    Polling,
 
-    /// <summary>It was woken to look out.</summary>
+    /// <summary>The thread was woken to poll.</summary>
     Called,
 
-    /// <summary>It was away for a transfer, and nobody was called.</summary>
+    /// <summary>The thread ran a transfer, and no stand-in was woken.</summary>
     Away,
 
-    /// <summary>It was away for a transfer, and another was called.</summary>
+    /// <summary>The thread ran a transfer, and a stand-in was woken.</summary>
     AwayWithStandIn,
 }
 
-/// <summary>How long a request may keep the thread that serves it.</summary>
+/// <summary>How long a request may occupy the thread that serves it.</summary>
 internal enum RequestDuration
 {
-    /// <summary>Nothing but memory is needed, or it waits without a thread.</summary>
+    /// <summary>It is served from memory, or waits asynchronously.</summary>
     Short,
 
     /// <summary>A small transfer.</summary>

@@ -10,12 +10,12 @@ using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>The requests of programs that run on one processor, through io_uring (Linux 6.14 and later).</summary>
+/// <summary>Serves the requests from one CPU through io_uring (Linux 6.14 and later).</summary>
 /// <remarks>
-/// <para>A thread bound to the processor takes requests out of the ring, handles them, and puts replies in; one system
-/// call does both and waits for the next.</para>
-/// <para>A request that must wait keeps its entry of the ring. For each that waits another entry is added, so that no
-/// number of waiting requests keeps others from being served.</para>
+/// <para>A thread pinned to the CPU takes requests from the ring, handles them and submits the replies. One system call
+/// submits the replies and waits for the next request.</para>
+/// <para>A pending request keeps its ring entry. Another entry is added for each, so pending requests never starve
+/// others.</para>
 /// </remarks>
 internal sealed class FuseRingQueue : IDisposable
 {
@@ -30,19 +30,19 @@ internal sealed class FuseRingQueue : IDisposable
     private readonly SafeFileHandle _wakeEvent;
     private readonly ulong[] _wakeValue = GC.AllocateArray<ulong>(1, pinned: true);
 
-    // Only the queue's thread adds; guarded by itself, since interruptions come from elsewhere.
+    // Only the queue's thread adds to the list. It is its own lock, because interrupts come from other threads.
     private readonly List<FuseRingRequest> _requests = [];
     private readonly ConcurrentQueue<FuseRingRequest> _finished = new();
 
-    // Interlocked: requests that wait, and whether the thread was told to look at what finished.
+    // Interlocked: the number of pending requests, and whether the thread has been signaled to drain _finished.
     private int _waiting;
     private int _isWoken;
     private volatile bool _isEnded;
 
-    /// <summary>Creates the queue of a processor.</summary>
+    /// <summary>Creates the queue of a CPU.</summary>
     /// <param name="connection">Handles its requests.</param>
-    /// <param name="processor">Number of the processor.</param>
-    /// <param name="depth">Entries that do not wait; each has memory for a whole transfer.</param>
+    /// <param name="processor">CPU number.</param>
+    /// <param name="depth">Number of entries to keep available; each has a buffer of the maximum transfer size.</param>
     public FuseRingQueue(FuseConnection connection, int processor, int depth)
     {
         const int closeOnExec = 0x80000;
@@ -52,10 +52,10 @@ internal sealed class FuseRingQueue : IDisposable
         _wakeEvent = FuseNative.CreateEvent(0, closeOnExec);
     }
 
-    /// <summary>The processor whose programs it serves.</summary>
+    /// <summary>The CPU whose requests it serves.</summary>
     public int Processor { get; }
 
-    /// <summary>Binds the calling thread to the processor, if that is there.</summary>
+    /// <summary>Pins the calling thread to the CPU, if that CPU is available.</summary>
     public unsafe void Bind()
     {
         const int maskWords = 64;
@@ -65,8 +65,8 @@ internal sealed class FuseRingQueue : IDisposable
         _ = FuseNative.BindToProcessors(0, maskWords * sizeof(ulong), mask);
     }
 
-    /// <summary>Serves requests until the kernel ends the connection. Whatever else keeps it from that ends the
-    /// connection, too: nobody else would ever answer the programs of this processor.</summary>
+    /// <summary>Serves requests until the kernel closes the connection. Any other failure aborts the connection,
+    /// because no other thread would serve this CPU's requests.</summary>
     /// <param name="ring">Created by the calling thread.</param>
     public void Run(IoUring ring)
     {
@@ -83,14 +83,14 @@ internal sealed class FuseRingQueue : IDisposable
         InterruptAll();
     }
 
-    /// <summary>Lists requests, those at work among them; any thread.</summary>
+    /// <summary>Lists all request objects, including those in flight. Thread-safe.</summary>
     public FuseRequest[] List()
     {
         lock (_requests)
             return [.. _requests];
     }
 
-    /// <summary>Finds a request of this queue that is at work. Any thread.</summary>
+    /// <summary>Finds an in-flight request of this queue. Thread-safe.</summary>
     public FuseRequest? Find(ulong unique)
     {
         lock (_requests)
@@ -105,8 +105,8 @@ internal sealed class FuseRingQueue : IDisposable
         return null;
     }
 
-    /// <summary>Ends requests that were at work already when this was called last, and whose callers are being killed.
-    /// Any thread.</summary>
+    /// <summary>Cancels requests that were already in flight at the previous call and whose callers are being killed.
+    /// Thread-safe.</summary>
     public void EndKilled()
     {
         var lasting = new List<(FuseRingRequest Request, ulong Unique)>();

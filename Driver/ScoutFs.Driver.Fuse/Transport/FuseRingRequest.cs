@@ -6,8 +6,8 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>A request that comes through a ring, in memory that the kernel fills and empties itself.</summary>
-/// <remarks>Contents and reply share one buffer: what a request brings is used up before its reply is
+/// <summary>A request that arrives through io_uring, in buffers that the kernel reads and writes directly.</summary>
+/// <remarks>Request and reply share one payload buffer, so the request's payload must be consumed before the reply is
 /// written.</remarks>
 internal sealed unsafe class FuseRingRequest : FuseRequest
 {
@@ -21,11 +21,11 @@ internal sealed unsafe class FuseRingRequest : FuseRequest
     private readonly Memory<byte> _payload = AlignedBuffer.Create(FuseWire.MaxTransferBytes);
     private readonly byte* _headAddress;
 
-    /// <summary>Creates a request with memory of its own.</summary>
-    /// <param name="index">Its place in its queue.</param>
+    /// <summary>Creates a request object with its own buffers.</summary>
+    /// <param name="index">Its index in its queue.</param>
     public FuseRingRequest(int index)
     {
-        // Both buffers are pinned for as long as they live. Two vectors behind the head tell the kernel of them.
+        // Both buffers are pinned for their lifetime. Two iovecs after the header describe them to the kernel.
         Index = index;
         _headAddress = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(_head.Span));
         var vectors = (nuint*)(_headAddress + 512);
@@ -35,16 +35,16 @@ internal sealed unsafe class FuseRingRequest : FuseRequest
         vectors[3] = FuseWire.MaxTransferBytes;
     }
 
-    /// <summary>Place in its queue.</summary>
+    /// <summary>Index in its queue.</summary>
     public int Index { get; }
 
-    /// <summary>Where the two vectors lie that describe the buffers to the kernel.</summary>
+    /// <summary>Address of the two iovecs that describe the buffers.</summary>
     public nuint Vectors => (nuint)_headAddress + 512;
 
-    /// <summary>Number that the kernel wants to see with the reply.</summary>
+    /// <summary>The commit ID that must accompany the reply.</summary>
     public ulong CommitId => *(ulong*)(_headAddress + CommitOffset);
 
-    /// <summary>Begins with what the kernel has put into the buffers.</summary>
+    /// <summary>Starts the request that the kernel has written to the buffers.</summary>
     public void Receive()
     {
         int payloadBytes = *(int*)(_headAddress + PayloadBytesOffset);
@@ -55,7 +55,7 @@ internal sealed unsafe class FuseRingRequest : FuseRequest
     /// <inheritdoc/>
     public override Memory<byte> RoomFor(int bytes) => _payload;
 
-    /// <summary>Writes the reply's head; its payload is in place.</summary>
+    /// <summary>Writes the reply's header; the payload is already in place.</summary>
     public void FinishReply()
     {
         uint payloadBytes = Errno == 0 && !HasNoReply ? (uint)ReplyBytes : 0;

@@ -9,12 +9,12 @@ using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>Requests and replies through io_uring: a queue and a thread for each processor.</summary>
-/// <remarks>Where the kernel offers it. It still sends what nobody waits for (FORGET, INTERRUPT) through /dev/fuse.
-/// </remarks>
+/// <summary>The io_uring transport, with one queue and one thread per CPU.</summary>
+/// <remarks>Used if the kernel offers it. FORGET and INTERRUPT, which need no reply, still arrive through
+/// /dev/fuse.</remarks>
 internal sealed partial class FuseRingTransport : IDisposable
 {
-    // Each entry of a queue has a MiB of memory, and machines may say that they could have hundreds of processors.
+    // Each entry has a 1 MiB buffer, and a host may report hundreds of possible CPUs.
     private const int WantedEntries = 64;
     private const int MinDepth = 2;
     private const int MaxDepth = 8;
@@ -23,18 +23,18 @@ internal sealed partial class FuseRingTransport : IDisposable
 
     private readonly List<FuseRingQueue> _queues = [];
     private readonly FuseConnection _connection;
-    private Timer? _look;
+    private Timer? _killTimer;
     private volatile bool _isRefused;
 
-    // Guarded by _latch, which threads wait on until it is decided whether they start.
+    // Guarded by _latch, on which the threads wait for the decision to start or exit.
     private readonly object _latch = new();
     private bool? _isStarted;
 
     private FuseRingTransport(FuseConnection connection) => _connection = connection;
 
     /// <summary>Creates the queues with their threads and rings, which wait for <see cref="Start"/>.</summary>
-    /// <returns>Null when the system refuses a ring. The kernel serves nobody until each possible processor has one, so
-    /// this comes before it is told that there will be.</returns>
+    /// <returns>Null if a ring cannot be created. The kernel serves no request until every possible CPU has a ring, so
+    /// they are created before INIT announces them.</returns>
     public static FuseRingTransport? TryCreate(FuseConnection connection)
     {
         var transport = new FuseRingTransport(connection);
@@ -50,7 +50,7 @@ internal sealed partial class FuseRingTransport : IDisposable
         return null;
     }
 
-    /// <summary>Whether the kernel has FUSE over io_uring switched on, and lets this process have rings.</summary>
+    /// <summary>Whether FUSE over io_uring is enabled and this process may create rings.</summary>
     public static bool IsOffered()
     {
         const string setting = "/sys/module/fuse/parameters/enable_uring";
@@ -75,14 +75,14 @@ internal sealed partial class FuseRingTransport : IDisposable
             _connection.Enter();
         Decide(isStarted: true);
 
-        // The kernel does not tell of a signal that comes just before it puts a request into a ring.
-        _look = new Timer(_ => _queues.ForEach(queue => queue.EndKilled()), null, PollInterval, PollInterval);
+        // Poll, because the kernel sends no INTERRUPT for a signal that arrives just before it queues the request.
+        _killTimer = new Timer(_ => _queues.ForEach(queue => queue.EndKilled()), null, PollInterval, PollInterval);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        _look?.Dispose();
+        _killTimer?.Dispose();
         Decide(isStarted: false);
         foreach (var queue in _queues)
             queue.Dispose();
@@ -108,7 +108,7 @@ internal sealed partial class FuseRingTransport : IDisposable
         prepared.Wait();
     }
 
-    // "0-7": also processors that are not there yet.
+    // The file has a list such as "0-7", which includes CPUs that may be hot-plugged later.
     private static int CountPossible()
     {
         string possible = File.ReadAllText("/sys/devices/system/cpu/possible").Trim();
@@ -165,6 +165,6 @@ internal sealed partial class FuseRingTransport : IDisposable
         return null;
     }
 
-    [LoggerMessage(4, LogLevel.Warning, "The system refuses a ring for each processor; /dev/fuse is used instead.")]
+    [LoggerMessage(4, LogLevel.Warning, "Cannot create an io_uring for each CPU; using /dev/fuse instead.")]
     private static partial void LogRefused(ILogger log);
 }

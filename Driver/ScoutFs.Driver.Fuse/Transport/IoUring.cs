@@ -7,16 +7,16 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>A queue of commands to the kernel and one of their results, shared with it in memory (io_uring).</summary>
-/// <remarks>Used by the one thread that created it.</remarks>
+/// <summary>An io_uring: a submission queue and a completion queue in memory shared with the kernel.</summary>
+/// <remarks>Only the thread that created it may use it.</remarks>
 internal sealed unsafe partial class IoUring : IDisposable
 {
-    /// <summary>Bytes of a command.</summary>
+    /// <summary>Size of a submission queue entry.</summary>
     private const int CommandBytes = 128;
 
     private const int ResultBytes = 16;
 
-    // Long commands; one thread submits, and the kernel does its part of the work when that thread asks for results.
+    // IORING_SETUP_SQE128 | IORING_SETUP_SINGLE_ISSUER | IORING_SETUP_DEFER_TASKRUN.
     private const uint SetupFlags = (1 << 10) | (1 << 12) | (1 << 13);
     private const uint WaitForResults = 1;
     private const int SetupCall = 425;
@@ -35,7 +35,7 @@ internal sealed unsafe partial class IoUring : IDisposable
     private readonly uint _resultMask;
     private readonly byte* _results;
 
-    // Results that were taken out of the way while commands waited for room.
+    // Completions that were drained early to make space for submissions.
     private readonly Queue<(ulong Tag, int Result)> _taken = [];
     private uint _tail;
     private uint _unsubmitted;
@@ -60,8 +60,8 @@ internal sealed unsafe partial class IoUring : IDisposable
         _tail = *_commandTail;
     }
 
-    /// <summary>Creates a ring, or null where the kernel refuses one.</summary>
-    /// <param name="commands">Commands that fit between two calls, a power of two.</param>
+    /// <summary>Creates a ring, or returns null if the kernel does not allow it.</summary>
+    /// <param name="commands">Size of the submission queue, a power of two.</param>
     public static IoUring? TryCreate(uint commands)
     {
         var parameters = new Parameters { Flags = SetupFlags };
@@ -78,11 +78,11 @@ internal sealed unsafe partial class IoUring : IDisposable
         }
     }
 
-    /// <summary>The next command, all zero, to be filled in.</summary>
-    /// <param name="opcode">What to do.</param>
-    /// <param name="handle">File it concerns.</param>
-    /// <param name="tag">Comes back with the result.</param>
-    /// <exception cref="IOException">The kernel takes no more commands.</exception>
+    /// <summary>Returns the next submission queue entry, zeroed except for the given fields.</summary>
+    /// <param name="opcode">The operation.</param>
+    /// <param name="handle">The file descriptor.</param>
+    /// <param name="tag">The user_data, which is returned with the completion.</param>
+    /// <exception cref="IOException">The kernel accepts no more submissions.</exception>
     public byte* AddCommand(byte opcode, int handle, ulong tag)
     {
         while (_unsubmitted > _commandMask)
@@ -99,8 +99,8 @@ internal sealed unsafe partial class IoUring : IDisposable
         return command;
     }
 
-    /// <summary>Hands the commands over, and waits for results.</summary>
-    /// <param name="waitFor">Results to wait for, 0 or 1.</param>
+    /// <summary>Submits the queued entries, and optionally waits for a completion.</summary>
+    /// <param name="waitFor">Completions to wait for, 0 or 1.</param>
     /// <returns>0, or an errno.</returns>
     public int Submit(uint waitFor)
     {
@@ -113,10 +113,10 @@ internal sealed unsafe partial class IoUring : IDisposable
         return 0;
     }
 
-    /// <summary>Whether <see cref="Submit"/> succeeded, or will when it is called again.</summary>
+    /// <summary>Whether <see cref="Submit"/> succeeded or failed transiently.</summary>
     public static bool IsPassing(int errno) => errno is 0 or ErrnoMap.Interrupted or ErrnoMap.Again or ErrnoMap.Busy;
 
-    /// <summary>Takes the next result, if there is one.</summary>
+    /// <summary>Takes the next completion, if there is one.</summary>
     public bool TryTakeResult(out ulong tag, out int result)
     {
         if (!_taken.TryDequeue(out var taken))
@@ -133,7 +133,7 @@ internal sealed unsafe partial class IoUring : IDisposable
         _ring.Dispose();
     }
 
-    // The kernel refuses commands while results pile up.
+    // The kernel rejects submissions while the completion queue overflows.
     private void MakeRoom()
     {
         int errno = Submit(waitFor: 0);
@@ -185,7 +185,8 @@ internal sealed unsafe partial class IoUring : IDisposable
         public QueueOffsets Results;
     }
 
-    /// <summary>Where the parts of a queue lie; the last ones differ between commands and results.</summary>
+    /// <summary>Offsets of a queue's fields. The last ones differ between the submission and completion
+    /// queues.</summary>
     [StructLayout(LayoutKind.Sequential)]
     private struct QueueOffsets
     {

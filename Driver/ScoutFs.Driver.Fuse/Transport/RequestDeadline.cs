@@ -8,46 +8,46 @@ using ScoutFs.Driver.Fuse.Protocol;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
-/// <summary>Answers requests before the kernel loses patience, which would end the mount for everybody.</summary>
+/// <summary>Fails requests shortly before the kernel's request timeout, which would abort the whole mount.</summary>
 /// <remarks>
-/// <para>Administrators can have the kernel end every connection that leaves one request unanswered for too long
-/// (fs.fuse.default_request_timeout, fs.fuse.max_request_timeout). A file may have to come from a tape. The default
-/// gives way to what a connection asks for, the maximum does not.</para>
-/// <para>So whoever has waited nearly that long gets EINTR, for which most programs try again. It is the one error that
-/// says that nothing is wrong with the file.</para>
+/// <para>An administrator can make the kernel abort any connection that leaves a request unanswered for too long
+/// (fs.fuse.default_request_timeout, fs.fuse.max_request_timeout), but a recall from tape can take longer. A connection
+/// can override the default, but not the maximum.</para>
+/// <para>A request that nears the limit therefore fails with EINTR, which most applications retry. It is the only error
+/// that does not imply a problem with the file.</para>
 /// </remarks>
 internal sealed class RequestDeadline
 {
-    /// <summary>The longest limit that can be asked for: 18 hours.</summary>
+    /// <summary>The longest timeout that a connection can request: 18 hours.</summary>
     public const int MaxSec = ushort.MaxValue;
 
-    // What the kernel raises shorter ones to: it looks so often.
+    // The kernel's check interval, to which it raises shorter timeouts.
     private const int MinSec = 15;
     private const int PollMs = 1000;
 
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, (FuseRequest Request, long SinceMs)> _waiting = [];
     private readonly List<(FuseRequest Request, ulong Unique)> _late = [];
-    private bool _isLooking;
+    private bool _isPolling;
 
-    /// <summary>Seconds after which the kernel ends the connection; 0: never.</summary>
+    /// <summary>Seconds after which the kernel aborts the connection; 0 for never.</summary>
     public int LimitSec { get; private set; }
 
     private long TimeoutMs => (LimitSec - Math.Clamp(LimitSec / 4, 5, 60)) * 1000L;
 
-    /// <summary>Chooses the limit to ask the kernel for.</summary>
-    /// <param name="wantedSec">Seconds that the mount is to have; 0: none.</param>
-    /// <param name="read">Reads a limit of the system by its name; 0: not set.</param>
-    /// <returns>What to ask for; 0: nothing.</returns>
+    /// <summary>Chooses the timeout to request from the kernel.</summary>
+    /// <param name="wantedSec">The mount option; 0 if it is not set.</param>
+    /// <param name="read">Reads a sysctl by name; returns 0 if it is not set.</param>
+    /// <returns>The timeout to request, or 0 for none.</returns>
     public int Choose(int wantedSec, Func<string, int> read)
     {
-        int most = read("max_request_timeout");
-        int asked = wantedSec != 0 ? wantedSec : most != 0 || read("default_request_timeout") != 0 ? MaxSec : 0;
-        LimitSec = asked == 0 ? 0 : Math.Max(MinSec, most == 0 ? asked : Math.Min(asked, most));
+        int max = read("max_request_timeout");
+        int asked = wantedSec != 0 ? wantedSec : max != 0 || read("default_request_timeout") != 0 ? MaxSec : 0;
+        LimitSec = asked == 0 ? 0 : Math.Max(MinSec, max == 0 ? asked : Math.Min(asked, max));
         return asked;
     }
 
-    /// <summary>Reads a limit of the system; 0 where older kernels have none.</summary>
+    /// <summary>Reads an fs.fuse sysctl; returns 0 on older kernels that lack it.</summary>
     public static int ReadSystem(string name)
     {
         try
@@ -61,21 +61,21 @@ internal sealed class RequestDeadline
         }
     }
 
-    /// <summary>A request has to wait.</summary>
+    /// <summary>Starts tracking a pending request.</summary>
     public void Add(FuseRequest request)
     {
         lock (_latch)
         {
             _waiting[request.Header.Unique] = (request, Environment.TickCount64);
-            if (_isLooking)
+            if (_isPolling)
                 return;
-            _isLooking = true;
+            _isPolling = true;
         }
 
         _ = Task.Run(PollAsync);
     }
 
-    /// <summary>A request that had to wait has its answer.</summary>
+    /// <summary>Stops tracking a request that has completed.</summary>
     public void Remove(FuseRequest request)
     {
         lock (_latch)
@@ -92,7 +92,7 @@ internal sealed class RequestDeadline
             {
                 if (_waiting.Count == 0)
                 {
-                    _isLooking = false;
+                    _isPolling = false;
                     return;
                 }
 
