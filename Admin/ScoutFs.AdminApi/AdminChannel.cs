@@ -13,24 +13,24 @@ using Grpc.Net.Client;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>The connection to one node of this machine, and how calls over it end; any thread.</summary>
+/// <summary>A gRPC connection to one node on this host; maps failed calls to exceptions. Thread-safe.</summary>
 internal sealed class AdminChannel : IDisposable
 {
-    /// <summary>How long a node may take that answers from memory: one that takes longer hangs, and nobody should hang
-    /// with it.</summary>
+    /// <summary>Timeout of calls that a node serves from memory. A node that exceeds it is hung, and its callers must
+    /// not hang too.</summary>
     public static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
 
-    // As archive.proto has them.
+    // Defined in archive.proto.
     private const string ErrnoTrailer = "scoutfs-errno";
     private const string FsidHeader = "scoutfs-fsid";
     private const string RidHeader = "scoutfs-rid";
 
     private readonly GrpcChannel _channel;
 
-    /// <summary>Connects with the first call.</summary>
+    /// <summary>Creates the channel; the first call connects.</summary>
     /// <param name="socketPath">Socket or pipe of the node.</param>
-    /// <param name="fsid">The volume that calls are meant for; null: whatever the node has.</param>
-    /// <param name="rid">The mount that they are meant for; null: any.</param>
+    /// <param name="fsid">The volume that the node must have mounted; null: any.</param>
+    /// <param name="rid">The mount ID that the node must have; null: any.</param>
     public AdminChannel(string socketPath, ulong? fsid, ulong? rid)
     {
         SocketPath = socketPath;
@@ -40,7 +40,7 @@ internal sealed class AdminChannel : IDisposable
             {
                 UseProxy = false,
 
-                // One has a hundred calls, and those that follow a list never end.
+                // An HTTP/2 connection carries 100 concurrent calls, and calls that follow a list never finish.
                 EnableMultipleHttp2Connections = true,
 
                 // The default of 64 KiB grows only with the round-trip time, of which a local socket has none.
@@ -49,7 +49,7 @@ internal sealed class AdminChannel : IDisposable
             },
             DisposeHttpClient = true,
 
-            // The description of a file, with all its extended attributes, is one message.
+            // The description of a file, including all its xattrs, is one message.
             MaxReceiveMessageSize = 64 << 20,
         });
         Calls = WithHeader(WithHeader(_channel.CreateCallInvoker(), FsidHeader, fsid), RidHeader, rid);
@@ -58,14 +58,14 @@ internal sealed class AdminChannel : IDisposable
     /// <summary>Socket or pipe of the node.</summary>
     public string SocketPath { get; }
 
-    /// <summary>Makes calls, for generated clients.</summary>
+    /// <summary>The invoker for generated clients.</summary>
     public CallInvoker Calls { get; }
 
-    /// <summary>Makes a call with one answer.</summary>
-    /// <param name="start">Starts it.</param>
-    /// <param name="timeout">How long it may take; null: as long as it does.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="NodeAdminException">It failed.</exception>
+    /// <summary>Makes a unary call.</summary>
+    /// <param name="start">Starts the call.</param>
+    /// <param name="timeout">Timeout; null: none.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeAdminException">The call failed.</exception>
     public async Task<T> CallAsync<T>(
         Func<CallOptions, AsyncUnaryCall<T>> start, TimeSpan? timeout, CancellationToken cancellationToken)
     {
@@ -82,10 +82,10 @@ internal sealed class AdminChannel : IDisposable
         }
     }
 
-    /// <summary>Makes a call with many answers.</summary>
-    /// <param name="start">Starts it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="NodeAdminException">It failed, maybe after some answers.</exception>
+    /// <summary>Makes a server-streaming call.</summary>
+    /// <param name="start">Starts the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="NodeAdminException">The call failed, possibly after some responses.</exception>
     public async IAsyncEnumerable<T> ListAsync<T>(
         Func<CallOptions, AsyncServerStreamingCall<T>> start,
         [EnumeratorCancellation] CancellationToken cancellationToken)
@@ -95,7 +95,7 @@ internal sealed class AdminChannel : IDisposable
             yield return call.ResponseStream.Current;
     }
 
-    /// <summary>What a failed call throws.</summary>
+    /// <summary>Maps a gRPC failure to the exception that the caller receives.</summary>
     public Exception Failure(RpcException exception, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
@@ -104,10 +104,10 @@ internal sealed class AdminChannel : IDisposable
         {
             StatusCode.Unavailable when exception.Status.DebugException?.GetBaseException()
                 is UnauthorizedAccessException refusal => refusal.Message,
-            StatusCode.Unavailable => $"No node answers at {SocketPath}: it has ended, or was killed.",
+            StatusCode.Unavailable => $"No node answers at {SocketPath}: its process has exited or was killed.",
             StatusCode.DeadlineExceeded =>
-                $"The node at {SocketPath} did not answer within {WaitTimeout.TotalSeconds:0} seconds. Its log says what "
-                + "it waits for.",
+                $"The node at {SocketPath} did not answer within {WaitTimeout.TotalSeconds:0} seconds. Check its log "
+                + "to see what it is waiting for.",
             StatusCode.Unimplemented =>
                 $"The node at {SocketPath} is older than this program and lacks a call that it needs. Unmount the "
                 + "volume and mount it with the current scoutfsd.",

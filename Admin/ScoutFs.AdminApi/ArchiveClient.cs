@@ -12,13 +12,13 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>What archive agents and their administrators do with the volume of a node: archive.proto, which has the
-/// contract of each call. Any thread.</summary>
+/// <summary>Client of the archive API, for archive agents and administrators. archive.proto defines the contract of
+/// each call. Thread-safe.</summary>
 /// <remarks>
-/// <para>Get one from <see cref="NodeAdminClient.Archive"/>. Failures are <see cref="NodeAdminException"/> with a
-/// sentence for the user and <see cref="NodeAdminException.Errno"/>; a cancelled call throws
-/// <see cref="OperationCanceledException"/>.</para>
-/// <para>Names and paths are text, in which bytes that are no UTF-8 stand as <see cref="NameText"/> has them.</para>
+/// <para>Get an instance from <see cref="NodeAdminClient.Archive"/>. A failed call throws
+/// <see cref="NodeAdminException"/> with an error message and <see cref="NodeAdminException.Errno"/>; a canceled call
+/// throws <see cref="OperationCanceledException"/>.</para>
+/// <para>Names and paths are strings. Bytes that are not valid UTF-8 are escaped by <see cref="NameText"/>.</para>
 /// </remarks>
 public sealed class ArchiveClient
 {
@@ -27,40 +27,40 @@ public sealed class ArchiveClient
     private readonly AdminChannel _channel;
     private readonly VolumeArchive.VolumeArchiveClient _calls;
 
-    /// <summary>Made by <see cref="NodeAdminClient"/>.</summary>
+    /// <summary>Called by <see cref="NodeAdminClient"/>.</summary>
     internal ArchiveClient(AdminChannel channel)
     {
         _channel = channel;
         _calls = new VolumeArchive.VolumeArchiveClient(channel.Calls);
     }
 
-    /// <summary>Totals of the volume, free space, and up to where changes are durable.</summary>
+    /// <summary>Returns the volume's size, its free space and the seq up to which changes are durable.</summary>
     public Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken) =>
         CallAsync(options => _calls.GetVolumeAsync(new VolumeRequest(), options), cancellationToken);
 
-    /// <summary>Makes durable what was changed through this mount.</summary>
+    /// <summary>Commits all changes made through this mount.</summary>
     public Task SyncAsync(CancellationToken cancellationToken) =>
         CallAsync(options => _calls.SyncAsync(new SyncRequest(), options), cancellationToken);
 
-    /// <summary>Whoever holds free blocks.</summary>
+    /// <summary>Lists the allocators that hold free blocks.</summary>
     public async Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken) =>
         (await CallAsync(options => _calls.ListAllocatorsAsync(new AllocatorsRequest(), options), cancellationToken))
         .Allocators;
 
-    /// <summary>Makes the volume as large as its devices have become.</summary>
-    /// <param name="totalMetaBlocks">Of 64 KiB; 0: stays.</param>
-    /// <param name="totalDataBlocks">Of 4 KiB; 0: stays.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Grows the volume after its devices have been enlarged.</summary>
+    /// <param name="totalMetaBlocks">New size in 64 KiB blocks; 0: unchanged.</param>
+    /// <param name="totalDataBlocks">New size in 4 KiB blocks; 0: unchanged.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task ResizeAsync(ulong totalMetaBlocks, ulong totalDataBlocks, CancellationToken cancellationToken)
     {
         var request = new ResizeRequest { TotalMetaBlocks = totalMetaBlocks, TotalDataBlocks = totalDataBlocks };
         return CallAsync(options => _calls.ResizeAsync(request, options), cancellationToken);
     }
 
-    /// <summary>The inode number of a path.</summary>
-    /// <param name="path">From the root of the volume, "/" between names, as
-    /// <see cref="NodeAdminClient.FindOfFileAsync"/> gives it.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Resolves a path to an inode number.</summary>
+    /// <param name="path">Relative to the volume root and separated by "/", as returned by
+    /// <see cref="NodeAdminClient.FindOfFileAsync"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeAdminException">NotFound.</exception>
     public async Task<ulong> FindFileAsync(string path, CancellationToken cancellationToken)
     {
@@ -68,7 +68,7 @@ public sealed class ArchiveClient
         return (await CallAsync(options => _calls.FindFileAsync(request, options), cancellationToken)).Ino;
     }
 
-    /// <summary>Versions, blocks and times of a file.</summary>
+    /// <summary>Returns the versions, block counts and timestamps of a file.</summary>
     public Task<FileState> GetFileAsync(ulong ino, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.GetFileAsync(new FileRequest { Ino = ino }, options), cancellationToken);
 
@@ -76,11 +76,11 @@ public sealed class ArchiveClient
     public Task SetFileAsync(SetFileRequest request, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.SetFileAsync(request, options), cancellationToken);
 
-    /// <summary>Where the contents of a file lie.</summary>
+    /// <summary>Lists the extents of a file.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte.</param>
-    /// <param name="length">Bytes; 0: to the end.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="offset">Byte offset.</param>
+    /// <param name="length">Length in bytes; 0: to EOF.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<Extent> ListExtentsAsync(
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
@@ -88,14 +88,14 @@ public sealed class ArchiveClient
         return ListAsync(options => _calls.ListExtents(request, options), piece => piece.Extents, cancellationToken);
     }
 
-    /// <summary>Contents of a file in their order.</summary>
-    /// <param name="request">Which.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Streams file data in offset order.</summary>
+    /// <param name="request">The file and range to read.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<ContentsPiece> ReadContentsAsync(
         ReadRequest request, CancellationToken cancellationToken) =>
         _channel.ListAsync(options => _calls.ReadContents(request, options), cancellationToken);
 
-    /// <summary>Frees blocks whose contents the archive has.</summary>
+    /// <summary>Releases archived file data: frees its blocks and marks them offline.</summary>
     public Task ReleaseAsync(
         ulong ino, ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken)
     {
@@ -103,14 +103,14 @@ public sealed class ArchiveClient
         return CallAsync(options => _calls.ReleaseAsync(request, options), cancellationToken);
     }
 
-    /// <summary>Brings contents back from the archive.</summary>
+    /// <summary>Stages archived data into offline blocks.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="dataVersion">Version that they are of.</param>
-    /// <param name="offset">First byte, the start of a block.</param>
-    /// <param name="contents">Read to its end, which is that of a block or of the file.</param>
-    /// <param name="cancellationToken">Ends the call; what was brought stays.</param>
-    /// <param name="staged">Told how many bytes were sent so far.</param>
-    /// <returns>Bytes.</returns>
+    /// <param name="dataVersion">The data_version that the data belongs to.</param>
+    /// <param name="offset">Byte offset; must be block-aligned.</param>
+    /// <param name="contents">Read to its end, which must be a block boundary or EOF.</param>
+    /// <param name="cancellationToken">Cancels the call; data that is already staged remains.</param>
+    /// <param name="staged">Receives the number of bytes sent so far.</param>
+    /// <returns>The number of bytes staged.</returns>
     public async Task<ulong> StageAsync(
         ulong ino,
         ulong dataVersion,
@@ -129,7 +129,7 @@ public sealed class ArchiveClient
             length = await contents.ReadAtLeastAsync(
                 buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);
 
-            // The buffer is free again when the piece is written.
+            // The buffer can be reused once the chunk has been written.
             var piece = new StagePiece { Contents = UnsafeByteOperations.UnsafeWrap(buffer.AsMemory(0, length)) };
             if (sent == 0)
                 (piece.Ino, piece.DataVersion, piece.Offset) = (ino, dataVersion, offset);
@@ -156,7 +156,7 @@ public sealed class ArchiveClient
     public Task MoveBlocksAsync(MoveBlocksRequest request, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.MoveBlocksAsync(request, options), cancellationToken);
 
-    /// <summary>Makes archived blocks holes.</summary>
+    /// <summary>Turns offline blocks into holes.</summary>
     public Task PunchOfflineAsync(
         ulong ino, ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken)
     {
@@ -170,57 +170,58 @@ public sealed class ArchiveClient
         return CallAsync(options => _calls.PunchOfflineAsync(request, options), cancellationToken);
     }
 
-    /// <summary>Inodes in the order of their last change; the "next" of the last piece that was dealt with is where to
-    /// go on, also after a restart.</summary>
+    /// <summary>Lists inodes in the order of their last change. To resume, even after a restart, pass the "next"
+    /// position of the last chunk that was processed.</summary>
     public IAsyncEnumerable<InodesPiece> WalkInodesAsync(WalkRequest request, CancellationToken cancellationToken) =>
         _channel.ListAsync(options => _calls.WalkInodes(request, options), cancellationToken);
 
-    /// <summary>Inodes that exist, from a number on, in its group of 1024.</summary>
+    /// <summary>Lists the allocated inodes from a given number to the end of its group of 1024.</summary>
     public async Task<IReadOnlyList<ulong>> ListInodesAsync(ulong firstIno, CancellationToken cancellationToken)
     {
         var request = new InodesRequest { FirstIno = firstIno };
         return (await CallAsync(options => _calls.ListInodesAsync(request, options), cancellationToken)).Inos;
     }
 
-    /// <summary>Names of an inode.</summary>
+    /// <summary>Lists the hard links of an inode.</summary>
     public IAsyncEnumerable<Link> ListLinksAsync(ulong ino, bool withPaths, CancellationToken cancellationToken)
     {
         var request = new LinksRequest { Ino = ino, WithPaths = withPaths };
         return ListAsync(options => _calls.ListLinks(request, options), piece => piece.Links, cancellationToken);
     }
 
-    /// <summary>Entries of a directory.</summary>
+    /// <summary>Lists the entries of a directory.</summary>
     public IAsyncEnumerable<DirectoryItem> ListDirectoryAsync(ulong ino, CancellationToken cancellationToken) =>
         ListAsync(
             options => _calls.ListDirectory(new FileRequest { Ino = ino }, options),
             piece => piece.Entries,
             cancellationToken);
 
-    /// <summary>State, names and xattrs of many inodes, but for those that are gone.</summary>
+    /// <summary>Returns the state, links and xattrs of a batch of inodes; omits deleted inodes.</summary>
     public IAsyncEnumerable<Description> DescribeFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken) =>
         DescribeAsync(new DescribeFilesRequest { Inos = { inos } }, cancellationToken);
 
-    /// <summary>The same without waiting for writers; versions are good for comparing only.</summary>
+    /// <summary>Relaxed form of <c>DescribeFilesAsync</c> that does not wait for writers. The versions that it returns
+    /// are valid only for comparison.</summary>
     public IAsyncEnumerable<Description> GlanceAtFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken) =>
         DescribeAsync(new DescribeFilesRequest { Inos = { inos }, IsGlance = true }, cancellationToken);
 
-    /// <summary>Data of many small files, but for those that cannot be read in their version.</summary>
+    /// <summary>Reads a batch of small files; omits files that cannot be read at the requested version.</summary>
     public IAsyncEnumerable<VersionedFile> ReadFilesAsync(
         ReadFilesRequest request, CancellationToken cancellationToken) =>
         ListAsync(options => _calls.ReadFiles(request, options), piece => piece.Files, cancellationToken);
 
-    /// <summary>Makes many changes.</summary>
-    /// <returns>Those that failed.</returns>
+    /// <summary>Applies a batch of changes.</summary>
+    /// <returns>The changes that failed.</returns>
     public async Task<IReadOnlyList<ChangeFailure>> ChangeFilesAsync(
         ChangeFilesRequest request, CancellationToken cancellationToken) =>
         (await CallAsync(options => _calls.ChangeFilesAsync(request, options), cancellationToken)).Failures;
 
-    /// <summary>Bytes of a name.</summary>
+    /// <summary>Encodes a name for a request.</summary>
     public static ByteString ToName(string name) => ToBytes(name);
 
-    /// <summary>Value of an xattr.</summary>
+    /// <summary>Returns the value of an xattr.</summary>
     public async Task<ByteString> GetXattrAsync(ulong ino, string name, CancellationToken cancellationToken)
     {
         var request = new XattrRequest { Ino = ino, Name = ToBytes(name) };
@@ -241,7 +242,7 @@ public sealed class ArchiveClient
         return CallAsync(options => _calls.RemoveXattrAsync(request, options), cancellationToken);
     }
 
-    /// <summary>Names of all xattrs.</summary>
+    /// <summary>Lists the names of all xattrs.</summary>
     public IAsyncEnumerable<string> ListXattrsAsync(ulong ino, CancellationToken cancellationToken)
     {
         var request = new FileRequest { Ino = ino };
@@ -249,14 +250,14 @@ public sealed class ArchiveClient
             options => _calls.ListXattrs(request, options), piece => piece.Names.Select(ToText), cancellationToken);
     }
 
-    /// <summary>Inodes that may have an xattr of a name tagged "srch", ascending.</summary>
+    /// <summary>Lists, in ascending order, the inodes that may have the given "srch" xattr.</summary>
     public IAsyncEnumerable<ulong> SearchXattrsAsync(string name, CancellationToken cancellationToken)
     {
         var request = new SearchRequest { Name = ToBytes(name) };
         return ListAsync(options => _calls.SearchXattrs(request, options), piece => piece.Inos, cancellationToken);
     }
 
-    /// <summary>Names of hidden xattrs.</summary>
+    /// <summary>Lists the names of hidden xattrs.</summary>
     public IAsyncEnumerable<string> ListHiddenXattrsAsync(ulong ino, CancellationToken cancellationToken)
     {
         var request = new FileRequest { Ino = ino };
@@ -266,20 +267,20 @@ public sealed class ArchiveClient
             cancellationToken);
     }
 
-    /// <summary>Sums over xattrs tagged "totl", ascending.</summary>
+    /// <summary>Lists the totals of "totl" xattrs in ascending order.</summary>
     public IAsyncEnumerable<Total> ListTotalsAsync(CancellationToken cancellationToken) => ListAsync(
         options => _calls.ListTotals(new TotalsRequest(), options), piece => piece.Totals, cancellationToken);
 
-    /// <summary>Adds to a total without an xattr: for repairs.</summary>
+    /// <summary>Adjusts a total without changing an xattr; intended for repairs.</summary>
     public Task AdjustTotalAsync(Total difference, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.AdjustTotalAsync(difference, options), cancellationToken);
 
-    /// <summary>Inodes in the order of their xattrs tagged "indx".</summary>
+    /// <summary>Lists inodes in the order of their "indx" xattrs.</summary>
     public IAsyncEnumerable<XattrIndexPlace> ListXattrIndexAsync(
         XattrIndexRequest request, CancellationToken cancellationToken) => ListAsync(
         options => _calls.ListXattrIndex(request, options), piece => piece.Places, cancellationToken);
 
-    /// <summary>All quota rules.</summary>
+    /// <summary>Lists all quota rules.</summary>
     public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken) => ListAsync(
         options => _calls.ListQuotaRules(new QuotaRulesRequest(), options), piece => piece.Rules, cancellationToken);
 
@@ -291,21 +292,21 @@ public sealed class ArchiveClient
     public Task DeleteQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.DeleteQuotaRuleAsync(rule, options), cancellationToken);
 
-    /// <summary>Operations that wait for contents from the archive.</summary>
-    /// <param name="follows">Goes on with those that begin to wait later, until it is cancelled.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Lists the operations that are blocked on offline data.</summary>
+    /// <param name="follows">Also streams operations that block later, until canceled.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<Waiting> ListWaitingAsync(bool follows, CancellationToken cancellationToken)
     {
         var request = new WaitingRequest { Follows = follows };
         return ListAsync(options => _calls.ListWaiting(request, options), piece => piece.Waiting, cancellationToken);
     }
 
-    /// <summary>Ends such waits with an error.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Fails operations that are blocked on offline data.</summary>
+    /// <returns>The number of operations that were failed.</returns>
     public async Task<int> FailWaitingAsync(FailWaitingRequest request, CancellationToken cancellationToken) =>
         (int)(await CallAsync(options => _calls.FailWaitingAsync(request, options), cancellationToken)).Count;
 
-    /// <summary>Says why the waits for a file take long.</summary>
+    /// <summary>Records why the recall of a file is delayed.</summary>
     public Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken) => CallAsync(
         options => _calls.ExplainWaitingAsync(new ExplainWaitingRequest { Ino = ino, Reason = reason }, options),
         cancellationToken);
@@ -340,25 +341,25 @@ public sealed class ArchiveClient
     public Task<SpecialFile> ReadSpecialFileAsync(ulong ino, CancellationToken cancellationToken) =>
         CallAsync(options => _calls.ReadSpecialFileAsync(new FileRequest { Ino = ino }, options), cancellationToken);
 
-    /// <summary>Asks the archive for all of a file's contents before a program needs them.</summary>
-    /// <param name="ino">The file.</param>
-    /// <param name="waits">Return when they are there; else at once.</param>
-    /// <param name="cancellationToken">Stops waiting; the request stays.</param>
+    /// <summary>Requests the recall of a whole file before an application reads it.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="waits">True: return when the file is online. False: return immediately.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the recall.</param>
     public Task RecallAsync(ulong ino, bool waits, CancellationToken cancellationToken) => CallAsync(
         options => _calls.RecallAsync(new RecallRequest { Ino = ino, Waits = waits }, options), cancellationToken);
 
-    /// <summary>Gives a file one more name.</summary>
-    /// <param name="ino">The file.</param>
-    /// <param name="path">The new path, from the root of the volume.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Creates a hard link.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="path">The new path, relative to the volume root.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public Task CreateLinkAsync(ulong ino, string path, CancellationToken cancellationToken) => CallAsync(
         options => _calls.CreateLinkAsync(new CreateLinkRequest { Ino = ino, Path = ToBytes(path) }, options),
         cancellationToken);
 
-    /// <summary>Text of a name or path in an answer.</summary>
+    /// <summary>Decodes a name or path from a response.</summary>
     public static string ToText(ByteString name) => NameText.Decode(name.Span);
 
-    // Whole blocks, and room behind the end, so that a short file is one piece.
+    // Whole blocks that extend past the end of the stream, so that a short file is sent as one chunk.
     private static int StageBufferBytes(Stream contents)
     {
         const long block = 4096;
@@ -367,7 +368,7 @@ public sealed class ArchiveClient
             : PieceBytes;
     }
 
-    // False: the node has answered before the end, and the answer says why.
+    // Returns false if the node responded before the stream was complete; the response has the reason.
     private static async Task<bool> IsTakenAsync(Task sending)
     {
         try
@@ -383,9 +384,10 @@ public sealed class ArchiveClient
 
     private static ByteString ToBytes(string name) => NameText.TryEncode(name, out byte[] bytes)
         ? ByteString.CopyFrom(bytes)
-        : throw new NodeAdminException(StatusCode.InvalidArgument, $"'{NameText.Readable(name)}' is no name.");
+        : throw new NodeAdminException(
+            StatusCode.InvalidArgument, $"'{NameText.Readable(name)}' is not a valid name.");
 
-    // They may wait for a commit, or for programs to hand over what they write.
+    // No timeout: these calls may wait for a commit or for writeback of cached data.
     private Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellationToken) =>
         _channel.CallAsync(start, timeout: null, cancellationToken);
 

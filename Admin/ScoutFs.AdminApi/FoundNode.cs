@@ -3,21 +3,20 @@ using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>A node of this machine.</summary>
-/// <param name="SocketPath">Where it listens.</param>
-/// <param name="Status">What it says about itself; null when it does not answer.</param>
-/// <param name="Failure">Why it does not, a sentence; else empty.</param>
+/// <summary>A node that was found on this host.</summary>
+/// <param name="SocketPath">Its admin socket or pipe.</param>
+/// <param name="Status">Its status; null if it did not respond.</param>
+/// <param name="Failure">The error message if it did not respond; otherwise empty.</param>
 public sealed record FoundNode(string SocketPath, NodeStatus? Status, string Failure)
 {
     /// <summary>The node is running, but the request for its status timed out.</summary>
     public bool IsUnresponsive { get; init; }
 
-    /// <summary>Finds the node in whose mount a path lies; of mounts inside of each other the inner one has
-    /// it.</summary>
-    /// <param name="nodes">Those to choose from.</param>
-    /// <param name="path">Resolved.</param>
-    /// <returns>The node, and the path from the root of its volume, with "/" between names; null when the path lies in
-    /// no mount of a node that answers.</returns>
+    /// <summary>Finds the node whose mount contains a path. With nested mounts, the innermost one wins.</summary>
+    /// <param name="nodes">The candidates.</param>
+    /// <param name="path">A fully resolved path.</param>
+    /// <returns>The node and the "/"-separated path relative to its volume root; null if no responding node's mount
+    /// contains the path.</returns>
     public static (FoundNode Node, string Path)? FindNearest(IEnumerable<FoundNode> nodes, string path)
     {
         (FoundNode Node, string Path)? nearest = null;

@@ -12,8 +12,8 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>Makes calls of a node by their names, in the JSON that protobuf defines; any thread.</summary>
-/// <remarks>64 bit numbers are text there, bytes are base64. Failures are those of
+/// <summary>Invokes admin calls by name, using the protobuf JSON mapping. Thread-safe.</summary>
+/// <remarks>That mapping encodes 64-bit integers as strings and bytes as base64. Calls fail like those of
 /// <see cref="NodeAdminClient"/>.</remarks>
 public sealed class JsonAdminClient
 {
@@ -27,18 +27,18 @@ public sealed class JsonAdminClient
 
     private readonly AdminChannel _channel;
 
-    /// <summary>Made by <see cref="NodeAdminClient"/>.</summary>
+    /// <summary>Called by <see cref="NodeAdminClient"/>.</summary>
     internal JsonAdminClient(AdminChannel channel) => _channel = channel;
 
-    /// <summary>A message as calls answer it.</summary>
+    /// <summary>Formats a message in the same way as a response.</summary>
     public static string ToJson(IMessage message) => Formatter.Format(message);
 
     /// <summary>Makes a call.</summary>
-    /// <param name="name">Its name in the contract: "GetStatus".</param>
+    /// <param name="name">The method name in the proto file, such as "GetStatus".</param>
     /// <param name="request">The request, a JSON object.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>The answer, or all answers of a stream, each a JSON object.</returns>
-    /// <exception cref="NodeAdminException">It failed, or there is no such call.</exception>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The response, or all responses of a stream, each a JSON object.</returns>
+    /// <exception cref="NodeAdminException">The call failed or does not exist.</exception>
     public async IAsyncEnumerable<string> CallAsync(
         string name, string request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {

@@ -18,7 +18,7 @@ namespace ScoutFs.Cluster.Grpc.Fencing;
 /// <param name="meta">Metadata device; only read.</param>
 /// <param name="areLocalImages">Both devices are image files of a local filesystem.</param>
 /// <param name="time">Clock.</param>
-/// <param name="onWait">Receives a sentence when the wait for writes begins.</param>
+/// <param name="onWait">Receives a message when the wait for writes begins.</param>
 public sealed class DeadMountProof(
     LocalMountRegistry records, IBlockDevice meta, bool areLocalImages, TimeProvider time, Action<string> onWait)
 {
@@ -40,8 +40,8 @@ public sealed class DeadMountProof(
     /// <summary>Why a take-over was refused, as a whole message; otherwise empty.</summary>
     public string TakeOverRefusal { get; private set; } = "";
 
-    /// <summary>Judges a holder that an administrator declares dead: it is, unless it or its cluster shows life.
-    /// </summary>
+    /// <summary>Judges a holder that an administrator declares dead. Accepts that, unless the holder or its cluster is
+    /// evidently still running.</summary>
     /// <exception cref="OperationCanceledException">The check was cancelled.</exception>
     public async ValueTask<MountVerdict> JudgeTakeOverAsync(ulong rid, CancellationToken cancellationToken)
     {
@@ -51,7 +51,7 @@ public sealed class DeadMountProof(
             : records.IsRunning(rid) ? $"the process of mount {rid:x16} is still running on this host"
             : _liveNode ??= await FindLiveNodeAsync(cancellationToken);
         if (sign.Length == 0)
-            return new(true, "as --take-over says");
+            return new(true, "as declared with --take-over");
         TakeOverRefusal = $"--take-over is refused: {sign}. Nothing was changed. Unmount the volume there, or mount "
             + "with -o cluster to join a running cluster. If these devices are a snapshot or copy of the volume, set "
             + $"{CopyVariable}=1.";
@@ -63,7 +63,7 @@ public sealed class DeadMountProof(
     public async ValueTask<MountVerdict> JudgeAsync(ulong rid, CancellationToken cancellationToken)
     {
         if (records.IsDead(rid, areLocalImages))
-            return new(true, "its process on this machine has ended");
+            return new(true, "its process on this host has exited");
         string doubt = records.FindDoubtOfReboot(rid) ?? (_activity ??= await FindActivityAsync(cancellationToken));
         if (doubt.Length == 0)
             return new(true, "this host has rebooted since it was mounted, and nothing writes to the volume");

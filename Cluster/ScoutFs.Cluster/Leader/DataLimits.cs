@@ -13,7 +13,7 @@ internal readonly record struct DataLimits(ulong Target, ulong RefillBelow, ulon
     // 1 GiB.
     private const ulong MaxLowBlocks = 262144;
 
-    // 256 MiB: what a mount has used up is replaced in portions, by blocks that were freed meanwhile if there are some.
+    // 256 MiB. A mount's used blocks are replaced in batches of this size, with recently freed blocks if there are any.
     private const ulong PortionBlocks = 65536;
 
     // 256 MiB. With fewer blocks and no low flag, a Linux mount does nothing but commit and request a new transaction.

@@ -6,23 +6,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Chooses which free data extents a mount gets (cluster §4.4.4, §4.4.5).</summary>
+/// <summary>Chooses the free data extents that a mount receives.</summary>
 /// <remarks>
-/// With the option data_alloc_zone_blocks, mounts are kept apart: extents come first from zones that only this mount
-/// has, then from zones nobody has, then from anywhere, those at the front of the device first.
+/// The volume option data_alloc_zone_blocks separates mounts. Extents come first from zones that only this mount uses,
+/// then from vacant zones, then from anywhere, lowest blkno first.
 /// </remarks>
 internal static class DataPlacement
 {
-    /// <summary>Data blocks that a mount has at most after a refill: 4 GiB.</summary>
+    /// <summary>Maximum data blocks that a mount holds after a refill: 4 GiB.</summary>
     public const ulong Target = 1048576;
 
-    /// <summary>Zone size in blocks that the options ask for, 0: none.</summary>
+    /// <summary>The configured zone size in blocks; 0: no zones.</summary>
     public static ulong ZoneBlocksOf(in VolumeOptions options) =>
         (options.SetBits & (1UL << VolumeOptions.DataAllocZoneBlocks)) == 0
             ? 0
             : options.Values[VolumeOptions.DataAllocZoneBlocks];
 
-    /// <summary>Moves free extents to a log tree until it has the target, as far as the budget goes.</summary>
+    /// <summary>Moves free extents to a log tree until it reaches the target or the block budget is spent.</summary>
     /// <returns>None and the log tree, which the caller stores; NoSpace; or a read error.</returns>
     public static async ValueTask<(FsError Error, LogTrees Log)> FillAsync(
         LeaderTransaction transaction, LogTrees log, ulong target, int budgetBlocks)
@@ -55,7 +55,7 @@ internal static class DataPlacement
         return (error, log);
     }
 
-    /// <summary>Records the zones that a log tree's free extents lie in.</summary>
+    /// <summary>Records the zones that contain a log tree's free extents.</summary>
     /// <returns>None and the log tree; or a read error.</returns>
     public static async ValueTask<(FsError Error, LogTrees Log)> NoteZonesAsync(
         LeaderTransaction transaction, LogTrees log)
@@ -78,7 +78,7 @@ internal static class DataPlacement
                 SetBit(ref log.DataAllocZones, zone);
             }
 
-            // The rest of this zone is known.
+            // Skip the rest of this zone: its bit is set.
             blkno = Math.Max(extent.End, (last + 1) * zoneBlocks);
         }
     }
@@ -113,7 +113,7 @@ internal static class DataPlacement
         return (error, log);
     }
 
-    // Items record the zone size of their time; ranges of blocks translate between sizes.
+    // Each item records the zone size it was written with, so zones are converted through block ranges.
     private static (bool[] Exclusive, bool[] Vacant) ClassOf(
         LeaderTransaction transaction, ulong rid, ulong zoneBlocks)
     {

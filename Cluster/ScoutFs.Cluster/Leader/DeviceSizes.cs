@@ -7,11 +7,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Grows a volume on devices that have grown (cluster §5, RESIZE_DEVICES).</summary>
+/// <summary>Handles RESIZE_DEVICES: grows a volume whose devices have been enlarged.</summary>
 internal static class DeviceSizes
 {
-    /// <summary>Makes the blocks that are new to the volume free ones; idempotent.</summary>
-    /// <returns>None; Invalid when smaller than now or beyond a device; NoSpace; or a device's error.</returns>
+    /// <summary>Adds the new blocks to the free extents. Idempotent.</summary>
+    /// <returns>None; Invalid for a size below the current one or beyond the device; NoSpace; or a device
+    /// error.</returns>
     public static ValueTask<FsError> GrowAsync(
         LeaderCommit commit,
         IBlockDevice meta,
@@ -44,7 +45,7 @@ internal static class DeviceSizes
 
     private static async ValueTask<FsError> GrowMetaAsync(LeaderTransaction transaction, ulong before, ulong after)
     {
-        // The cache may know of the blocks early: until the commit nothing refers to them.
+        // Growing the cache early is safe: nothing references the new blocks before the commit.
         transaction.Cache.Grow(after);
         var (error, root) = await transaction.Extents.InsertAsync(
             transaction.MetaAvail, new FreeExtent(before, after - before), CancellationToken.None);

@@ -10,27 +10,26 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Gives blocks that stay free back to whoever holds a device: holes in image files, discards of thin
-/// disks.</summary>
+/// <summary>Discards blocks that stay free: punches holes in image files and unmaps thin-provisioned disks.</summary>
 /// <remarks>
-/// <para>Only what is free in the super block on the device counts, while no commit can run: that super block refers
-/// to none of these blocks. And nobody may write to them: they are in trees and lists of the leader, or of a mount that
-/// has no transaction open. So neither a recovery nor another node can want them. Readers of older roots find a block
-/// that is not the one they look for, as when it was used again.</para>
-/// <para>A mount has up to 4 GiB of free data, all of it on small volumes. What was in use before is discarded when its
-/// transaction has ended, before it gets the next.</para>
-/// <para>Where blocks are freed all the time, nothing is given back: they will be used again soon.</para>
+/// <para>A block is discarded only if it is free according to the on-disk superblock, and only while commits are
+/// blocked. It must also have no possible writer: it is in a tree or list of the leader, or of a mount without an open
+/// transaction. So neither recovery nor another node can need it. Readers of older roots see a stale block, just as
+/// they would after reuse.</para>
+/// <para>A mount holds up to 4 GiB of free data blocks, and all of them on a small volume. Those that were used before
+/// are discarded between two of its transactions.</para>
+/// <para>Regions in which blocks are freed continually are skipped, because those blocks will be reused soon.</para>
 /// </remarks>
 internal sealed class Discarder
 {
-    // Smaller pieces bring less than they cost whoever holds the device.
+    // Smaller discards cost the device more than they gain.
     private const long MinBytes = 65536;
 
-    // After so many, or so long, others get their turn: they wait for their commits.
+    // After this many discards, or this much time, yield to requests that are waiting to commit.
     private const int DiscardsPerTurn = 16;
     private static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
-    // Of a large extent at a time, up to a multiple of it.
+    // Maximum size of one discard. Large extents are split at multiples of it.
     private const long MaxBytes = 256 << 20;
 
     private readonly LeaderCommit _commit;
@@ -49,14 +48,14 @@ internal sealed class Discarder
     // Interlocked.
     private long _discardedBytes;
 
-    /// <summary>Creates the work on one device.</summary>
-    /// <param name="commit">The trees.</param>
+    /// <summary>Creates the discarder for one device.</summary>
+    /// <param name="commit">The leader's trees.</param>
     /// <param name="device">The device.</param>
-    /// <param name="blockBytes">Unit of free extents.</param>
-    /// <param name="firstBlkno">First block that can be free, whatever damaged trees say.</param>
-    /// <param name="trees">Trees of free extents that no mount may write to.</param>
-    /// <param name="lentTrees">Those of mounts that have a transaction open.</param>
-    /// <param name="lists">The leader's lists of free blocks.</param>
+    /// <param name="blockBytes">Block size of the free extents.</param>
+    /// <param name="firstBlkno">Lowest block that may be discarded, even if a corrupt tree lists lower ones.</param>
+    /// <param name="trees">Free extent trees whose blocks no mount may write.</param>
+    /// <param name="lentTrees">Free extent trees of mounts that have an open transaction.</param>
+    /// <param name="lists">The leader's free block lists.</param>
     /// <param name="time">Clock.</param>
     public Discarder(
         LeaderCommit commit,
@@ -80,27 +79,27 @@ internal sealed class Discarder
         Freed = new FreedRegions(device.SizeBytes, blockBytes);
         _lent = new FreedRegions(device.SizeBytes, blockBytes);
 
-        // What earlier mounts have left is found at once where holes are known, and costs as much as all of it
-        // elsewhere.
+        // If the device reports holes, it is cheap to find what earlier mounts left undiscarded. Otherwise that would
+        // cost as much as discarding all free space.
         if (_knowsHoles)
             Freed.AddAll();
     }
 
-    /// <summary>Where blocks were freed.</summary>
+    /// <summary>The regions in which blocks were freed.</summary>
     public FreedRegions Freed { get; }
 
-    /// <summary>Whether the device wants free blocks back without being asked.</summary>
+    /// <summary>Whether the device has automatic discard enabled.</summary>
     public bool IsAutomatic => _device.IsDiscarding;
 
-    /// <summary>Whether a mount has something to discard, once no transaction of it is open.</summary>
+    /// <summary>Whether a mount holds blocks that are to be discarded when it has no open transaction.</summary>
     public bool IsWaiting => _isWaiting;
 
-    /// <summary>What was discarded so far.</summary>
+    /// <summary>Total bytes discarded.</summary>
     public long DiscardedBytes => Interlocked.Read(ref _discardedBytes);
 
-    /// <summary>Gives back what has been free since the last call.</summary>
-    /// <param name="isLast">Everything goes, also what the lists have: nobody will take from them soon.</param>
-    /// <param name="cancellationToken">Ends it between two discards; the rest stays for the next mount.</param>
+    /// <summary>Discards the blocks that have stayed free since the last call.</summary>
+    /// <param name="isLast">Final pass: discard everything, including the lists, which will not be used soon.</param>
+    /// <param name="cancellationToken">Stops between two discards; the rest is left for the next mount.</param>
     public async ValueTask RunAsync(bool isLast, CancellationToken cancellationToken)
     {
         Freed.Turn(isLast);
@@ -109,9 +108,10 @@ internal sealed class Discarder
             _ = await _commit.InspectStableAsync(() => DiscardListsAsync(cancellationToken), cancellationToken);
     }
 
-    /// <summary>Gives back all that is free, whenever it was freed; what a mount has is waiting then.</summary>
-    /// <param name="cancellationToken">Ends it between two discards.</param>
-    /// <returns>None; Unsupported when the device cannot do that; Cancelled, Isolated, Io, or damage's error.</returns>
+    /// <summary>Discards all free blocks, whenever they were freed. Blocks that a mount holds are deferred.</summary>
+    /// <param name="cancellationToken">Stops between two discards.</param>
+    /// <returns>None; Unsupported if the device cannot discard; Cancelled, Isolated, Io, or a corruption
+    /// error.</returns>
     public async ValueTask<FsError> TrimAsync(CancellationToken cancellationToken)
     {
         var all = new FreeExtent(0, (ulong)(_device.SizeBytes / _blockBytes));
@@ -121,8 +121,8 @@ internal sealed class Discarder
             : error;
     }
 
-    /// <summary>Gives back what a mount has, which waits for its next transaction.</summary>
-    /// <param name="cancellationToken">Ends it between two discards; the rest waits for the next time.</param>
+    /// <summary>Discards the deferred blocks of a mount that is waiting for its next transaction.</summary>
+    /// <param name="cancellationToken">Stops between two discards; the rest stays deferred.</param>
     public async ValueTask RunWaitingAsync(CancellationToken cancellationToken)
     {
         _isWaiting = false;
@@ -139,14 +139,15 @@ internal sealed class Discarder
             if (error == FsError.None)
                 continue;
 
-            // Damage is told by whoever needs the trees; what a device cannot do, it never can.
+            // These errors are permanent: the device cannot discard, or a tree is corrupt, which its other users
+            // report.
             _isUnable = error is not (FsError.Cancelled or FsError.Io);
             regions.Add(region);
             return;
         }
     }
 
-    // What a mount has that has a transaction open is noted for later.
+    // Blocks held by a mount with an open transaction are deferred.
     private async ValueTask<FsError> DiscardRegionAsync(FreeExtent region, CancellationToken cancellationToken)
     {
         var error = FsError.None;
@@ -190,7 +191,7 @@ internal sealed class Discarder
         return FsError.None;
     }
 
-    // Thin disks take back whole pages of their own only, some of them tens of megabytes, which may lie in two regions.
+    // Thin disks unmap only whole pages of their own, which can be tens of megabytes and span two regions.
     private (ulong From, ulong End) ReachOf(in FreeExtent region)
     {
         ulong beside = _knowsHoles ? 0 : Freed.RegionBlocks;
@@ -225,7 +226,7 @@ internal sealed class Discarder
         return error;
     }
 
-    // Notes what mounts have that may write to it.
+    // Defers the extents that mounts may be writing to.
     private async ValueTask<FsError> LendAsync(FreeExtent region)
     {
         for (var (from, end) = ReachOf(region); ;)
@@ -241,7 +242,7 @@ internal sealed class Discarder
         }
     }
 
-    // The first free extent of any tree in a range; Count 0 when there is none.
+    // Returns the first free extent of any tree within a range; Count is 0 if there is none.
     private async ValueTask<(FsError Error, FreeExtent Extent)> FindAsync(
         Func<LeaderState, IEnumerable<AllocRoot>> trees, ulong from, ulong end)
     {

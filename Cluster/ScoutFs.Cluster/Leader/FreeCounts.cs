@@ -6,12 +6,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Counts what is free in the last committed state (cluster §5, STATFS; format §14.5).</summary>
+/// <summary>Handles STATFS: counts the free space of the last committed state (format §14.5).</summary>
 internal static class FreeCounts
 {
-    /// <summary>Sums free blocks and inodes over everything that holds some.</summary>
-    /// <remarks>Runs while no commit does, so that no block it reads can be written anew under it (DEV-14).</remarks>
-    /// <returns>None and the counts; or a device's or damage's error.</returns>
+    /// <summary>Sums free blocks over all allocators, and the inode counts.</summary>
+    /// <remarks>Blocks commits while it runs, so that the blocks it reads cannot be overwritten.</remarks>
+    /// <returns>None and the counts; or a device or corruption error.</returns>
     public static ValueTask<(FsError Error, WireStatFs Counts)> SumAsync(
         LeaderCommit commit, CancellationToken cancellationToken) =>
         commit.InspectAsync<WireStatFs>(() => SumAsync(commit), cancellationToken);
@@ -59,7 +59,7 @@ internal static class FreeCounts
         };
     }
 
-    // Values of srch compactions, merge requests and completions begin with their two lists.
+    // The values of srch compactions, merge requests and merge completions start with their two allocator lists.
     private static async ValueTask<(FsError Error, WireStatFs Counts)> AddListsAsync(
         BtreeCursor cursor, ItemKey from, WireStatFs counts)
     {

@@ -3,15 +3,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>A coordinator that gives work to mounts and keeps it in items of the leader's trees.</summary>
+/// <summary>A coordinator that assigns work to mounts and tracks it in items of the leader's trees.</summary>
 /// <remarks>
-/// Coordinators keep nothing in memory that their items do not say: an aborted transaction takes items back without
-/// telling them.
+/// A coordinator must keep all its state in those items, because an aborted transaction rolls them back without
+/// notifying it.
 /// </remarks>
 internal interface ILeaderJobs
 {
-    /// <summary>Takes back what a mount that is gone was working on (cluster §4.6.3, §4.6.4).</summary>
+    /// <summary>Reclaims the work assigned to a mount that has unmounted or was fenced.</summary>
     /// <remarks>Idempotent. May use <see cref="LeaderTransaction.RestartAsync"/>.</remarks>
-    /// <returns>None, or why not; then nothing of the transaction happens.</returns>
+    /// <returns>None, or an error that aborts the transaction.</returns>
     ValueTask<FsError> ReclaimAsync(LeaderTransaction transaction, ulong rid);
 }

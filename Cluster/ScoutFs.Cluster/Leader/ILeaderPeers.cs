@@ -1,18 +1,18 @@
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>What a leader needs of its sessions, lock server and open map. Port, implemented beside it.</summary>
+/// <summary>The leader's interface to its sessions, lock server and open inode map.</summary>
 /// <remarks>
-/// Called from any thread the leader runs on, also while it holds its trees. None of the calls may wait, for the
-/// leader least of all, or throw; mounts that are not connected are no error (cluster §3.1 N7).
+/// Called from any of the leader's threads, possibly inside a leader transaction. Implementations must not throw or
+/// block, above all not on the leader. A disconnected mount is not an error.
 /// </remarks>
 public interface ILeaderPeers
 {
-    /// <summary>Drops every lock entry of a gone mount, and grants what waited for it (cluster §4.6.1).</summary>
+    /// <summary>Drops all lock entries of a reclaimed mount and grants the requests that they blocked.</summary>
     void DropLocks(ulong rid);
 
-    /// <summary>Removes a mount from the open inode map, and from requests that wait for it (cluster §4.6.5).</summary>
+    /// <summary>Removes a mount from the open inode map and from the requests that are waiting for it.</summary>
     void DropOpenMap(ulong rid);
 
-    /// <summary>Asks a mount to commit soon; no answer is waited for (cluster §5, SYNC_LOG_TREES).</summary>
+    /// <summary>Sends SYNC_LOG_TREES, which asks a mount to commit soon. Does not wait for the response.</summary>
     void SendSyncLogTrees(ulong rid);
 }

@@ -6,11 +6,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Hands out inode numbers, each once in the life of the volume (cluster §5, ALLOC_INODES).</summary>
+/// <summary>Handles ALLOC_INODES. An inode number is never reused during the life of the volume.</summary>
 internal static class InodeNumbers
 {
-    /// <summary>Takes up to <paramref name="count"/> numbers; 0 when none are left.</summary>
-    /// <returns>None once it is durable; NoSpace; or a device's error. A range whose answer is lost is lost.</returns>
+    /// <summary>Allocates up to <paramref name="count"/> numbers; 0 if none are left.</summary>
+    /// <returns>None once durable; NoSpace; or a device error. If the response is lost, the range stays
+    /// unused.</returns>
     public static ValueTask<(FsError Error, WireInodeRange Range)> AllocateAsync(
         LeaderCommit commit, ulong count, CancellationToken cancellationToken) =>
         commit.RunAsync<WireInodeRange>(

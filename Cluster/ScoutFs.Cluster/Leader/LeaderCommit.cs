@@ -11,36 +11,36 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Turns changes of the leader's trees into durable states: one super block after the other (cluster
-/// §4.3).</summary>
+/// <summary>Commits changes to the leader's trees, one superblock write at a time.</summary>
 /// <remarks>
-/// <para><b>Serialisation.</b> Whoever reads or changes the leader's trees holds it: one at a time, in order of
-/// arrival. A holder that has changed something waits, after letting go, for the commit. The commit runs when nobody
-/// else waits to get in, or when there is no room for another holder; so holders that come together share one.</para>
-/// <para><b>Abort.</b> An error after a change takes back everything since the last commit: the dirty blocks are
-/// forgotten and the tables of the last state return. Whoever shared the commit gets the error, too; requests are made
-/// to be repeated (cluster §3.1 N3). So no change needs to be undone step by step.</para>
-/// <para><b>Failed writes.</b> A super block whose write failed may be on the device or not. Its blocks must not change
-/// any more: the commit stays as it is (frozen) and the next holder writes all of it again before anything else.</para>
-/// <para>Order of writes: blocks, flush, super block, flush (DEV-17). Only then is the state published.</para>
+/// <para><b>Serialization.</b> A request must hold this object to read or change the leader's trees. Holders are
+/// admitted one at a time, in FIFO order. A holder that made changes releases its hold and then waits for the commit.
+/// The commit runs when no request is waiting or there is no capacity for another holder, so concurrent holders share
+/// one commit.</para>
+/// <para><b>Abort.</b> An error after a change rolls back everything since the last commit: dirty blocks are dropped
+/// and the tables are restored. All holders that shared the commit receive the error, which is safe because requests
+/// are repeatable. No change needs its own undo logic.</para>
+/// <para><b>Failed writes.</b> After a failed write, the superblock may or may not be on the device, so the blocks that
+/// it references must not change. The commit is frozen, and the next holder first rewrites all of it.</para>
+/// <para>Write order: blocks, flush, superblock, flush. Only then is the state published.</para>
 /// </remarks>
 internal sealed class LeaderCommit : IDisposable
 {
-    /// <summary>Blocks that a holder may allocate or free before it must commit (cluster §0, HOLD_BUDGET).</summary>
+    /// <summary>Blocks that a holder may allocate or free before it must commit.</summary>
     public const int HoldBlocks = 500;
 
-    // Enough for the changes of trees that refill and drain the idle lists; they stop early when it is not.
+    // Covers the tree changes that refill and drain the idle lists; they stop early if it runs out.
     private const int CommitReserve = 200;
 
-    // Blocks go round in portions: what was freed to the trees, and from there into the lists. Smaller portions cost
-    // more changes of trees, larger ones let a volume spread further before it uses blocks again.
+    // Freed blocks move to the trees, and from there to the lists, in batches of this size. Smaller batches cost more
+    // tree changes; larger ones let the volume spread further before blocks are reused.
     private const int PortionBlocks = 64;
     private const int DrainBlocks = 250;
 
-    // Of a small volume an eighth must do: whoever then runs out of blocks is refused and taken back.
+    // On a small volume the capacity is an eighth of its blocks. A holder that runs out fails and is rolled back.
     private const int MinCapacity = 300;
 
-    // Freed blocks pass through the idle list, then the freed tree, then change sides with the avail tree.
+    // Freed blocks pass through the idle list and the freed tree, which then swaps roles with the avail tree.
     private const int RoomCommits = 4;
 
     // Constant after construction.
@@ -56,7 +56,7 @@ internal sealed class LeaderCommit : IDisposable
     private bool _isHeld;
     private bool _isStopped;
 
-    // Completed once, by whoever finds an invariant broken.
+    // Completed once, when an assertion fails.
     private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Owned by the holder.
@@ -72,23 +72,23 @@ internal sealed class LeaderCommit : IDisposable
     private int _roomAtOpen;
     private bool _isFrozen;
 
-    // Blocks of the last portions that went to the tree of freed blocks: as of the last commit, and after the next.
+    // Blocks in the latest batches moved to the freed tree: as of the last commit, and after the next one.
     private ulong _resting;
     private ulong _nextResting;
 
     // Interlocked.
     private ulong _seq;
 
-    // Written by the holder, read by anybody.
+    // Written by the holder, read by any thread.
     private volatile LeaderState _stable;
 
-    /// <summary>Creates the machine over a state that was read from the device.</summary>
+    /// <summary>Creates the committer for a state that was read from the device.</summary>
     /// <param name="meta">Metadata device.</param>
     /// <param name="cache">Its cache.</param>
-    /// <param name="writer">Writes to it.</param>
-    /// <param name="state">What was read.</param>
-    /// <param name="seq">Greatest seq that was given out.</param>
-    /// <param name="reservedBlocks">Blocks to keep free; null: as many as the volume needs.</param>
+    /// <param name="writer">Its block writer.</param>
+    /// <param name="state">The state that was read.</param>
+    /// <param name="seq">Highest seq issued so far.</param>
+    /// <param name="reservedBlocks">Blocks to keep free; null: derived from the volume.</param>
     public LeaderCommit(
         IBlockDevice meta,
         BlockCache cache,
@@ -114,62 +114,62 @@ internal sealed class LeaderCommit : IDisposable
     /// <summary>Cache of the metadata device.</summary>
     public BlockCache Cache { get; }
 
-    /// <summary>Dirty blocks of the state in the making.</summary>
+    /// <summary>Dirty blocks of the uncommitted state.</summary>
     public BlockWriter Writer { get; }
 
-    /// <summary>Completes when a bug was found: the leader must be stopped, it answers Isolated already.</summary>
+    /// <summary>Completes on an internal error. The leader already returns Isolated and must be stopped.</summary>
     public Task Broken => _broken.Task;
 
-    /// <summary>The last committed state; any thread may ask.</summary>
+    /// <summary>The last committed state. Thread-safe.</summary>
     public LeaderState Stable => _stable;
 
-    /// <summary>What was wrong, after the last error that came from damage.</summary>
+    /// <summary>Details of the last corruption error.</summary>
     public Corruption Fault { get; set; }
 
-    /// <summary>The last seq that was given out; any thread may ask.</summary>
+    /// <summary>The last seq issued. Thread-safe.</summary>
     public ulong Seq => Volatile.Read(ref _seq);
 
-    /// <summary>Log trees items of the state in the making; the holder's.</summary>
+    /// <summary>Log trees items of the uncommitted state. Holder only.</summary>
     public ImmutableSortedDictionary<LogTreesKey, LogTrees> Logs { get; set; }
 
-    /// <summary>Mounted clients of the state in the making; the holder's.</summary>
+    /// <summary>Mounted clients of the uncommitted state. Holder only.</summary>
     public ImmutableSortedDictionary<ulong, MountedClient> Clients { get; set; }
 
-    /// <summary>Is told which metadata blocks were freed; null: nobody wants to know.</summary>
+    /// <summary>Records freed metadata blocks for discard; null: not tracked.</summary>
     public FreedRegions? FreedMeta { get; set; }
 
-    /// <summary>Is told which data blocks were freed; null: nobody wants to know.</summary>
+    /// <summary>Records freed data blocks for discard; null: not tracked.</summary>
     public FreedRegions? FreedData { get; set; }
 
-    /// <summary>Super block of the state in the making; the holder's.</summary>
+    /// <summary>Superblock of the uncommitted state. Holder only.</summary>
     public ref SuperBlock Super => ref _super;
 
-    /// <summary>Index of the server's lists that are not in use by this transaction; the holder's.</summary>
+    /// <summary>Index of the server's idle lists, which this transaction does not use. Holder only.</summary>
     public int OtherLists => 1 - _active;
 
-    /// <summary>Index of the tree that metadata blocks are taken from; the holder's.</summary>
+    /// <summary>Index of the tree that metadata blocks are allocated from. Holder only.</summary>
     public int MetaAvail => _metaAvail;
 
-    /// <summary>Index of the tree that freed metadata blocks go to; the holder's.</summary>
+    /// <summary>Index of the tree that receives freed metadata blocks. Holder only.</summary>
     public int MetaFreed => 1 - _metaAvail;
 
-    /// <summary>Large blocks that must stay free for everybody to be able to finish (cluster §4.3).</summary>
+    /// <summary>Large blocks that must stay free so that all transactions in progress can finish.</summary>
     public ulong ReservedBlocks => _reservedBlocks ?? MetaReserve.Of(_super.TotalMetaBlocks, Clients.Count);
 
-    /// <summary>Entries that lists of free blocks are filled up to.</summary>
+    /// <summary>Number of entries to which free block lists are filled.</summary>
     public int ListBlocks => MetaReserve.ListBlocksOf(_super.TotalMetaBlocks);
 
-    /// <summary>Something changed since the last commit; the holder's.</summary>
+    /// <summary>Whether anything changed since the last commit. Holder only.</summary>
     public bool IsDirty => _allocator is not null;
 
-    /// <summary>Whether a list has used a portion of what it is filled up to. Its owner takes the first blocks of the
-    /// device first, so blocks that come back are used before those that it has had all the time.</summary>
+    /// <summary>Whether a list is a full batch below its target. Its owner allocates the lowest blknos first, so
+    /// recycled blocks are used before those that have been in the list all along.</summary>
     public static bool IsShort(in AllocListHead list, int target) => list.FirstNr + PortionBlocks <= target;
 
-    /// <summary>Gives out the next seq; any thread may ask.</summary>
+    /// <summary>Issues the next seq. Thread-safe.</summary>
     public ulong NextSeq() => Interlocked.Increment(ref _seq);
 
-    /// <summary>Makes sure that later seqs are greater than one that somebody holds; any thread may ask.</summary>
+    /// <summary>Ensures that later seqs are greater than one that a mount holds. Thread-safe.</summary>
     public void RaiseSeq(ulong seq)
     {
         for (ulong old = Seq; old < seq;)
@@ -181,10 +181,10 @@ internal sealed class LeaderCommit : IDisposable
         }
     }
 
-    /// <summary>Runs a holder and waits for the commit of what it changed.</summary>
-    /// <param name="body">The holder; its error takes back what it changed.</param>
-    /// <param name="cancellationToken">Honoured while it waits to get in.</param>
-    /// <returns>What the body returned once that is durable; or why it is not.</returns>
+    /// <summary>Runs a holder and waits for its changes to be committed.</summary>
+    /// <param name="body">The holder; if it returns an error, its changes are rolled back.</param>
+    /// <param name="cancellationToken">Cancels the wait for admission.</param>
+    /// <returns>The body's result once it is durable; or the error.</returns>
     public async ValueTask<(FsError Error, T Result)> RunAsync<T>(
         Func<LeaderTransaction, ValueTask<(FsError Error, T Result)>> body, CancellationToken cancellationToken)
         where T : unmanaged
@@ -210,7 +210,7 @@ internal sealed class LeaderCommit : IDisposable
         }
     }
 
-    /// <summary>Runs a holder that has nothing to return.</summary>
+    /// <summary>Runs a holder that has no result.</summary>
     public async ValueTask<FsError> RunAsync(
         Func<LeaderTransaction, ValueTask<FsError>> body, CancellationToken cancellationToken)
     {
@@ -219,7 +219,7 @@ internal sealed class LeaderCommit : IDisposable
         return error;
     }
 
-    /// <summary>Looks at the trees and tables; nothing is changed, so that no commit is waited for.</summary>
+    /// <summary>Runs a read-only holder, which does not wait for a commit.</summary>
     public async ValueTask<(FsError Error, T Result)> InspectAsync<T>(
         Func<ValueTask<(FsError Error, T Result)>> body, CancellationToken cancellationToken)
         where T : unmanaged
@@ -240,10 +240,10 @@ internal sealed class LeaderCommit : IDisposable
         }
     }
 
-    /// <summary>Looks at the trees of <see cref="Stable"/> while the super block on the device is certainly that
-    /// one: until the body has ended nobody writes to what they say is free.</summary>
-    /// <remarks>Holders may have taken some of it since, but neither they nor mounts write before the next
-    /// commit.</remarks>
+    /// <summary>Runs a read-only holder while <see cref="Stable"/> is known to match the on-disk superblock. Until the
+    /// body returns, no block that is free in that state is written.</summary>
+    /// <remarks>Earlier holders may have allocated some of those blocks, but neither they nor mounts write to them
+    /// before the next commit.</remarks>
     public ValueTask<(FsError Error, T Result)> InspectStableAsync<T>(
         Func<ValueTask<(FsError Error, T Result)>> body, CancellationToken cancellationToken)
         where T : unmanaged
@@ -257,12 +257,12 @@ internal sealed class LeaderCommit : IDisposable
             cancellationToken);
     }
 
-    /// <summary>The same for a body without a result.</summary>
+    /// <summary>Overload for a body that has no result.</summary>
     public async ValueTask<FsError> InspectStableAsync(
         Func<ValueTask<FsError>> body, CancellationToken cancellationToken) =>
         (await InspectStableAsync<byte>(async () => (await body(), 0), cancellationToken)).Error;
 
-    /// <summary>Lets a transaction in, with room for <see cref="HoldBlocks"/>.</summary>
+    /// <summary>Admits a transaction, with capacity for <see cref="HoldBlocks"/>.</summary>
     public async ValueTask<FsError> EnterAsync(LeaderTransaction transaction, CancellationToken cancellationToken)
     {
         var error = await AcquireAsync(cancellationToken);
@@ -283,7 +283,7 @@ internal sealed class LeaderCommit : IDisposable
         return FsError.None;
     }
 
-    /// <summary>Lets a transaction go; waits for the commit of what it changed.</summary>
+    /// <summary>Releases a transaction's hold and waits for its changes to be committed.</summary>
     public async ValueTask<FsError> LeaveAsync(LeaderTransaction transaction, FsError error)
     {
         if (!transaction.IsInside)
@@ -306,7 +306,7 @@ internal sealed class LeaderCommit : IDisposable
         return await applied.Task;
     }
 
-    /// <summary>Makes the trees changeable: opens this transaction's lists.</summary>
+    /// <summary>Opens this transaction's allocator lists, so that the trees can be changed.</summary>
     /// <returns>None; NoSpace; or a read error.</returns>
     public async ValueTask<FsError> OpenAsync()
     {
@@ -334,20 +334,21 @@ internal sealed class LeaderCommit : IDisposable
         return FsError.None;
     }
 
-    /// <summary>Blocks allocated or freed since the lists were opened, whichever is more; the holder's.</summary>
+    /// <summary>Blocks allocated or freed since the lists were opened, whichever is more. Holder only.</summary>
     public int UsedBlocks() => _allocator is null
         ? 0
         : Math.Max(_availAtOpen - _allocator.AvailableBlocks, _roomAtOpen - _allocator.FreeRoomBlocks);
 
-    /// <summary>The tools of the open transaction; the holder's, after <see cref="OpenAsync"/>.</summary>
+    /// <summary>The open transaction's allocators and tree writer. Holder only, after
+    /// <see cref="OpenAsync"/>.</summary>
     public (IBlockAllocator Blocks, ExtentAllocator Extents, ListTransfer Lists, BtreeWriter Trees) Tools()
     {
         Invariant.Require(_allocator is not null);
         return (_reserving!, _extents!, _lists!, _trees!);
     }
 
-    /// <summary>Ends everything: whoever waits gets Isolated, uncommitted changes are dropped (cluster §4.2).</summary>
-    /// <remarks>Once; nobody gets in any more.</remarks>
+    /// <summary>Stops: waiting requests fail with Isolated, and uncommitted changes are dropped.</summary>
+    /// <remarks>Call once. No holder is admitted afterward.</remarks>
     public async ValueTask StopAsync()
     {
         TaskCompletionSource<FsError>? ticket = null;
@@ -374,7 +375,7 @@ internal sealed class LeaderCommit : IDisposable
         Writer.Forget();
     }
 
-    /// <summary>Frees the memory, after <see cref="StopAsync"/>; after a bug that is left to the collector.</summary>
+    /// <summary>Frees memory after <see cref="StopAsync"/>. After an internal error, leaves that to the GC.</summary>
     public void Dispose()
     {
         if (_broken.Task.IsCompleted)
@@ -385,7 +386,7 @@ internal sealed class LeaderCommit : IDisposable
         _superPool.Dispose();
     }
 
-    // Continuations run later: whoever completes a ticket is in the middle of letting go.
+    // Continuations run asynchronously, because tickets are completed in the middle of releasing the hold.
     private static TaskCompletionSource<FsError> NewTicket() =>
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -417,7 +418,7 @@ internal sealed class LeaderCommit : IDisposable
         return await ticket.Task;
     }
 
-    // Commits when it is time to, then lets the next one in.
+    // Commits if a commit is due, then admits the next holder.
     private async ValueTask ReleaseAsync()
     {
         while (true)
@@ -446,7 +447,7 @@ internal sealed class LeaderCommit : IDisposable
         }
     }
 
-    // An invariant broke: nothing of what is in memory can be trusted, and nothing may be written any more.
+    // An assertion failed: the in-memory state cannot be trusted, and nothing more may be written.
     private void Break()
     {
         lock (_latch)
@@ -473,7 +474,7 @@ internal sealed class LeaderCommit : IDisposable
         _applied.Clear();
     }
 
-    // For one more holder, and for the commit after it.
+    // Whether there is capacity for one more holder and the commit after it.
     private bool HasRoom()
     {
         int blocks = (int)Math.Clamp(_super.TotalMetaBlocks / 8, MinCapacity, 2 * HoldBlocks);
@@ -482,7 +483,7 @@ internal sealed class LeaderCommit : IDisposable
         return avail >= blocks && room >= blocks && Writer.RoomBlocks >= blocks;
     }
 
-    // A head that is nearly full gets a fresh one in front of it (cluster §4.3, freed room).
+    // A nearly full head block of the freed list is rotated: an empty block is linked in front of it.
     private static int RoomOf(in AllocListHead freed)
     {
         int room = FormatConstants.ListBlockEntries - (int)freed.FirstNr.Value;
@@ -490,7 +491,7 @@ internal sealed class LeaderCommit : IDisposable
         return (isRotated ? FormatConstants.ListBlockEntries : room) - 2;
     }
 
-    // Commits until a holder fits: each commit refills one list from what an earlier one freed.
+    // Commits until a holder fits. Each commit refills one list with blocks that an earlier one freed.
     private async ValueTask<FsError> MakeRoomAsync()
     {
         for (int round = 0; round < RoomCommits; round++)
@@ -515,14 +516,14 @@ internal sealed class LeaderCommit : IDisposable
         return HasRoom() ? FsError.None : FsError.NoSpace;
     }
 
-    // Which pair is in use is nowhere on disk; a start would choose the fuller one as well.
+    // The active pair of lists is not recorded on disk, and startup would also choose the fuller one.
     private void UseFullerLists()
     {
         if (_super.ServerMetaAvail[1 - _active].FirstNr > _super.ServerMetaAvail[_active].FirstNr)
             _active = 1 - _active;
     }
 
-    // The holder's. Everybody in _applied gets the result.
+    // Holder only. Every ticket in _applied receives the result.
     private async ValueTask<FsError> CommitAsync(bool isStarved)
     {
         var error = FsError.None;
@@ -551,7 +552,7 @@ internal sealed class LeaderCommit : IDisposable
         return error;
     }
 
-    // Last changes: the idle lists are made ready for the next transaction, with this one's blocks.
+    // Final changes of a commit: prepares the idle lists for the next transaction, using this one's blocks.
     private async ValueTask<FsError> PrepareAsync(bool isStarved)
     {
         int other = OtherLists;
@@ -561,8 +562,8 @@ internal sealed class LeaderCommit : IDisposable
         _nextResting = _resting;
         if (isFreedDue)
         {
-            // What was freed rests until as much was freed again, so that readers of older roots rarely find it
-            // overwritten. Then it is used before blocks that never were.
+            // Freed blocks are not reused until as many more have been freed, so that readers of older roots rarely
+            // find them overwritten. After that they are preferred to blocks that were never used.
             var (error, freed, avail) = await _lists!.MoveFirstAsync(
                 _super.MetaAlloc[MetaFreed], _super.MetaAlloc[MetaAvail], _resting, CancellationToken.None);
             if (error != FsError.None)
@@ -587,7 +588,7 @@ internal sealed class LeaderCommit : IDisposable
 
         if (isScarce)
         {
-            // A list that only shrinks would be used up, with what it freed never drained.
+            // Otherwise a list that only shrinks would run out before the blocks that it freed are drained.
             int surplus = (_allocator!.AvailableBlocks - (int)_super.ServerMetaAvail[other].FirstNr.Value) / 2;
             var (error, list) = await _lists!.ShareAsync(
                 _super.ServerMetaAvail[other], surplus, CancellationToken.None);
@@ -623,7 +624,7 @@ internal sealed class LeaderCommit : IDisposable
 
     private async ValueTask<FsError> WriteOutAsync()
     {
-        // Whoever let go may be delivering messages, which must not wait for the disk.
+        // The releasing thread may be delivering messages, which must not wait for disk I/O.
         await Task.Yield();
         var meta = _meta.Blocking;
         var error = await Writer.WriteAllAsync(CancellationToken.None);

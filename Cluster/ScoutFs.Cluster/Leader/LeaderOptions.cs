@@ -2,32 +2,32 @@ using System;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Limits and waits of a leader; constant while it runs.</summary>
+/// <summary>Limits and timeouts of a leader; constant while it runs.</summary>
 public sealed record LeaderOptions
 {
-    /// <summary>Metadata blocks of 64 KiB that are kept in memory for reading, at least 64.</summary>
+    /// <summary>Size of the read cache in 64 KiB metadata blocks; at least 64.</summary>
     public int CacheBlocks { get; init; } = 512;
 
-    /// <summary>Metadata blocks of 64 KiB that one commit may write, at least 1200 (cluster §4.3).</summary>
+    /// <summary>Maximum number of 64 KiB metadata blocks that one commit writes; at least 1200.</summary>
     public int DirtyBlocks { get; init; } = 2048;
 
-    /// <summary>How long a request for a transaction waits for other mounts to finalise (cluster §9.2).</summary>
+    /// <summary>How long a request for a transaction waits for other mounts to finalize their log trees.</summary>
     public TimeSpan LogMergeWait { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Open a mount's next transaction in the commit of the one before, rather than when it asks.</summary>
+    /// <summary>Opens a mount's next transaction while committing the previous one, instead of on request.</summary>
     /// <remarks>Ignored while <see cref="LeaderServer.MayHaveLinux"/> returns true.</remarks>
     public bool OpensAhead { get; init; } = true;
 
-    /// <summary>Metadata blocks of 64 KiB that changes which take space leave free; null: as many as the volume
-    /// needs.</summary>
+    /// <summary>Number of 64 KiB metadata blocks that space-consuming changes must leave free; null: derived from the
+    /// volume.</summary>
     public ulong? ReservedMetaBlocks { get; init; }
 
-    /// <summary>How long blocks stay free at least before devices that want them back get them.</summary>
+    /// <summary>Minimum time that blocks stay free before they are discarded automatically.</summary>
     public TimeSpan DiscardDelay { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a mount waits at most for its next transaction while its free blocks are given back.</summary>
+    /// <summary>Maximum delay of a mount's next transaction while its free blocks are discarded.</summary>
     public TimeSpan DiscardPause { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Pause before a farewell that failed is tried again.</summary>
+    /// <summary>Retry interval of a failed farewell.</summary>
     public TimeSpan FarewellRetry { get; init; } = TimeSpan.FromSeconds(1);
 }

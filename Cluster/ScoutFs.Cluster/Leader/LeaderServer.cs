@@ -11,14 +11,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>The elected leader of a volume: owner of the super block and of everything it roots (cluster §4).</summary>
+/// <summary>The elected leader of a volume, which owns the superblock and all trees rooted in it.</summary>
 /// <remarks>
-/// <para>One instance a term. Start it after every earlier leader is fenced, stop it before the end of the term is
-/// recorded. Requests mean what <c>ILeader</c> of the engine says, with the mount's rid in front; every one may be made
-/// again by a mount that did not hear the answer, here or at a successor (cluster §5).</para>
-/// <para>Any thread may call, any number of requests at a time; changes are made one after the other and committed
-/// together (<see cref="LeaderCommit"/>). Isolated as an answer means that this leader stops, or that the mount is none
-/// any more: nothing was promised, and the session must end.</para>
+/// <para>One instance per term. Start it after all earlier leaders are fenced, and stop it before the end of the term
+/// is recorded. Requests match <c>ILeader</c>, with the mount's rid as first argument. A mount that missed a response
+/// may resend the request, to this leader or to a successor.</para>
+/// <para>Thread-safe, for any number of concurrent requests; <see cref="LeaderCommit"/> serializes their changes and
+/// commits them in groups. Isolated means that this leader is stopping or that the mount has been reclaimed: the
+/// request guarantees nothing, and the session must close.</para>
 /// </remarks>
 public sealed class LeaderServer : ILeaderRequests, IDisposable
 {
@@ -70,11 +70,11 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     /// <summary>The term it was elected for.</summary>
     public ulong Term { get; }
 
-    /// <summary>Which mounts of the previous leader are still missing.</summary>
+    /// <summary>Tracks the mounts of the previous leader that have not been recovered yet.</summary>
     public RecoveryTracker Recovery { get; }
 
-    /// <summary>How long a request for a transaction waits for other mounts to finalise; may change at any time.
-    /// </summary>
+    /// <summary>How long a request for a transaction waits for other mounts to finalize; may change at any
+    /// time.</summary>
     public TimeSpan LogMergeWait
     {
         get => _mergeStart.Wait;
@@ -89,49 +89,49 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         set => _logTrees.MayHaveLinux = value;
     }
 
-    /// <summary>Completes when a bug was found in the middle of something: the leader answers Isolated to everybody and
-    /// must be stopped.</summary>
+    /// <summary>Completes on an internal error. The leader then returns Isolated to all mounts and must be
+    /// stopped.</summary>
     public Task Broken => _commit.Broken;
 
-    /// <summary>Completes when damage of its own trees keeps the leader from opening or committing transactions. Mounts
-    /// would ask again for ever: they must be cut off.</summary>
+    /// <summary>Completes when corruption of the leader's trees prevents it from opening or committing transactions.
+    /// Mounts would retry forever, so they must be isolated.</summary>
     public Task Damaged => _damaged.Task;
 
-    /// <summary>What was wrong, after the last error that came from damage.</summary>
+    /// <summary>Details of the last corruption error.</summary>
     public Corruption Fault => _commit.Fault;
 
-    /// <summary>Why the last attempt to let a mount go has failed; it is made again. None: it has not.</summary>
+    /// <summary>The error of the last farewell attempt, which will be retried; None if it did not fail.</summary>
     public FsError FarewellError => _clients.FarewellError;
 
-    /// <summary>The super block of the last commit.</summary>
+    /// <summary>The superblock of the last commit.</summary>
     public SuperBlock Super => _commit.Stable.Super;
 
-    /// <summary>Transactions over the leader's trees, for the coordinators beside it.</summary>
+    /// <summary>Runs transactions on the leader's trees, for the coordinators.</summary>
     internal LeaderCommit Commit => _commit;
 
-    /// <summary>What was discarded of both devices so far.</summary>
+    /// <summary>Total bytes discarded on both devices.</summary>
     public long DiscardedBytes => _discarding.Sum(static discarding => discarding.DiscardedBytes);
 
-    /// <summary>Whether a mount has something to discard when it asks for its next transaction.</summary>
+    /// <summary>Whether a mount has blocks to be discarded when it requests its next transaction.</summary>
     public bool IsDiscardWaiting => Array.Exists(_discarding, static discarding => discarding.IsWaiting);
 
-    /// <summary>When log merges start.</summary>
+    /// <summary>Decides when log merges start.</summary>
     internal LogMergeStart MergeStart => _mergeStart;
 
-    /// <summary>Frees what merges leave behind.</summary>
+    /// <summary>Frees the log trees that have been merged.</summary>
     internal LogTreeFreer LogTreeFreer => _logFreeing;
 
-    /// <summary>Reads the volume and takes over (cluster §4.1, steps 3 to 6).</summary>
-    /// <param name="meta">Metadata device; stays the caller's.</param>
-    /// <param name="data">Data device; free blocks of it are discarded, nothing else.</param>
+    /// <summary>Loads the volume's state and starts the leader.</summary>
+    /// <param name="meta">Metadata device; the caller keeps ownership.</param>
+    /// <param name="data">Data device; used only to discard free blocks.</param>
     /// <param name="term">The term it was elected for.</param>
     /// <param name="prng">Source of block seqs.</param>
     /// <param name="peers">Sessions and lock server.</param>
-    /// <param name="options">Limits and waits.</param>
-    /// <param name="time">Time for waits.</param>
+    /// <param name="options">Limits and timeouts.</param>
+    /// <param name="time">Clock.</param>
     /// <param name="counters">Counters of the node.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None and the leader; or why the volume cannot be led, with the damage.</returns>
+    /// <param name="cancellationToken">Cancels block reads.</param>
+    /// <returns>None and the leader; or the error, with details of any corruption.</returns>
     public static async ValueTask<(FsError Error, LeaderServer? Leader, Corruption Fault)> StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
@@ -168,8 +168,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         return (FsError.None, leader, default);
     }
 
-    /// <summary>Gives free blocks back to devices that want them, for as long as the leader works.</summary>
-    /// <param name="cancellationToken">Ends it soon.</param>
+    /// <summary>Periodically discards free blocks on devices with automatic discard, while the leader runs.</summary>
+    /// <param name="cancellationToken">Stops the loop.</param>
     public async Task DiscardAsync(CancellationToken cancellationToken)
     {
         var automatic = Array.FindAll(_discarding, static discarding => discarding.IsAutomatic);
@@ -180,10 +180,10 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         }
     }
 
-    /// <summary>Gives free blocks back to both devices, whether they want them or not; what mounts have follows
-    /// when they ask for their next transactions.</summary>
-    /// <param name="cancellationToken">Ends it soon.</param>
-    /// <returns>None; Unsupported when neither device can take them; Cancelled, Isolated, Io, or damage's
+    /// <summary>Discards the free blocks of both devices, even without automatic discard. Blocks that mounts hold are
+    /// discarded when they request their next transactions.</summary>
+    /// <param name="cancellationToken">Stops between two discards.</param>
+    /// <returns>None; Unsupported if neither device can discard; Cancelled, Isolated, Io, or a corruption
     /// error.</returns>
     public async ValueTask<FsError> TrimAsync(CancellationToken cancellationToken)
     {
@@ -199,9 +199,9 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         return able > 0 ? FsError.None : FsError.Unsupported;
     }
 
-    /// <summary>Gives all free blocks back to devices that want them; after the last farewell, before the leader
-    /// stops.</summary>
-    /// <param name="timeout">For how long at most; the rest is the next leader's.</param>
+    /// <summary>Discards all free blocks on devices with automatic discard. Call it after the last farewell and before
+    /// the leader stops.</summary>
+    /// <param name="timeout">Time limit; the rest is left to the next leader.</param>
     public async ValueTask DiscardAllAsync(TimeSpan timeout)
     {
         using var limit = new CancellationTokenSource(timeout, _time);
@@ -209,8 +209,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
             await discarding.RunAsync(isLast: true, limit.Token);
     }
 
-    /// <summary>Stops: uncommitted changes are dropped, whoever waits gets Isolated (cluster §4.2).</summary>
-    /// <remarks>Nothing is written any more once it has completed. Once.</remarks>
+    /// <summary>Stops: uncommitted changes are dropped, and waiting requests fail with Isolated.</summary>
+    /// <remarks>Call once. Nothing is written after it completes.</remarks>
     public async ValueTask StopAsync()
     {
         Invariant.Require(!_stopping.IsCancellationRequested);
@@ -226,25 +226,25 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>Gives out a seq: for a write grant of the lock server (cluster §6).</summary>
+    /// <summary>Issues a seq for a write grant of the lock server.</summary>
     public ulong NextSeq() => _commit.NextSeq();
 
-    /// <summary>Makes later seqs greater than one that an earlier leader gave to a mount (cluster §6.1).</summary>
+    /// <summary>Ensures that later seqs are greater than one that an earlier leader issued to a mount.</summary>
     public void RaiseSeq(ulong seq) => _commit.RaiseSeq(seq);
 
-    /// <summary>First contact of a mount with any leader: it is recorded, durably, before this answers.</summary>
+    /// <summary>Handles a mount's first greeting to any leader. The mount is recorded durably before this
+    /// returns.</summary>
     /// <param name="rid">The mount.</param>
-    /// <param name="address">Where it comes from.</param>
-    /// <param name="isMember">It is a quorum member.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>None, also when it is recorded already; Invalid for a rid that cannot be; NoSpace; or a device's
-    /// error.</returns>
+    /// <param name="address">Its source address.</param>
+    /// <param name="isMember">Whether it is a quorum member.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>None, also if it is already recorded; Invalid for a reserved rid; NoSpace; or a device error.</returns>
     public ValueTask<FsError> GreetAsync(
         ulong rid, InetAddress address, bool isMember, CancellationToken cancellationToken) =>
         _clients.GreetAsync(rid, address, isMember, cancellationToken);
 
-    /// <summary>A mount that another leader, or this one, has met before.</summary>
-    /// <returns>False: it was fenced and reclaimed; refuse it, unless it only wants to hear that (DEV-10).</returns>
+    /// <summary>Handles the greeting of a mount that has already greeted this or an earlier leader.</summary>
+    /// <returns>False if the mount has been reclaimed. Refuse it, unless it only resends its farewell.</returns>
     public bool TryRecognise(ulong rid)
     {
         if (!_commit.Stable.Clients.ContainsKey(rid))
@@ -253,7 +253,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         return true;
     }
 
-    /// <summary>A mount has sent all its locks: farewells that waited for that may go on.</summary>
+    /// <summary>Records that a mount has reported all its locks, which may unblock farewells.</summary>
     public void OnLocksRecovered(ulong rid)
     {
         Recovery.OnLocksRecovered(rid);
@@ -264,8 +264,8 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     public ValueTask<FsError> FarewellAsync(ulong rid, CancellationToken cancellationToken) =>
         _clients.LeaveAsync(rid, cancellationToken);
 
-    /// <summary>Takes back everything of a mount that can provably write no more (cluster §4.6); idempotent.</summary>
-    /// <returns>None once it is durable; NoSpace, Isolated, or a device's or damage's error.</returns>
+    /// <summary>Reclaims everything owned by a mount that provably can no longer write. Idempotent.</summary>
+    /// <returns>None once durable; NoSpace, Isolated, or a device or corruption error.</returns>
     public ValueTask<FsError> ReclaimAsync(ulong rid) => _clients.ReclaimAsync(rid);
 
     /// <inheritdoc/>
@@ -289,12 +289,12 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     {
         var error = await _logTrees.CommitAsync(rid, logTrees, cancellationToken);
 
-        // NotFound is an answer to a mount that asks for the wrong transaction.
+        // NotFound only means that the mount named the wrong transaction.
         if (error == FsError.NotFound || !IsDamage(error))
             return error;
 
-        // A mount of this node leaves the flush of its blocks to the leader. A failed one may have lost them before
-        // they were read here: then the mount writes them again.
+        // This node's own mount relies on the leader to flush its blocks. A failed flush may have lost them before they
+        // were read here; in that case the mount rewrites them.
         if (await _meta.FlushAsync(cancellationToken) != FsError.None)
             return FsError.Io;
         _ = _damaged.TrySetResult();
@@ -359,12 +359,12 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
     public ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(
         ulong rid, CancellationToken cancellationToken) => FreeCounts.SumAsync(_commit, cancellationToken);
 
-    /// <summary>Whether an error of the leader's own work stays however often it is tried: its trees contradict
-    /// themselves.</summary>
+    /// <summary>Whether an error means that the leader's trees are inconsistent, so that retrying cannot
+    /// help.</summary>
     internal static bool IsDamage(FsError error) => error is FsError.Corrupt or FsError.Stale or FsError.Invalid
         or FsError.NotFound or FsError.Exists or FsError.OutOfRange;
 
-    /// <summary>Adds a coordinator whose items of a mount are reclaimed; before the leader serves.</summary>
+    /// <summary>Registers a coordinator that takes part in reclaiming mounts. Call before serving requests.</summary>
     internal void AddJobs(ILeaderJobs jobs) => _clients.AddJobs(jobs);
 
     private static Discarder DiscardingOfMeta(LeaderCommit commit, IBlockDevice meta, TimeProvider time)
@@ -455,7 +455,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
             await discarding.RunWaitingAsync(either.Token);
     }
 
-    // CancelAsync would wake whoever waits on threads of the pool.
+    // Not CancelAsync, which would resume the waiters on thread pool threads.
     private void StopWaits() => _stopping.Cancel();
 
     private async ValueTask<FsError> WaitForLocksAsync(CancellationToken cancellationToken)

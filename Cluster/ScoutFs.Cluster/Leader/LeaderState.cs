@@ -6,8 +6,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>One committed state: the super block as written, and copies of the small tables that it roots.</summary>
-/// <param name="Super">The super block.</param>
+/// <summary>One committed state: the superblock as written, and copies of the small tables rooted in it.</summary>
+/// <param name="Super">The superblock.</param>
 /// <param name="Logs">Every log trees item of <see cref="SuperBlock.LogsRoot"/>.</param>
 /// <param name="Clients">Every item of <see cref="SuperBlock.MountedClients"/>.</param>
 /// <remarks>Immutable; any thread may read it.</remarks>
@@ -22,7 +22,7 @@ internal sealed record LeaderState(
         where TValue : unmanaged =>
         ImmutableSortedDictionary.Create<TKey, TValue>(keyComparer: null, ByBytes<TValue>.Instance);
 
-    /// <summary>The last log tree of every mount, in order of rid: the only one of a mount that may be open.</summary>
+    /// <summary>The last log tree of each mount, in rid order. Only that tree can be open.</summary>
     public static IEnumerable<LogTrees> LastOfEach(ImmutableSortedDictionary<LogTreesKey, LogTrees> logs)
     {
         LogTrees last = default;

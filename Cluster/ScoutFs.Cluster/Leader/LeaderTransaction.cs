@@ -10,15 +10,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>One holder's access to the state in the making: roots, trees, lists and tables.</summary>
+/// <summary>One holder's access to the uncommitted state: roots, trees, lists and tables.</summary>
 /// <remarks>
 /// <para>Valid inside the body given to <see cref="LeaderCommit.RunAsync(System.Func{LeaderTransaction,
-/// ValueTask{FsError}}, CancellationToken)"/>. Nothing else touches the state meanwhile, and everything the body did is
-/// in the same commit, unless it calls <see cref="RestartAsync"/> or <see cref="PauseAsync"/> in between: after these
-/// every item must be read again.</para>
-/// <para>An error may simply be returned: the whole transaction is then taken back.</para>
-/// <para>Budget: a body may use <see cref="LeaderCommit.HoldBlocks"/> blocks. Long work looks at
-/// <see cref="RemainingBlocks"/> and restarts.</para>
+/// ValueTask{FsError}}, CancellationToken)"/>. The body has exclusive access, and all its changes go into one commit
+/// unless it calls <see cref="RestartAsync"/> or <see cref="PauseAsync"/>. After those calls it must reread every
+/// item.</para>
+/// <para>Returning an error rolls back the whole transaction.</para>
+/// <para>A body may use <see cref="LeaderCommit.HoldBlocks"/> blocks. Longer work must check
+/// <see cref="RemainingBlocks"/> and restart.</para>
 /// </remarks>
 internal sealed class LeaderTransaction
 {
@@ -28,13 +28,13 @@ internal sealed class LeaderTransaction
     private readonly LeaderCommit _commit;
     private int _usedBefore;
 
-    /// <summary>Creates a transaction that is not inside yet.</summary>
+    /// <summary>Creates a transaction that has not been admitted yet.</summary>
     public LeaderTransaction(LeaderCommit commit) => _commit = commit;
 
-    /// <summary>It holds the state.</summary>
+    /// <summary>Whether this transaction is the current holder.</summary>
     public bool IsInside { get; private set; }
 
-    /// <summary>It has changed something since it got in.</summary>
+    /// <summary>Whether it has changed anything since it was admitted.</summary>
     public bool HasChanged { get; private set; }
 
     /// <summary>Cache of the metadata device.</summary>
@@ -46,7 +46,7 @@ internal sealed class LeaderTransaction
     /// <summary>The dirty blocks.</summary>
     public BlockWriter Writer => _commit.Writer;
 
-    /// <summary>The super block in the making. To change it alone, call <see cref="OpenAsync"/> first.</summary>
+    /// <summary>The uncommitted superblock. Call <see cref="OpenAsync"/> before changing it directly.</summary>
     public ref SuperBlock Super => ref _commit.Super;
 
     /// <summary>Log trees items.</summary>
@@ -55,24 +55,24 @@ internal sealed class LeaderTransaction
     /// <summary>Mounted clients by rid.</summary>
     public ImmutableSortedDictionary<ulong, MountedClient> Clients => _commit.Clients;
 
-    /// <summary>Large blocks that must stay free (cluster §4.3).</summary>
+    /// <summary>Large blocks that must stay free.</summary>
     public ulong ReservedBlocks => _commit.ReservedBlocks;
 
-    /// <summary>Mounts must not take more metadata: there is no more free than the reserve.</summary>
-    /// <remarks>When the tree in use falls short, the commit puts the other in its place if that has more. How free
-    /// blocks are spread over the two is chance: a volume that was emptied must not count as full for it. Nor must one
-    /// whose mount got its blocks from the trees a moment after it gave back as many, with its log tree.</remarks>
+    /// <summary>Whether free metadata is down to the reserve, so that mounts must not consume more.</summary>
+    /// <remarks>Both trees count, because the commit swaps them when the active one runs short and the other has more.
+    /// The split between them is arbitrary and must not make an emptied volume look full. Freed lists count too: a
+    /// mount may be refilled from the trees just after it returned as many blocks with its log tree.</remarks>
     public bool IsMetaLow => FreeBlocks <= ReservedBlocks;
 
-    /// <summary>Whether that will be so when a mount has got its next transaction, and a full list for it.</summary>
-    /// <param name="log">Its log tree; none, or finalised: it gets another.</param>
+    /// <summary>Whether metadata will be low once a mount has its next transaction and a full list.</summary>
+    /// <param name="log">The mount's log tree; if it is absent or finalized, the mount gets a new one.</param>
     public bool WillBeMetaLow(in LogTrees log)
     {
         ulong owned = log.IsFinalized ? 0 : log.MetaAvail.FirstNr + log.MetaFreed.TotalNr;
         return FreeBlocks + owned <= ReservedBlocks + (ulong)MountListBlocks;
     }
 
-    /// <summary>Entries that a mount's list of free blocks is filled up to.</summary>
+    /// <summary>Number of entries to which a mount's free block list is filled.</summary>
     /// <remarks>When metadata is scarce, all mounts together get what one gets otherwise: full lists on idle mounts
     /// would leave nothing for files. The test counts their lists, so that returning one does not change it.</remarks>
     public int MountListBlocks
@@ -90,32 +90,32 @@ internal sealed class LeaderTransaction
         }
     }
 
-    /// <summary>Large blocks in both trees of free extents, and in the lists that commits empty into them.</summary>
+    /// <summary>Large blocks in both free extent trees, and in the freed lists that commits drain into them.</summary>
     public ulong FreeBlocks => _commit.Super.MetaAlloc[0].TotalLen + _commit.Super.MetaAlloc[1].TotalLen
         + _commit.Super.ServerMetaFreed[0].TotalNr + _commit.Super.ServerMetaFreed[1].TotalNr;
 
     /// <summary>Blocks that this holder may still allocate or free before it must restart.</summary>
     public int RemainingBlocks => LeaderCommit.HoldBlocks - (_commit.UsedBlocks() - _usedBefore);
 
-    /// <summary>Free metadata extents that blocks are taken from.</summary>
+    /// <summary>The tree of free metadata extents that blocks are allocated from.</summary>
     public ref AllocRoot MetaAvail => ref _commit.Super.MetaAlloc[_commit.MetaAvail];
 
-    /// <summary>Allocator of blocks; after <see cref="OpenAsync"/>.</summary>
+    /// <summary>The block allocator; valid after <see cref="OpenAsync"/>.</summary>
     public IBlockAllocator Allocator => _commit.Tools().Blocks;
 
-    /// <summary>Changes trees of free extents; after <see cref="OpenAsync"/>.</summary>
+    /// <summary>Changes free extent trees; valid after <see cref="OpenAsync"/>.</summary>
     public ExtentAllocator Extents => _commit.Tools().Extents;
 
-    /// <summary>Changes trees whose roots lie elsewhere; after <see cref="OpenAsync"/>.</summary>
+    /// <summary>Changes trees whose roots the caller stores; valid after <see cref="OpenAsync"/>.</summary>
     public BtreeWriter Trees => _commit.Tools().Trees;
 
-    /// <summary>The last seq that was given out.</summary>
+    /// <summary>The last seq issued.</summary>
     public ulong Seq => _commit.Seq;
 
-    /// <summary>Gives out the next seq.</summary>
+    /// <summary>Issues the next seq.</summary>
     public ulong NextSeq() => _commit.NextSeq();
 
-    /// <summary>Prepares for changes; the calls that change something do it themselves.</summary>
+    /// <summary>Prepares for changes. The mutating methods of this class call it themselves.</summary>
     /// <returns>None; NoSpace; or a read error.</returns>
     public ValueTask<FsError> OpenAsync()
     {
@@ -124,15 +124,15 @@ internal sealed class LeaderTransaction
         return _commit.OpenAsync();
     }
 
-    /// <summary>Commits what was changed so far and gets in again: every item must be read again.</summary>
-    /// <returns>None; else nothing may be done any more but return the error.</returns>
+    /// <summary>Commits the changes so far and re-enters. The caller must then reread every item.</summary>
+    /// <returns>None; or an error, which the caller must return without doing anything else.</returns>
     public async ValueTask<FsError> RestartAsync()
     {
         var error = await _commit.LeaveAsync(this, FsError.None);
         return error == FsError.None ? await _commit.EnterAsync(this, CancellationToken.None) : error;
     }
 
-    /// <summary>As <see cref="RestartAsync"/>, with a wait in which others get in.</summary>
+    /// <summary>Like <see cref="RestartAsync"/>, with a delay during which other holders run.</summary>
     public async ValueTask<FsError> PauseAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken)
     {
         var error = await _commit.LeaveAsync(this, FsError.None);
@@ -144,7 +144,7 @@ internal sealed class LeaderTransaction
         return await _commit.EnterAsync(this, cancellationToken);
     }
 
-    /// <summary>The root of a tree, to read.</summary>
+    /// <summary>The root of a tree, for reading.</summary>
     public ref BtreeRoot RootOf(LeaderTree tree)
     {
         switch (tree)
@@ -170,8 +170,8 @@ internal sealed class LeaderTransaction
         return cursor;
     }
 
-    /// <summary>The error that a cursor stopped with; what was wrong is noted.</summary>
-    /// <returns>None when it found an item or the end.</returns>
+    /// <summary>Returns a cursor's error and records the corruption details.</summary>
+    /// <returns>None if the cursor found an item or the end of the tree.</returns>
     public FsError ErrorOf(BtreeCursor cursor, BtreeStatus status)
     {
         if (status != BtreeStatus.Corrupt)
@@ -180,7 +180,7 @@ internal sealed class LeaderTransaction
         return cursor.Error;
     }
 
-    /// <summary>Notes that a cursor's item is not what it must be.</summary>
+    /// <summary>Records that the item at a cursor is corrupt.</summary>
     /// <returns>Corrupt.</returns>
     public FsError FailItem(CorruptionSite site, BtreeCursor cursor)
     {
@@ -188,7 +188,7 @@ internal sealed class LeaderTransaction
         return FsError.Corrupt;
     }
 
-    /// <summary>Notes what was wrong when <see cref="Trees"/> returned an error.</summary>
+    /// <summary>Records the corruption details after <see cref="Trees"/> returned an error.</summary>
     /// <returns>The error.</returns>
     public FsError FailTrees(FsError error)
     {
@@ -197,7 +197,7 @@ internal sealed class LeaderTransaction
     }
 
     /// <summary>Reads an item of fixed size.</summary>
-    /// <returns>None and the value; NotFound; Corrupt, also when it has another size; or a read error.</returns>
+    /// <returns>None and the value; NotFound; Corrupt, also for a wrong size; or a read error.</returns>
     public async ValueTask<(FsError Error, T Value)> ReadAsync<T>(LeaderTree tree, ItemKey key)
         where T : unmanaged
     {
@@ -207,9 +207,9 @@ internal sealed class LeaderTransaction
         return error == FsError.None && length != Disk.SizeOf<T>() ? (FailItem(key), default) : (error, value);
     }
 
-    /// <summary>Reads the first item at or after a key; look at its key before its value.</summary>
-    /// <returns>None, its key and its value, which is zero when it has another size; NotFound at the end of the tree;
-    /// or a read error.</returns>
+    /// <summary>Reads the first item at or after a key. Check the returned key before using the value.</summary>
+    /// <returns>None, the key and the value, which is zeroed if its size is wrong; NotFound at the end of the tree; or
+    /// a read error.</returns>
     public async ValueTask<(FsError Error, ItemKey Key, T Value)> ReadNextAsync<T>(LeaderTree tree, ItemKey from)
         where T : unmanaged
     {
@@ -246,7 +246,7 @@ internal sealed class LeaderTransaction
         return error;
     }
 
-    /// <summary>Removes a log trees item from tree and table; what it owns is the caller's to give away.</summary>
+    /// <summary>Removes a log trees item from the tree and the table. The caller frees what it owns.</summary>
     /// <returns>None; NotFound; NoSpace; or a read error.</returns>
     public async ValueTask<FsError> RemoveLogTreesAsync(ulong rid, ulong nr)
     {
@@ -266,7 +266,7 @@ internal sealed class LeaderTransaction
         return error;
     }
 
-    /// <summary>Removes a mounted client from tree and table; no error when there is none.</summary>
+    /// <summary>Removes a mounted client from the tree and the table; succeeds if there is none.</summary>
     /// <returns>None; NoSpace; or a read error.</returns>
     public async ValueTask<FsError> RemoveClientAsync(ulong rid)
     {
@@ -278,7 +278,7 @@ internal sealed class LeaderTransaction
         return error;
     }
 
-    /// <summary>The last log tree of a mount: the only one of it that may be open.</summary>
+    /// <summary>Gets the last log tree of a mount. Only that tree can be open.</summary>
     public bool TryLastLogTrees(ulong rid, out LogTrees log)
     {
         log = default;
@@ -293,11 +293,11 @@ internal sealed class LeaderTransaction
         return log.Nr != 0;
     }
 
-    /// <summary>Fills a list that is handed out, when it has become short (cluster §4.4).</summary>
+    /// <summary>Refills a list that is given to a mount, if it has run short.</summary>
     /// <param name="list">The list.</param>
-    /// <param name="target">Entries that its first block then gets, at most 8185; fewer on small volumes, and when
-    /// blocks are scarce: half of what is there always stays for the leader, without which nobody could give anything
-    /// back.</param>
+    /// <param name="target">Target number of entries in its first block, at most 8185. The list gets fewer on a small
+    /// volume or when blocks are scarce: the leader always keeps half, because it needs blocks in order to free
+    /// any.</param>
     /// <returns>None and the list; NoSpace; or a read error.</returns>
     public async ValueTask<(FsError Error, AllocListHead List)> FillListAsync(
         AllocListHead list, int target)
@@ -316,7 +316,7 @@ internal sealed class LeaderTransaction
         return (error, list);
     }
 
-    /// <summary>Takes a list back: its blocks become free once this commit is durable (format §8.4).</summary>
+    /// <summary>Reclaims a list. Its blocks become free once this commit is durable (format §8.4).</summary>
     /// <returns>None; NoSpace; or a read error.</returns>
     public async ValueTask<FsError> GiveListAsync(AllocListHead list)
     {
@@ -333,11 +333,11 @@ internal sealed class LeaderTransaction
         return error;
     }
 
-    /// <summary>Moves extents of a tree to the volume's free data, as far as a budget of blocks goes.</summary>
+    /// <summary>Moves a tree's extents to the volume's free data extents, within a block budget.</summary>
     /// <param name="root">The tree.</param>
-    /// <param name="budgetBlocks">Metadata blocks that may be used for it.</param>
-    /// <param name="keptBlocks">Data blocks that stay in the tree.</param>
-    /// <returns>None and what is left of the tree; NoSpace; or a read error.</returns>
+    /// <param name="budgetBlocks">Metadata blocks that the move may use.</param>
+    /// <param name="keptBlocks">Data blocks to leave in the tree.</param>
+    /// <returns>None and the remaining tree; NoSpace; or a read error.</returns>
     public async ValueTask<(FsError Error, AllocRoot Left)> GiveDataAsync(
         AllocRoot root, int budgetBlocks, ulong keptBlocks = 0)
     {
@@ -362,7 +362,7 @@ internal sealed class LeaderTransaction
         return (error, root.TotalLen == 0 ? default : root);
     }
 
-    /// <summary>Called by the commit machine when the holder got in.</summary>
+    /// <summary>Called by <c>LeaderCommit</c> when the holder is admitted.</summary>
     internal void OnEntered(int usedBlocks)
     {
         IsInside = true;
@@ -370,7 +370,7 @@ internal sealed class LeaderTransaction
         _usedBefore = usedBlocks;
     }
 
-    /// <summary>Called by the commit machine when the holder let go.</summary>
+    /// <summary>Called by <c>LeaderCommit</c> when the hold is released.</summary>
     internal void OnLeft() => IsInside = false;
 
     private async ValueTask<(FsError Error, ItemKey Key, int Length, T Value)> SeekAsync<T>(

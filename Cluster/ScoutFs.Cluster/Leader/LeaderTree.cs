@@ -1,6 +1,6 @@
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>The trees whose roots lie in the super block and that a leader changes item by item.</summary>
+/// <summary>The trees that are rooted in the superblock and that the leader changes item by item.</summary>
 internal enum LeaderTree
 {
     /// <summary>Merged file system items; changed by the log merge only.</summary>

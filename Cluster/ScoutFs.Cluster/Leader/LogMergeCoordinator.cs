@@ -8,23 +8,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Hands out the parts of a log merge, and puts together what comes back (cluster §9.4 to §9.6).</summary>
+/// <summary>Assigns the parts of a log merge to mounts and splices their results into fs_root.</summary>
 /// <remarks>
-/// <para>All state is in items of the log merge tree. A sweep hands out disjoint parts of fs_root, one parent of leaves
-/// each; when nobody works on any, the results are spliced in and the next sweep takes what is left. When no range is
-/// left, the inputs are deleted in one commit, since readers must never see a part of them.</para>
-/// <para>Splicing restarts its transaction when it becomes long; then everything is read again, and whoever asks next
-/// may as well go on with it.</para>
+/// <para>All state is in items of the log merge tree. A sweep assigns disjoint subtrees of fs_root, one parent of
+/// leaves each. When no request is outstanding, the results are spliced in and the next sweep covers the remaining
+/// ranges. When no range is left, the inputs are deleted in one commit, because readers must never see only some of
+/// them.</para>
+/// <para>A long splice restarts its transaction. All items are then reread, so any later request can continue the
+/// splice.</para>
 /// </remarks>
 internal sealed class LogMergeCoordinator : ILeaderJobs
 {
-    /// <summary>Blocks that a request gets to work with (cluster §0, MERGE_FILL).</summary>
+    /// <summary>Free metadata blocks given to each merge request.</summary>
     public const int RequestBlocks = 1028;
 
-    /// <summary>Requests and completions after which a sweep pauses to be spliced (cluster §0, MERGE_BATCH).</summary>
+    /// <summary>Number of requests and completions after which a sweep pauses for splicing.</summary>
     public const ulong Batch = 8;
 
-    // Blocks below which a request could do next to nothing.
+    // With fewer blocks a request could make almost no progress.
     private const uint MinRequestBlocks = 64;
 
     // Blocks that one step of splicing may need: two paths of fs_root, two lists, and items.
@@ -36,24 +37,24 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private readonly LogTreeFreer _freeing;
 
     /// <summary>Creates the coordinator.</summary>
-    /// <param name="commit">Transactions over the leader's trees.</param>
-    /// <param name="freeing">Told when merged trees are to be freed.</param>
+    /// <param name="commit">Runs transactions on the leader's trees.</param>
+    /// <param name="freeing">Started when merged trees are ready to be freed.</param>
     public LogMergeCoordinator(LeaderCommit commit, LogTreeFreer freeing)
     {
         _commit = commit;
         _freeing = freeing;
     }
 
-    /// <summary>Gives a mount a part to merge; the one it has already when it asks again (DEV-13).</summary>
-    /// <returns>None and the request; NotFound when there is nothing to do; Isolated when the mount is not mounted any
-    /// more; NoSpace; Cancelled; or a device's or damage's error.</returns>
+    /// <summary>Assigns a part of the merge to a mount. A repeated request returns the same part.</summary>
+    /// <returns>None and the request; NotFound if there is no work; Isolated if the mount has been reclaimed; NoSpace;
+    /// Cancelled; or a device or corruption error.</returns>
     public async ValueTask<(FsError Error, LogMergeRequest Request)> GetAsync(
         ulong rid, CancellationToken cancellationToken)
     {
         var (error, request) = await _commit.RunAsync<LogMergeRequest>(
             transaction => GetAsync(transaction, rid), cancellationToken);
 
-        // Having nothing to do must not take back what was spliced on the way to it.
+        // The body reports "no work" as success, because an error would roll back what it spliced.
         if (error == FsError.None && request.Seq == 0)
         {
             _freeing.Start();
@@ -63,9 +64,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (error, request);
     }
 
-    /// <summary>Takes a result.</summary>
-    /// <returns>None; NotFound when there is no such request, which is no harm; Invalid for a result that does not fit
-    /// its request; NoSpace; Cancelled; or a device's or damage's error.</returns>
+    /// <summary>Accepts the result of a merge request.</summary>
+    /// <returns>None; NotFound if there is no such request, which is harmless; Invalid if the result does not match its
+    /// request; NoSpace; Cancelled; or a device or corruption error.</returns>
     public ValueTask<FsError> CommitAsync(
         ulong rid, LogMergeComplete complete, CancellationToken cancellationToken) =>
         _commit.RunAsync(transaction => CommitAsync(transaction, rid, complete), cancellationToken);
@@ -88,7 +89,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
 
     private static ItemKey CompleteKey(ulong seq) => new(KeyZone.MergeComplete, seq, 0);
 
-    // The zone is lost: ranges do not lie in order of their starts.
+    // The key overwrites the zone of the start, so range items are not sorted by their starts.
     private static ItemKey RangeKey(ItemKey start)
     {
         start.Zone = KeyZone.MergeRange;
@@ -138,7 +139,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         }
     }
 
-    // One range, request or splice of the sweep.
+    // Performs one step of the sweep: a range, a request or a splice.
     private static async ValueTask<(FsError Error, Step Step, LogMergeRequest Request)> SweepAsync(
         LeaderTransaction transaction, ulong rid, LogMergeStatus status)
     {
@@ -146,7 +147,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error != FsError.None)
             return (error, Step.Done, default);
 
-        // Results have many free blocks until they are spliced: to wait for more of them may be to wait for ever.
+        // Results hold many free blocks until they are spliced, so waiting for more results could block forever.
         bool isScarce = status.NrComplete > 0 && transaction.MetaAvail.TotalLen < 2 * RequestBlocks;
         if (status.NrRequests == 0 && (!isFound || status.NrComplete >= Batch || isScarce))
         {
@@ -167,7 +168,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (error, Step.Done, request);
     }
 
-    // Gives out the part of the range that lies below one parent of leaves.
+    // Creates a request for the part of the range that is under one parent of leaves.
     private static async ValueTask<(FsError Error, LogMergeRequest Request)> RequestAsync(
         LeaderTransaction transaction, ulong rid, LogMergeStatus status, LogMergeRange range, ItemKey start)
     {
@@ -235,7 +236,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             : error;
     }
 
-    // Undoes a request: its range is to be merged again, its blocks are free.
+    // Undoes a request: requeues its range and frees its blocks.
     private static async ValueTask<FsError> TakeBackAsync(LeaderTransaction transaction, LogMergeRequest request)
     {
         var (error, status) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
@@ -253,7 +254,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             : error;
     }
 
-    // Nobody works on a part: the results become part of fs_root, one after the other.
+    // Splices the results into fs_root one by one. No request may be outstanding.
     private static async ValueTask<(FsError Error, Step Step)> SpliceAsync(
         LeaderTransaction transaction, LogMergeStatus status)
     {
@@ -267,7 +268,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             error = await SpliceOneAsync(transaction, complete);
         }
 
-        // From here on nothing may be handed out until the last of them is gone.
+        // Block new requests until the last of these completions has been removed.
         if (error == FsError.None && completes.Count > 0 && status.NrComplete < Batch)
         {
             status.NrComplete = Batch;
@@ -322,7 +323,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error != FsError.None || (complete.Flags.Value & LogMergeComplete.FlagRemain) == 0)
             return error;
 
-        // What stopped the worker may be a parent too full or too empty to go on with.
+        // The worker may have stopped because the parent block became too full or too empty.
         (error, var fsRoot) = await transaction.Trees.RebalanceAsync(
             transaction.Super.FsRoot, complete.Start, CancellationToken.None);
         transaction.Super.FsRoot = fsRoot;
@@ -331,7 +332,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             : transaction.FailTrees(error);
     }
 
-    // Everything is merged: inputs that readers would still look at go all at once.
+    // The merge is complete: removes all inputs in one commit, because readers still consult them.
     private static async ValueTask<(FsError Error, Step Step)> FinishAsync(
         LeaderTransaction transaction, LogMergeStatus status)
     {
@@ -397,7 +398,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (transaction.ErrorOf(cursor, status), completes);
     }
 
-    // The range with the least start at or after a key: all of them are looked at.
+    // Finds the range with the lowest start at or after a key, by scanning all ranges.
     private static async ValueTask<(FsError Error, bool IsFound, LogMergeRange Range)> FindRangeAsync(
         LeaderTransaction transaction, ItemKey from)
     {
@@ -422,7 +423,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (transaction.ErrorOf(cursor, status), isFound, best);
     }
 
-    // The least key of any input in a range.
+    // Finds the lowest key of any input within a range.
     private static async ValueTask<(FsError Error, bool IsFound, ItemKey Key)> FindItemAsync(
         LeaderTransaction transaction, ulong inputSeq, LogMergeRange range)
     {
@@ -445,8 +446,8 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         return (FsError.None, isFound, least);
     }
 
-    // Ranges that differ in the zone of their starts only would take each other's place; then the start moves up to the
-    // first item there is. A range without items needs not be merged.
+    // Ranges whose starts differ only in the zone have the same item key. On a collision, the start advances to the
+    // first input item; a range without items needs no merge.
     private static async ValueTask<FsError> AddRangeAsync(
         LeaderTransaction transaction, ulong inputSeq, ItemKey start, ItemKey end)
     {
@@ -472,13 +473,13 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
 
     private enum Step
     {
-        // Look at the items again.
+        // Reread the items.
         Again,
 
-        // The same, after a commit.
+        // Commit, then reread the items.
         Restart,
 
-        // Answer.
+        // Respond to the mount.
         Done,
     }
 }

@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Leader;
 
 /// <summary>
-/// Decides when log trees are finalised, and starts a log merge once all are (cluster §9.1, §9.2): inside the requests
-/// for the next transaction, where a mount has no transaction open.
+/// Decides when log trees are finalized, and starts a log merge once all of them are. Runs inside a mount's request for
+/// its next transaction, when that mount has no open transaction.
 /// </summary>
 internal sealed class LogMergeStart
 {
@@ -17,10 +17,10 @@ internal sealed class LogMergeStart
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
 
-    // How long a request is held back while blocks are scarce and a merge may free some.
+    // Maximum delay of a request while blocks are scarce and a merge may free some.
     private static readonly TimeSpan ScarceWait = TimeSpan.FromSeconds(5);
 
-    // A tree whose root has a single level of parents holds 30 to 57 MiB; more is merged (cluster §14).
+    // A tree with a single level of parents holds 30 to 57 MiB; a taller tree is merged.
     private const int MaxHeight = 2;
 
     private readonly ILeaderPeers _peers;
@@ -29,7 +29,7 @@ internal sealed class LogMergeStart
     // Owned by the holder. Transactions opened later have not been asked to commit yet.
     private ulong _lastSyncSeq;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the merge starter.</summary>
     public LogMergeStart(ILeaderPeers peers, LeaderOptions options, TimeProvider time)
     {
         _peers = peers;
@@ -37,20 +37,20 @@ internal sealed class LogMergeStart
         _time = time;
     }
 
-    /// <summary>Trigger: the next request finalises its tree whatever its size; cleared when it has fired.</summary>
+    /// <summary>Trigger: the next request finalizes its tree regardless of size. Cleared when it fires.</summary>
     public bool ForceFinalize { get; set; }
 
     /// <summary>Whether blocks of merged trees are still being freed.</summary>
     public Func<bool> IsFreeing { get; set; } = static () => false;
 
-    /// <summary>How long a request waits for other mounts to finalise; may change at any time.</summary>
+    /// <summary>How long a request waits for other mounts to finalize; may change at any time.</summary>
     public TimeSpan Wait { get; set; }
 
-    /// <summary>Finalises the caller's tree when it is time to, and starts the merge if it was the last.</summary>
+    /// <summary>Finalizes the caller's tree if that is due, and starts the merge if no other tree is active.</summary>
     /// <param name="transaction">The transaction; may be restarted.</param>
-    /// <param name="rid">The mount that asks for its next transaction.</param>
-    /// <param name="cancellationToken">Ends the wait for others.</param>
-    /// <returns>None, whether a merge started or not; or why nothing can be done.</returns>
+    /// <param name="rid">The mount that requests its next transaction.</param>
+    /// <param name="cancellationToken">Cancels the wait for other mounts.</param>
+    /// <returns>None, whether or not a merge started; or the error.</returns>
     public async ValueTask<FsError> RunAsync(
         LeaderTransaction transaction, ulong rid, CancellationToken cancellationToken)
     {
@@ -83,8 +83,7 @@ internal sealed class LogMergeStart
                 return FsError.None;
             SendSyncs(transaction, rid);
 
-            // What the scan saw stays true: nobody else gets in unless emptying our tree takes several commits, and
-            // then the scan is repeated below.
+            // Other holders run only if emptying this tree takes several commits, so the scan is repeated below.
             error = await LogTreesRelease.FinalizeAsync(transaction, rid, isGone: false);
             if (error != FsError.None)
                 return error;
@@ -104,7 +103,7 @@ internal sealed class LogMergeStart
         }
     }
 
-    /// <summary>Whether <see cref="RunAsync"/> may have something to do for a mount; looks at tables only.</summary>
+    /// <summary>Whether <see cref="RunAsync"/> may have work for a mount. Reads only the in-memory tables.</summary>
     public bool MayBeDue(LeaderTransaction transaction, ulong rid)
     {
         foreach (var log in LeaderState.LastOfEach(transaction.Logs))
@@ -131,7 +130,7 @@ internal sealed class LogMergeStart
 
     private static async ValueTask<FsError> StartAsync(LeaderTransaction transaction)
     {
-        // Emptying trees may have let others in: one of them may have started the merge.
+        // Other holders may have run while trees were emptied, and one of them may have started the merge.
         var (error, _) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
         if (error != FsError.NotFound)
             return error;
@@ -144,7 +143,7 @@ internal sealed class LogMergeStart
         return await transaction.ForceAsync(LeaderTree.LogMerge, StatusKey, status);
     }
 
-    // Trees of mounts that are gone without having been finalised would keep every merge from starting.
+    // An unfinalized tree of a mount that no longer exists would block every merge.
     private static async ValueTask<FsError> FinalizeOrphansAsync(LeaderTransaction transaction, ulong rid)
     {
         while (true)
@@ -171,9 +170,9 @@ internal sealed class LogMergeStart
         }
     }
 
-    // While a merge runs: when blocks are low the mount would refuse whatever takes some, though the merge may be about
-    // to free them. Before that, a merge takes as many blocks as its inputs have until it is done: logs that grow
-    // faster than they are merged would leave it too few, and nothing would ever be free again.
+    // Throttles a mount during a merge, in two cases. If blocks are low, the mount would fail with ENOSPC although the
+    // merge may be about to free some. Before that point, a merge needs as many blocks as its inputs occupy: logs that
+    // grow faster than they are merged would starve it, and no space would ever be freed.
     private static bool IsHeldBack(LeaderTransaction transaction, ulong rid)
     {
         _ = transaction.TryLastLogTrees(rid, out var own);
@@ -194,7 +193,8 @@ internal sealed class LogMergeStart
         return IsWorthMerging(log) || HidesRoom(transaction, log);
     }
 
-    // Users see a volume as full before its blocks are low. What they remove then is free only after a merge.
+    // Users see a full volume before its blocks are low. Space from files that they then delete is freed only by a
+    // merge.
     private static bool HidesRoom(LeaderTransaction transaction, in LogTrees log) => log.InodeCountDelta.Value < 0
         && !log.ItemRoot.IsEmpty && transaction.FreeBlocks <= MetaReserve.UnusableOf(transaction.Super.TotalMetaBlocks);
 

@@ -7,14 +7,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Frees the blocks of merged log trees in the background, some a commit (cluster §9.6).</summary>
+/// <summary>Frees the blocks of merged log trees in the background, one batch per commit.</summary>
 /// <remarks>
-/// Started by a leader that takes over (DEV-15), and when a merge has finished; ends when nothing is left. What is
-/// freed and how far it got are in the same commit.
+/// Started when a leader takes over and when a merge finishes; stops when no tree is left. Each commit contains both
+/// the freed blocks and the position reached.
 /// </remarks>
 internal sealed class LogTreeFreer
 {
-    // Blocks a transaction frees, so that others that wait for theirs do not wait long.
+    // Blocks freed per transaction; limits how long other requests wait.
     private const int StepBlocks = LeaderCommit.HoldBlocks / 2;
 
     private readonly LeaderCommit _commit;
@@ -47,10 +47,10 @@ internal sealed class LogTreeFreer
         }
     }
 
-    /// <summary>Key of the item of a tree that is freed.</summary>
+    /// <summary>Key of the item that tracks a tree being freed.</summary>
     public static ItemKey KeyOf(ulong seq) => new(KeyZone.MergeFreeing, seq, 0);
 
-    /// <summary>Makes the worker look for trees to free, if it is not about to.</summary>
+    /// <summary>Starts the worker, or makes a running worker check again for trees to free.</summary>
     public void Start()
     {
         lock (_latch)
@@ -81,7 +81,7 @@ internal sealed class LogTreeFreer
             var error = await FreeAllAsync();
             if (error is FsError.Isolated or FsError.Corrupt)
             {
-                // The leader stops, or the tree cannot be read: leaving its blocks is all that can be done.
+                // The leader is stopping or the tree is unreadable, so its blocks cannot be freed.
                 lock (_latch)
                     _isRunning = false;
                 return;
@@ -108,7 +108,7 @@ internal sealed class LogTreeFreer
         }
         catch (InvariantException)
         {
-            // The leader has stopped itself (LeaderCommit.Broken): nobody awaits this loop to hear of it.
+            // The leader has stopped itself and reports that through LeaderCommit.Broken.
             return FsError.Isolated;
         }
     }

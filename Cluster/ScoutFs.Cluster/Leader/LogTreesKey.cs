@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Name of a log tree; ordered by mount, then number (format §9.1).</summary>
+/// <summary>Identifies a log tree; ordered by mount, then number (format §9.1).</summary>
 /// <param name="Rid">Mount.</param>
 /// <param name="Nr">Number within the mount, from 1.</param>
 internal readonly record struct LogTreesKey(ulong Rid, ulong Nr) : IComparable<LogTreesKey>

@@ -4,16 +4,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Takes back what a log tree owns, and closes it for good (cluster §4.6.2, §9.2).</summary>
+/// <summary>Reclaims the allocators of a log tree and finalizes it.</summary>
 internal static class LogTreesRelease
 {
-    /// <summary>Metadata blocks that moving data extents may use before a commit (cluster §4.4).</summary>
+    /// <summary>Metadata blocks that moving data extents may use per commit.</summary>
     public const int DataBudgetBlocks = 250;
 
-    /// <summary>Moves a srch file that has grown to a size, or any, into the tree of srch files.</summary>
+    /// <summary>Moves a log tree's srch file into the srch tree if it has reached a minimum size.</summary>
     /// <param name="transaction">The transaction.</param>
     /// <param name="log">The log tree; the caller stores it.</param>
-    /// <param name="minBlocks">Blocks that the file must have, at least 1.</param>
+    /// <param name="minBlocks">Minimum size in blocks; at least 1.</param>
     /// <returns>None and the log tree; NoSpace; or a read error.</returns>
     public static async ValueTask<(FsError Error, LogTrees Log)> RotateSrchAsync(
         LeaderTransaction transaction, LogTrees log, ulong minBlocks)
@@ -29,13 +29,13 @@ internal static class LogTreesRelease
     }
 
     /// <summary>
-    /// Empties the last log tree of a mount and finalises it, over as many commits as needed. It loses its allocators
-    /// in the commit that finalises it, or before, never after.
+    /// Empties and finalizes the last log tree of a mount, over as many commits as needed. Its allocators are reclaimed
+    /// no later than the commit that finalizes it.
     /// </summary>
     /// <param name="transaction">The transaction; restarted when the work is long.</param>
     /// <param name="rid">The mount.</param>
-    /// <param name="isGone">The mount is gone: its zones are free again.</param>
-    /// <returns>None, also when there is nothing to finalise; NoSpace; or a read error.</returns>
+    /// <param name="isGone">The mount has unmounted or was fenced, so its zones are released.</param>
+    /// <returns>None, also if there is nothing to finalize; NoSpace; or a read error.</returns>
     public static async ValueTask<FsError> FinalizeAsync(LeaderTransaction transaction, ulong rid, bool isGone)
     {
         while (transaction.TryLastLogTrees(rid, out var log) && !log.IsFinalized)

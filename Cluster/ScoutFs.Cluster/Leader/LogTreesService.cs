@@ -8,17 +8,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Opens and commits the transactions of mounts (cluster §5.1, §5.2, §6.3, §9.2).</summary>
+/// <summary>Opens and commits the transactions of mounts.</summary>
 internal sealed class LogTreesService
 {
-    /// <summary>Entries that a mount's list of free metadata blocks gets (cluster §0, META_FILL_TARGET).</summary>
+    /// <summary>Number of entries to which a mount's list of free metadata blocks is filled.</summary>
     public const int MetaTarget = FormatConstants.ListBlockEntries;
 
-    /// <summary>Blocks from which a srch file becomes an item of its own (cluster §0, SRCH_ROTATE).</summary>
+    /// <summary>Size in blocks at which a srch file is rotated out of its log tree.</summary>
     public const ulong SrchRotateBlocks = 16;
 
-    /// <summary>Freed blocks of a mount that the leader takes back when it opens the next transaction ahead: the list
-    /// has to be read for it, and written again.</summary>
+    /// <summary>Minimum length at which a mount's freed list is reclaimed when its next transaction is opened ahead.
+    /// Reclaiming requires reading and rewriting the list.</summary>
     public const ulong GivenBlocks = 64;
 
     private readonly LeaderCommit _commit;
@@ -42,22 +42,22 @@ internal sealed class LogTreesService
         _recovery = recovery;
     }
 
-    /// <summary>Whether there is something to do while a mount has no transaction open.</summary>
+    /// <summary>Returns whether there is work that requires a mount to have no open transaction.</summary>
     public Func<bool> MustPause { get; set; } = static () => false;
 
     /// <summary>Returns whether a kernel-module node may have a session with this leader or succeed it.</summary>
     public Func<bool> MayHaveLinux { get; set; } = static () => false;
 
-    /// <summary>Opens a mount's next transaction, or answers again with the one that is open.</summary>
-    /// <returns>None; Isolated when the mount is not mounted any more; Invalid for an item that contradicts itself;
-    /// NoSpace; or a device's or damage's error.</returns>
+    /// <summary>Opens a mount's next transaction, or returns the one that is already open.</summary>
+    /// <returns>None; Isolated if the mount has been reclaimed; Invalid for an inconsistent item; NoSpace; or a device
+    /// or corruption error.</returns>
     public ValueTask<(FsError Error, LogTrees LogTrees)> GetAsync(ulong rid, CancellationToken cancellationToken) =>
         _commit.RunAsync<LogTrees>(transaction => GetAsync(transaction, rid, cancellationToken), cancellationToken);
 
-    /// <summary>Commits a mount's open transaction, and opens the next where that is all that is left to do.</summary>
-    /// <remarks>The mount will ask for it at once: then it is there already, and no second commit is needed.</remarks>
-    /// <returns>None, also when it is committed already; Io for another mount's or transaction's; NotFound; Isolated
-    /// when the mount is not mounted any more; NoSpace; or a device's or damage's error.</returns>
+    /// <summary>Commits a mount's open transaction, and opens the next one if no other work is due.</summary>
+    /// <remarks>The mount requests the next transaction immediately, so opening it ahead saves a commit.</remarks>
+    /// <returns>None, also if it is already committed; Io for a wrong rid or seq; NotFound; Isolated if the mount has
+    /// been reclaimed; NoSpace; or a device or corruption error.</returns>
     public async ValueTask<FsError> CommitAsync(ulong rid, LogTrees logTrees, CancellationToken cancellationToken)
     {
         bool isOpening = false;
@@ -72,19 +72,19 @@ internal sealed class LogTreesService
             },
             cancellationToken);
 
-        // What only the next transaction lacks must not keep this one from being committed.
+        // A failure to open the next transaction must not prevent the commit of this one.
         return error == FsError.None || !isOpening
             ? error
             : await _commit.RunAsync(transaction => CommitAsync(transaction, rid, logTrees), cancellationToken);
     }
 
-    /// <summary>The seq up to which every transaction is committed, and after which every later one begins.</summary>
+    /// <summary>Returns the seq up to which every transaction is committed; all later ones have greater seqs.</summary>
     public ValueTask<(FsError Error, ulong Seq)> GetLastSeqAsync(CancellationToken cancellationToken) =>
         _commit.InspectAsync<ulong>(
             () =>
             {
-                // Transactions that are opened but not yet committed as such may begin any time; those that are closed
-                // but not yet committed may still be taken back. Both tables count.
+                // Check both tables: an uncommitted open may take effect at any time, and an uncommitted close may
+                // still be rolled back.
                 ulong seq = _commit.Seq - 1;
                 LowerBelowOpen(_commit.Stable.Logs.Values, ref seq);
                 LowerBelowOpen(_commit.Logs.Values, ref seq);
@@ -101,7 +101,7 @@ internal sealed class LogTreesService
         }
     }
 
-    // The mount may have been fenced and reclaimed while its request waited: then it gets nothing any more.
+    // The mount may have been fenced and reclaimed while its request waited; it then gets no transaction.
     private static FsError LastOrNew(LeaderTransaction transaction, ulong rid, out LogTrees log)
     {
         log = default;
@@ -135,9 +135,9 @@ internal sealed class LogTreesService
         return error == FsError.None ? await OpenAsync(transaction, rid) : (error, default);
     }
 
-    // Not while seqs of held locks are unknown, a merge may have to start, or blocks are scarce. Not beside Linux
-    // nodes either: a Linux successor fails a repeated commit with EIO once the item has a newer get_trans_seq, and
-    // Linux mounts retry it forever.
+    // Do not open ahead while the seqs of held locks are unknown, a merge may be due, or blocks are scarce. Nor with
+    // kernel-module nodes: a Linux successor fails a repeated commit with EIO once the item has a newer get_trans_seq,
+    // and Linux mounts retry it forever.
     private bool MayOpen(LeaderTransaction transaction, ulong rid) =>
         _opensAhead && !MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
         && transaction.TryLastLogTrees(rid, out var log) && log.GetTransSeq == log.CommitTransSeq
@@ -157,7 +157,7 @@ internal sealed class LogTreesService
         }
     }
 
-    // Blocks that the mount freed go back, those it needs come; over several commits when data extents are many.
+    // Reclaims the mount's freed blocks and refills its allocators. Many data extents take several commits.
     private async ValueTask<(FsError Error, LogTrees LogTrees, bool IsDone)> OpenPartAsync(
         LeaderTransaction transaction, ulong rid, ulong leastGiven)
     {
@@ -184,7 +184,7 @@ internal sealed class LogTreesService
         return (error, log, isDone);
     }
 
-    // Not done: so little data came within the budget that the mount would take the volume for full.
+    // IsDone is false if the budget moved so few data blocks that the mount would consider the volume full.
     private async ValueTask<(FsError Error, LogTrees Log, bool IsDone)> RefillAsync(
         LeaderTransaction transaction, LogTrees log, DataLimits limits)
     {
@@ -228,7 +228,7 @@ internal sealed class LogTreesService
         if (logTrees.Rid != rid)
             return FsError.Io;
 
-        // What a reclaimed mount still had open is gone, whatever its item says now.
+        // The open transaction of a reclaimed mount is lost, regardless of its item.
         if (!transaction.Clients.ContainsKey(rid))
             return FsError.Isolated;
         if (!transaction.Logs.TryGetValue(new LogTreesKey(rid, logTrees.Nr), out var stored))

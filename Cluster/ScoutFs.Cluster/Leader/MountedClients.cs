@@ -10,11 +10,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Who is mounted: greetings, farewells and the reclaim of mounts that are gone (cluster §3.6, §3.7,
-/// §4.6).</summary>
+/// <summary>Maintains the mounted client items: greetings, farewells and the reclaim of fenced mounts.</summary>
 /// <remarks>
-/// The item of a mounted client is what makes it recoverable: it is durable before its greeting is answered, and goes
-/// last when everything the mount owned has been taken back.
+/// The item makes a mount recoverable. It is durable before the greeting is answered, and is removed last, after
+/// everything that the mount owned has been reclaimed.
 /// </remarks>
 internal sealed class MountedClients
 {
@@ -31,7 +30,7 @@ internal sealed class MountedClients
     private bool _isEvaluating;
     private bool _evaluateAgain;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the service.</summary>
     public MountedClients(
         LeaderCommit commit,
         ILeaderPeers peers,
@@ -46,14 +45,14 @@ internal sealed class MountedClients
         _time = time;
     }
 
-    /// <summary>Why the last farewell could not be answered yet; None: nothing is in its way.</summary>
+    /// <summary>The error that delays the last farewell; None if there is none.</summary>
     public FsError FarewellError { get; private set; }
 
-    /// <summary>Adds a coordinator whose items of a mount are reclaimed; before the leader serves.</summary>
+    /// <summary>Registers a coordinator that takes part in reclaiming mounts. Call before serving requests.</summary>
     public void AddJobs(ILeaderJobs jobs) => _jobs.Add(jobs);
 
     /// <summary>Records a mount that greets a leader for the first time; idempotent.</summary>
-    /// <returns>None once it is durable; NoSpace; or a device's error.</returns>
+    /// <returns>None once durable; NoSpace; or a device error.</returns>
     public async ValueTask<FsError> GreetAsync(
         ulong rid, InetAddress address, bool isMember, CancellationToken cancellationToken)
     {
@@ -81,8 +80,8 @@ internal sealed class MountedClients
         return error;
     }
 
-    /// <summary>Takes back everything of a mount that can write no more; idempotent.</summary>
-    /// <returns>None once it is durable; NoSpace; or a device's or damage's error: call again.</returns>
+    /// <summary>Reclaims everything owned by a mount that can no longer write. Idempotent.</summary>
+    /// <returns>None once durable; NoSpace, or a device or corruption error, after which the caller retries.</returns>
     public async ValueTask<FsError> ReclaimAsync(ulong rid)
     {
         var error = await ReclaimOneAsync(rid);
@@ -91,9 +90,9 @@ internal sealed class MountedClients
         return error;
     }
 
-    /// <summary>Waits until a mount may leave, and takes back what it owned (cluster §3.7).</summary>
-    /// <returns>None: answer it; Cancelled: its connection ended; Isolated: the leader stops; else damage keeps it from
-    /// being taken back, and the mount stays recorded.</returns>
+    /// <summary>Waits until a mount may unmount, and reclaims what it owned.</summary>
+    /// <returns>None: send the response. Cancelled: the connection closed. Isolated: the leader is stopping. Any other
+    /// error: corruption prevents the reclaim, and the mount stays recorded.</returns>
     public async ValueTask<FsError> LeaveAsync(ulong rid, CancellationToken cancellationToken)
     {
         var farewell = new Farewell(rid);
@@ -105,7 +104,7 @@ internal sealed class MountedClients
         return await farewell.Ended;
     }
 
-    /// <summary>Looks again which mounts may leave, after a farewell, greeting, reclaim or lock recovery.</summary>
+    /// <summary>Re-evaluates pending farewells after a farewell, greeting, reclaim or lock recovery.</summary>
     public void Evaluate()
     {
         lock (_latch)
@@ -119,7 +118,7 @@ internal sealed class MountedClients
         _ = RunFarewellsAsync();
     }
 
-    /// <summary>Answers every farewell that waits with Isolated: the leader stops.</summary>
+    /// <summary>Fails all pending farewells with Isolated, because the leader is stopping.</summary>
     public void Stop()
     {
         lock (_latch)
@@ -187,7 +186,7 @@ internal sealed class MountedClients
         }
         catch (InvariantException)
         {
-            // The leader has stopped itself (LeaderCommit.Broken): nobody awaits this loop to hear of it.
+            // The leader has stopped itself and reports that through LeaderCommit.Broken.
             return FsError.Isolated;
         }
 
@@ -196,11 +195,12 @@ internal sealed class MountedClients
         return FsError.None;
     }
 
-    // Members may leave while more than a majority remains; the rest of them together, after everybody else.
+    // Quorum members may unmount while more than a majority remains. The last majority unmounts together, after all
+    // other mounts.
     private List<Farewell> Choose(List<Farewell> waiting)
     {
-        // A late answer to the recovery would bring back locks of a mount that is gone (cluster §7.9 L12). It must not
-        // count either: the last majority leaves together or not at all, or the rest has nobody to say farewell to.
+        // Skip mounts in lock recovery: a late response would restore the locks of a reclaimed mount. They must not
+        // count either: unless the last majority unmounts together, the rest has no leader for its farewells.
         waiting = waiting.FindAll(farewell => !_recovery.AreLocksPending(farewell.Rid));
         var clients = _commit.Clients;
         int members = clients.Values.Count(client => (client.Flags & MountedClient.FlagQuorum) != 0);
@@ -228,7 +228,7 @@ internal sealed class MountedClients
             remaining--;
         }
 
-        // Members last: should the leader end on the way, somebody who can lead must be left for the others.
+        // Quorum members go last: if the leader fails midway, the remaining mounts need a node that can lead.
         waiting = waiting.FindAll(farewell => allowed.Contains(farewell.Rid));
         return [.. waiting.OrderBy(farewell => candidates.Contains(farewell.Rid))];
     }

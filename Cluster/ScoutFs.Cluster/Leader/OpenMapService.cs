@@ -4,20 +4,20 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>How the open map reaches mounts. Port, implemented by the sessions; calls only queue.</summary>
+/// <summary>Sends open inode map messages to mounts. Implemented by the sessions; calls only enqueue.</summary>
 public interface IOpenMapPort
 {
-    /// <summary>Asks a mount which inodes of a group it has in use. A mount without a session gets nothing.</summary>
+    /// <summary>Asks a mount which inodes of a group it has open. Does nothing if it has no session.</summary>
     void AskOpenInodes(ulong rid, in WireOpenInoArgs args);
 
-    /// <summary>Answers a mount's request of that id.</summary>
+    /// <summary>Responds to a mount's request.</summary>
     void AnswerOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map);
 }
 
-/// <summary>Which inodes of a group any other mount has in use (cluster §8): asks all, ORs what they say.</summary>
+/// <summary>Finds the inodes of a group that other mounts have open: queries them all and ORs the bitmaps.</summary>
 /// <remarks>
-/// A pure machine; one caller at a time. A request is answered once every mount that was a member when it started has
-/// answered or has been removed; so removal of a mount that is gone ends the waiting, nothing else does.
+/// Deterministic state machine; not thread-safe. A request completes when every mount that was a member at its start
+/// has responded or been removed. Only removal ends the wait for a failed mount; there is no timeout.
 /// </remarks>
 public sealed class OpenMapService
 {
@@ -35,16 +35,16 @@ public sealed class OpenMapService
         _port = port;
     }
 
-    /// <summary>True while requests are kept until all mounts of the earlier leader have greeted.</summary>
+    /// <summary>True while requests are deferred until all mounts of the previous leader have greeted.</summary>
     public bool IsHeld { get; private set; }
 
-    /// <summary>Requests that wait for mounts.</summary>
+    /// <summary>Number of requests that are waiting for mounts.</summary>
     public int SearchCount => _searches.Count;
 
-    /// <summary>Keeps requests from now on: not all mounts are known (cluster §4.5).</summary>
+    /// <summary>Defers new requests, because not all mounts are known yet.</summary>
     public void Hold() => IsHeld = true;
 
-    /// <summary>All mounts are known: what was kept starts.</summary>
+    /// <summary>Starts the deferred requests once all mounts are known.</summary>
     public void Release()
     {
         IsHeld = false;
@@ -52,10 +52,10 @@ public sealed class OpenMapService
             Start(held.Rid, held.RequestId, held.Group);
     }
 
-    /// <summary>A mount takes part from now on; a second time is harmless.</summary>
+    /// <summary>Adds a mount. Idempotent.</summary>
     public void Add(ulong rid) => _members.Add(rid);
 
-    /// <summary>A mount is gone: nobody waits for it, and nothing of it is answered. Harmless for others.</summary>
+    /// <summary>Removes a mount, if present: stops waiting for it and drops its own requests.</summary>
     public void Remove(ulong rid)
     {
         _members.Remove(rid);
@@ -81,9 +81,9 @@ public sealed class OpenMapService
         }
     }
 
-    /// <summary>A mount asks.</summary>
-    /// <param name="rid">The mount, which is not asked itself.</param>
-    /// <param name="requestId">Id of its request.</param>
+    /// <summary>Handles a request from a mount.</summary>
+    /// <param name="rid">The requesting mount, which is not queried.</param>
+    /// <param name="requestId">ID of its request.</param>
     /// <param name="group">Inode number divided by 1024.</param>
     public void Request(ulong rid, ulong requestId, ulong group)
     {
@@ -93,7 +93,7 @@ public sealed class OpenMapService
             Start(rid, requestId, group);
     }
 
-    /// <summary>A mount answers. Answers that nobody waits for are dropped.</summary>
+    /// <summary>Handles a response from a mount; drops unexpected responses.</summary>
     public void OnAnswer(ulong rid, in WireOpenInoMap answer)
     {
         if (!_searches.TryGetValue(answer.Args.RequestId, out var search) || !search.Waiting.Remove(rid))

@@ -3,12 +3,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Keeps the last blocks of a transaction from its holders: the commit itself needs some.</summary>
+/// <summary>Withholds the last blocks of a transaction from its holders, because the commit needs some.</summary>
 /// <param name="inner">The transaction's lists.</param>
 /// <remarks>Without it a holder that overran its budget could leave a volume on which no commit succeeds.</remarks>
 internal sealed class ReservingAllocator(IBlockAllocator inner) : IBlockAllocator
 {
-    /// <summary>Blocks that are kept back, in either list.</summary>
+    /// <summary>Blocks withheld in each of the two lists.</summary>
     public int ReserveBlocks { get; set; }
 
     /// <inheritdoc/>

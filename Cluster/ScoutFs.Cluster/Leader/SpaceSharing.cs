@@ -9,12 +9,12 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Moves free blocks from mounts that hold them to a mount that has run out (docs/internals/protocol.md, "Free space").
-/// </summary>
+/// <summary>Moves free blocks from mounts that hold them to a mount that has run out; see
+/// docs/internals/protocol.md.</summary>
 /// <remarks>The leader owns a mount's allocators only between two of its transactions. So it asks the holders to
 /// commit, and delays the next transaction of the mount that is short until they have.</remarks>
 /// <param name="peers">Sends the requests to commit.</param>
-/// <param name="time">Time for waits.</param>
+/// <param name="time">Clock.</param>
 internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
 {
     // Less than this is not split: neither half would be enough for the largest operation.
@@ -64,9 +64,9 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
 
     /// <summary>Waits until other mounts have returned blocks, if this one is short of them.</summary>
     /// <param name="transaction">The transaction; may be restarted.</param>
-    /// <param name="rid">The mount that asks for its next transaction.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>None, whether or not blocks came; or why the transaction cannot continue.</returns>
+    /// <param name="rid">The mount that requests its next transaction.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>None, whether or not blocks were returned; or an error that ends the transaction.</returns>
     public async ValueTask<FsError> CollectAsync(
         LeaderTransaction transaction, ulong rid, CancellationToken cancellationToken)
     {
@@ -100,8 +100,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
         }
     }
 
-    /// <summary>The most data blocks that a mount may have in its next transaction, while others wait for some.
-    /// </summary>
+    /// <summary>Maximum data blocks for a mount's next transaction, while other mounts are waiting for some.</summary>
     public ulong DataLimitOf(LeaderTransaction transaction, in LogTrees log)
     {
         bool isUrgent;

@@ -8,10 +8,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Hands out compactions of srch files, and takes what comes back (cluster §10, format §12.2).</summary>
+/// <summary>Assigns srch file compactions to mounts and accepts their results (format §12.2).</summary>
 /// <remarks>
-/// All state is in items of the srch tree: a compaction is pending, or busy with one mount. Four log files, or four
-/// sorted files of a size class, become one.
+/// All state is in items of the srch tree: a compaction is either pending or busy on one mount. It merges four log
+/// files, or four sorted files of one size class, into one file.
 /// </remarks>
 internal sealed class SrchCoordinator : ILeaderJobs
 {
@@ -22,20 +22,20 @@ internal sealed class SrchCoordinator : ILeaderJobs
     /// <summary>Creates the coordinator.</summary>
     public SrchCoordinator(LeaderCommit commit) => _commit = commit;
 
-    /// <summary>Gives a mount a compaction; the one it has already when it asks again (DEV-13).</summary>
-    /// <returns>None and the compaction, whose Nr is 0 when there is nothing to do; Isolated when the mount is not
-    /// mounted any more; NoSpace; Cancelled; or a device's or damage's error.</returns>
+    /// <summary>Assigns a compaction to a mount. A repeated request returns the same compaction.</summary>
+    /// <returns>None and the compaction, whose Nr is 0 if there is no work; Isolated if the mount has been reclaimed;
+    /// NoSpace; Cancelled; or a device or corruption error.</returns>
     public ValueTask<(FsError Error, SrchCompact Compact)> GetAsync(
         ulong rid, CancellationToken cancellationToken) =>
         _commit.RunAsync<SrchCompact>(transaction => GetAsync(transaction, rid), cancellationToken);
 
-    /// <summary>Takes a result, whole or in part.</summary>
-    /// <returns>None; NotFound when the mount has no such compaction; Invalid for a result that is none of it; NoSpace;
-    /// Cancelled; or a device's or damage's error.</returns>
+    /// <summary>Accepts a complete or partial result.</summary>
+    /// <returns>None; NotFound if the mount has no such compaction; Invalid if the result does not match it; NoSpace;
+    /// Cancelled; or a device or corruption error.</returns>
     public ValueTask<FsError> CommitAsync(ulong rid, SrchCompact compact, CancellationToken cancellationToken) =>
         _commit.RunAsync(transaction => CommitAsync(transaction, rid, compact), cancellationToken);
 
-    /// <summary>Makes what a gone mount was busy with pending again, as it was stored (DEV-12).</summary>
+    /// <summary>Makes the busy compactions of a reclaimed mount pending again, in their stored state.</summary>
     /// <inheritdoc/>
     public async ValueTask<FsError> ReclaimAsync(LeaderTransaction transaction, ulong rid)
     {
@@ -62,7 +62,7 @@ internal sealed class SrchCoordinator : ILeaderJobs
 
     private static int TierOf(in SrchFile file) => (64 - BitOperations.LeadingZeroCount(file.Blocks.Value)) / 2;
 
-    // The first compaction of a type, of one mount when it is busy.
+    // Finds the first compaction of a type; for busy ones, the first of the given mount.
     private static async ValueTask<(FsError Error, SrchCompact Compact)> FindAsync(
         LeaderTransaction transaction, byte type, ulong rid)
     {
@@ -102,7 +102,7 @@ internal sealed class SrchCoordinator : ILeaderJobs
         return (error, compact);
     }
 
-    // Files that nobody is busy with: four logs, or four sorted ones next to each other in one size class.
+    // Chooses files that no compaction uses: four logs, or four adjacent sorted files of one size class.
     private static async ValueTask<(FsError Error, SrchCompact Compact)> ChooseAsync(LeaderTransaction transaction)
     {
         var (error, busy) = await ReadBusyInputsAsync(transaction);
@@ -202,7 +202,7 @@ internal sealed class SrchCoordinator : ILeaderJobs
             : error;
     }
 
-    // The same compaction in the same phase, of the same inputs.
+    // Whether the result has the same phase and inputs as the stored compaction.
     private static bool IsOf(in SrchCompact stored, in SrchCompact result)
     {
         bool isSame = stored.Nr == result.Nr && (stored.Flags & KindFlags) == (result.Flags & KindFlags);
@@ -211,7 +211,7 @@ internal sealed class SrchCoordinator : ILeaderJobs
         return isSame;
     }
 
-    // The output takes the place of the inputs, whose blocks are the next phase.
+    // Replaces the inputs with the output. The next phase frees the blocks of the inputs.
     private static async ValueTask<(FsError Error, SrchCompact Compact)> ReplaceInputsAsync(
         LeaderTransaction transaction, SrchCompact compact)
     {

@@ -6,13 +6,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Leader;
 
-/// <summary>Sets and clears volume options; they take effect once they are durable (cluster §5).</summary>
+/// <summary>Sets and clears volume options. They take effect once they are durable.</summary>
 internal static class VolumeOptionsService
 {
     private const ulong KnownBits = 1UL << VolumeOptions.DataAllocZoneBlocks;
 
     /// <summary>Sets the options whose bits are set.</summary>
-    /// <returns>None; Invalid for an unknown option or a value out of range; NoSpace; or a device's error.</returns>
+    /// <returns>None; Invalid for an unknown option or a value out of range; NoSpace; or a device error.</returns>
     public static ValueTask<FsError> SetAsync(
         LeaderCommit commit, VolumeOptions options, CancellationToken cancellationToken) =>
         commit.RunAsync(
@@ -27,7 +27,7 @@ internal static class VolumeOptionsService
             cancellationToken);
 
     /// <summary>Clears the options whose bits are set.</summary>
-    /// <returns>None; Invalid for an unknown option; NoSpace; or a device's error.</returns>
+    /// <returns>None; Invalid for an unknown option; NoSpace; or a device error.</returns>
     public static ValueTask<FsError> ClearAsync(
         LeaderCommit commit, VolumeOptions options, CancellationToken cancellationToken) =>
         commit.RunAsync(

@@ -2,30 +2,29 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Locks;
 
-/// <summary>What the lock server causes outside itself. Port of this layer, implemented by the sessions.</summary>
+/// <summary>The lock server's outgoing interface, implemented by the sessions.</summary>
 /// <remarks>
-/// Calls only queue: they never wait and never call the lock server back. Messages to one mount go out in the order
-/// of the calls. A mount that has no session any more gets nothing, which is no error: its reclaim follows
-/// (cluster §7.9 L15).
+/// Calls only enqueue: they never block or reenter the lock server. Messages to one mount are sent in call order.
+/// Messages to a mount without a session are dropped; that is not an error, because the mount will be reclaimed.
 /// </remarks>
 public interface ILockServerPort
 {
-    /// <summary>The next core seq, for a grant that allows writing (cluster §6).</summary>
+    /// <summary>Issues the next seq, for a grant that allows writing.</summary>
     ulong NextSeq();
 
-    /// <summary>Later seqs are greater than this one, which a mount holds (cluster §6.1).</summary>
+    /// <summary>Ensures that later seqs are greater than this one, which a mount holds.</summary>
     void RaiseSeq(ulong seq);
 
-    /// <summary>Answers the mount's request of that id.</summary>
+    /// <summary>Responds to a mount's lock request with a grant.</summary>
     void SendGrant(ulong rid, ulong requestId, in WireLock grant);
 
-    /// <summary>Asks a mount to lower a lock.</summary>
+    /// <summary>Asks a mount to downgrade a lock.</summary>
     void SendInvalidation(ulong rid, in WireLock request);
 
-    /// <summary>Asks a mount for the locks it holds, from a key on.</summary>
+    /// <summary>Asks a mount for the locks it holds, starting at a key.</summary>
     void SendRecoverRequest(ulong rid, in ItemKey from);
 
-    /// <summary>A mount's locks are known now, or are gone with it (cluster §4.5).</summary>
+    /// <summary>Reports that a mount's locks have been recovered, or dropped because it was reclaimed.</summary>
     /// <param name="rid">The mount.</param>
     /// <param name="isLast">No other mount's locks are still unknown.</param>
     void RecoveryEnded(ulong rid, bool isLast);

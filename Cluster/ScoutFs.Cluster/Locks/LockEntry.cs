@@ -6,29 +6,29 @@ namespace ScoutFs.Cluster.Locks;
 /// <summary>The three lists of a lock.</summary>
 internal enum LockStage : byte
 {
-    /// <summary>Asked for.</summary>
+    /// <summary>Requested and not yet granted.</summary>
     Requested,
 
     /// <summary>Held.</summary>
     Granted,
 
-    /// <summary>Held and asked to be lowered.</summary>
+    /// <summary>Held, with a downgrade requested.</summary>
     Invalidated,
 }
 
-/// <summary>What one mount has to do with one lock: asks for it, holds it or is giving it up.</summary>
+/// <summary>One mount's request for, hold on or pending downgrade of one lock.</summary>
 internal sealed class LockEntry
 {
     /// <summary>The mount.</summary>
     public ulong Rid;
 
-    /// <summary>Id of the request's frame; of no meaning once granted.</summary>
+    /// <summary>Frame ID of the request; unused once granted.</summary>
     public ulong RequestId;
 
-    /// <summary>Mode asked for, or held.</summary>
+    /// <summary>The requested or held mode.</summary>
     public LockMode Mode;
 
-    /// <summary>Mode that an invalidation under way leaves.</summary>
+    /// <summary>The mode after the invalidation in flight completes.</summary>
     public LockMode Target;
 
     /// <summary>The lock.</summary>
@@ -37,10 +37,10 @@ internal sealed class LockEntry
     /// <summary>Which list of <see cref="Lock"/> the entry is in.</summary>
     public LockStage Stage;
 
-    /// <summary>Neighbours in <see cref="List"/>.</summary>
+    /// <summary>Links in <see cref="List"/>.</summary>
     public LockEntry? Previous, Next;
 
-    /// <summary>Neighbours in the list of the mount's entries; the next free entry while it is free.</summary>
+    /// <summary>Links in the list of the mount's entries. A free entry uses them for the free list.</summary>
     public LockEntry? PreviousOfMount, NextOfMount;
 
     /// <summary>The list of its stage.</summary>
@@ -49,8 +49,8 @@ internal sealed class LockEntry
         : ref Lock.Invalidated;
 }
 
-/// <summary>A list in order of arrival, linked through its entries so that removal needs no search.</summary>
-/// <remarks>It lies inside its lock: with many locks every further object is a wait for memory.</remarks>
+/// <summary>An intrusive FIFO list with constant-time removal.</summary>
+/// <remarks>Embedded in its lock: with many locks, each additional object costs a CPU cache miss.</remarks>
 internal struct LockEntryList
 {
     /// <summary>Oldest entry.</summary>
@@ -59,7 +59,7 @@ internal struct LockEntryList
     /// <summary>Newest entry.</summary>
     public LockEntry? Last { get; private set; }
 
-    /// <summary>Puts an entry that is in no list at the end.</summary>
+    /// <summary>Appends an entry that is not in any list.</summary>
     public void Add(LockEntry entry)
     {
         entry.Previous = Last;
@@ -71,7 +71,7 @@ internal struct LockEntryList
         Last = entry;
     }
 
-    /// <summary>Takes an entry of this list out.</summary>
+    /// <summary>Removes an entry from this list.</summary>
     public void Remove(LockEntry entry)
     {
         if (entry.Previous is null)
@@ -98,13 +98,13 @@ internal struct LockEntryList
     }
 }
 
-/// <summary>One lock at the leader (cluster §7.3). It exists while a list has an entry.</summary>
+/// <summary>The leader's record of one lock. It exists while any of its lists has an entry.</summary>
 internal sealed class ServerLock
 {
     /// <summary>Start of the lock's range.</summary>
     public ItemKey Key;
 
-    /// <summary>The lock stands in the queue of those that wait for the end of recovery.</summary>
+    /// <summary>The lock is queued until recovery ends.</summary>
     public bool IsQueued;
 
     /// <summary>The lock is in the table of locks.</summary>
@@ -116,12 +116,12 @@ internal sealed class ServerLock
     /// <summary>Held.</summary>
     public LockEntryList Granted;
 
-    /// <summary>Asked for, oldest first: nobody overtakes.</summary>
+    /// <summary>Waiting requests, granted in strict FIFO order.</summary>
     public LockEntryList Requested;
 
-    /// <summary>Held and asked to be lowered.</summary>
+    /// <summary>Held, with a downgrade requested.</summary>
     public LockEntryList Invalidated;
 
-    /// <summary>True when no mount has to do with the lock.</summary>
+    /// <summary>True if no mount holds or requests the lock.</summary>
     public bool IsIdle => Granted.First is null && Requested.First is null && Invalidated.First is null;
 }

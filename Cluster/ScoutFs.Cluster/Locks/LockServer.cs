@@ -7,24 +7,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Locks;
 
-/// <summary>The leader's half of the cluster locks: who holds what, who waits (cluster §7).</summary>
+/// <summary>The leader's side of cluster locking: tracks the holders and waiters of each lock.</summary>
 /// <remarks>
-/// <para>A pure machine: messages of mounts come in as calls, messages to mounts go out through the port. It keeps no
-/// time; nothing here ever waits or gives up.</para>
+/// <para>Deterministic state machine: messages from mounts arrive as calls, and messages to mounts go out through
+/// <c>ILockServerPort</c>. It never blocks and has no timeouts.</para>
 /// <para>Invariants, per lock:
-/// 1. Entries held, whether being lowered or not, are pairwise compatible, except that recovered ones are as the
-/// mounts report them.
-/// 2. Requests are granted in order of arrival; while one waits, no later one is looked at, not even of a mode that
-/// would be compatible, so nobody starves.
+/// 1. Held entries, including those being downgraded, are pairwise compatible. The exception is recovered entries,
+/// which are accepted as reported.
+/// 2. Requests are granted in arrival order. A waiting request blocks all later ones, even compatible ones, so no mount
+/// starves.
 /// 3. A mount has at most one entry in each of the three lists.
-/// 4. While any mount's locks are unknown nothing is granted and nothing is invalidated.
-/// 5. The lock exists exactly while it has entries; whether it does is decided here and nowhere else.</para>
-/// <para>Cost: a message touches one lock and looks at the mounts on that lock; how many locks there are does not
-/// matter. Thread rules: one caller at a time. No allocation once the entries needed exist.</para>
+/// 4. While any mount's locks are unknown, nothing is granted or invalidated.
+/// 5. A lock exists exactly while it has entries, and only this class creates and frees locks.</para>
+/// <para>A message costs time proportional to the mounts on its lock, regardless of the number of locks. Does not
+/// allocate once enough entries are pooled. Not thread-safe.</para>
 /// </remarks>
 public sealed class LockServer
 {
-    // Released entries and locks are kept for reuse up to these counts; more are left to the collector.
+    // Pool limits for released entries and locks; any more are left to the GC.
     private const int MaxFreeEntries = 4096;
     private const int MaxFreeLocks = 4096;
 
@@ -34,7 +34,7 @@ public sealed class LockServer
     // First entry of each mount that has any.
     private readonly Dictionary<ulong, LockEntry> _mounts = [];
 
-    // Mounts whose locks are unknown, with the key their next answer must start from; null: not asked yet.
+    // Mounts whose locks are unknown, with the start key of their next response; null: not asked yet.
     private readonly Dictionary<ulong, ItemKey?> _recovering = [];
 
     // Locks with requests that wait for the end of recovery, in order of their first request.
@@ -51,23 +51,23 @@ public sealed class LockServer
         _port = port;
     }
 
-    /// <summary>Locks that some mount has to do with.</summary>
+    /// <summary>Number of locks that are held or requested.</summary>
     public int LockCount => _locks.Count;
 
-    /// <summary>Answers that nobody waited for; they are harmless (cluster §7.9 L18).</summary>
+    /// <summary>Number of unexpected responses; they are harmless and ignored.</summary>
     public long CountStrayAnswers { get; private set; }
 
-    /// <summary>True while locks of some mount are unknown: nothing is granted.</summary>
+    /// <summary>True while any mount's locks are unknown, during which nothing is granted.</summary>
     public bool IsRecovering => _recovering.Count > 0;
 
     /// <summary>True while this mount's locks are unknown.</summary>
     public bool IsRecoveringMount(ulong rid) => _recovering.ContainsKey(rid);
 
-    /// <summary>A mount of an earlier leader's time exists: nothing is granted until its locks are known.</summary>
+    /// <summary>Registers a mount of an earlier leader. Nothing is granted until its locks are recovered.</summary>
     public void ExpectRecovery(ulong rid) => _recovering.TryAdd(rid, null);
 
-    /// <summary>An expected mount has greeted this leader for the first time: asks for its locks.</summary>
-    /// <remarks>Nothing happens for other mounts.</remarks>
+    /// <summary>Requests the locks of an expected mount that has just greeted this leader.</summary>
+    /// <remarks>Does nothing for other mounts.</remarks>
     public void StartRecovery(ulong rid)
     {
         if (!_recovering.TryGetValue(rid, out var next) || next is not null)
@@ -76,8 +76,8 @@ public sealed class LockServer
         _port.SendRecoverRequest(rid, ItemKey.Min);
     }
 
-    /// <summary>Takes the next locks that a mount holds, in key order; none ends its recovery (cluster §7.8).</summary>
-    /// <returns>None; Invalid when the mount breaks the protocol, whose session must then end.</returns>
+    /// <summary>Accepts the next batch of a mount's locks, in key order. An empty batch ends its recovery.</summary>
+    /// <returns>None; Invalid for a protocol violation, after which the session must be closed.</returns>
     public FsError OnRecoverAnswer(ulong rid, ReadOnlySpan<WireLock> locks)
     {
         if (!_recovering.TryGetValue(rid, out var next))
@@ -106,7 +106,7 @@ public sealed class LockServer
             from = held.Key.Next();
         }
 
-        // The greatest key has no successor; asking from the least again would never end.
+        // The maximum key has no successor; wrapping around to the minimum would loop forever.
         if (from == ItemKey.Min)
         {
             EndRecovery(rid);
@@ -118,11 +118,11 @@ public sealed class LockServer
         return FsError.None;
     }
 
-    /// <summary>A mount asks for a mode.</summary>
+    /// <summary>Handles a lock request.</summary>
     /// <param name="rid">The mount.</param>
-    /// <param name="requestId">Id of its frame, repeated in the grant.</param>
-    /// <param name="request">Only key and new mode count.</param>
-    /// <returns>None; Invalid for an unknown mode, or when its last request for this lock still waits.</returns>
+    /// <param name="requestId">Frame ID of the request, echoed in the grant.</param>
+    /// <param name="request">Only the key and the new mode are used.</param>
+    /// <returns>None; Invalid for an unknown mode, or if the mount already has a request for this lock.</returns>
     public FsError OnRequest(ulong rid, ulong requestId, in WireLock request)
     {
         if (!IsMode(request.NewMode))
@@ -135,10 +135,10 @@ public sealed class LockServer
         return FsError.None;
     }
 
-    /// <summary>A mount has lowered a lock.</summary>
+    /// <summary>Handles a mount's response that it has downgraded a lock.</summary>
     /// <param name="rid">The mount.</param>
-    /// <param name="answer">Only key and new mode count.</param>
-    /// <returns>None; Invalid for a mode other than the one asked for or null.</returns>
+    /// <param name="answer">Only the key and the new mode are used.</param>
+    /// <returns>None; Invalid if the mode is neither the requested one nor null.</returns>
     public FsError OnInvalidationAnswer(ulong rid, in WireLock answer)
     {
         if (!_locks.TryGetValue(answer.Key, out var served) || served.Invalidated.Find(rid) is not { } entry)
@@ -164,11 +164,11 @@ public sealed class LockServer
         return FsError.None;
     }
 
-    /// <summary>A mount has left, or is fenced: it holds and wants nothing any more (cluster §4.6.1).</summary>
-    /// <remarks>Does nothing the second time.</remarks>
+    /// <summary>Drops all holds and requests of a mount that has unmounted or was fenced.</summary>
+    /// <remarks>Idempotent.</remarks>
     public void Reclaim(ulong rid)
     {
-        // Grants go out only after all entries are gone, so that none of them goes to the mount itself.
+        // Free all entries before granting, so that no grant goes to the reclaimed mount.
         while (_mounts.TryGetValue(rid, out var entry))
         {
             _reclaimed.Add(entry.Lock);
@@ -182,7 +182,7 @@ public sealed class LockServer
             EndRecovery(rid);
     }
 
-    /// <summary>Lists every lock and who is on it, for people.</summary>
+    /// <summary>Writes a human-readable list of all locks with their holders and waiters.</summary>
     public void Describe(TextWriter writer)
     {
         writer.WriteLine($"locks {_locks.Count} recovering mounts {_recovering.Count}");
@@ -196,7 +196,7 @@ public sealed class LockServer
         }
     }
 
-    /// <summary>The table of cluster §7.2.</summary>
+    /// <summary>The lock mode compatibility matrix.</summary>
     private static bool AreCompatible(LockEntry granted, LockEntry request)
     {
         bool isShared = request.Mode is LockMode.Read or LockMode.WriteOnly;
@@ -245,10 +245,10 @@ public sealed class LockServer
             Free(served);
     }
 
-    /// <summary>Asks the holders that are in a request's way to lower the lock; true when there are none.</summary>
+    /// <summary>Asks conflicting holders to downgrade the lock; returns true if there are none.</summary>
     private bool Invalidate(ServerLock served, LockEntry request)
     {
-        // Two who both believe to have it were recovered so: neither may read before the other has written (DEV-22).
+        // Recovery can leave two conflicting holders. Neither may keep a read lock before the other has flushed.
         bool isAlone = served.Granted.First is { Next: null };
         for (var held = served.Granted.First; held is not null;)
         {
@@ -323,7 +323,7 @@ public sealed class LockServer
         served.IsInTable = true;
         served.Key = key;
 
-        // Keys from the wire may carry anything in their padding; what goes out again has none.
+        // Keys from the wire may have arbitrary padding; clear it before the key is sent again.
         served.Key.Pad = default;
         _locks.Add(served.Key, served);
         return served;
@@ -331,12 +331,12 @@ public sealed class LockServer
 
     private void Free(ServerLock served)
     {
-        // A reclaimed mount may have had several entries here, so the lock may come a second time.
+        // A reclaimed mount may have had several entries on this lock, so it can be freed twice.
         if (served.IsInTable)
             _locks.Remove(served.Key);
         served.IsInTable = false;
 
-        // One that waits for the end of recovery leaves its queue later.
+        // A lock that is queued until recovery ends is pooled when it is dequeued.
         if (served.IsQueued || served.IsFree || _freeLocks.Count >= MaxFreeLocks)
             return;
         served.IsFree = true;

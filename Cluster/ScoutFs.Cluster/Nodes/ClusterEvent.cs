@@ -1,6 +1,6 @@
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Steps in the life of a leader, as one node sees them.</summary>
+/// <summary>Leadership events, as seen by one node.</summary>
 public enum ClusterEventKind
 {
     /// <summary>This node started an election.</summary>
@@ -23,5 +23,5 @@ public enum ClusterEventKind
 /// <summary>A change of leadership, for the log.</summary>
 /// <param name="Kind">What happened.</param>
 /// <param name="Term">The term in which it happened.</param>
-/// <param name="Detail">A clause with the reason or the particulars.</param>
+/// <param name="Detail">A clause with the reason or details.</param>
 public readonly record struct ClusterEvent(ClusterEventKind Kind, ulong Term, string Detail);

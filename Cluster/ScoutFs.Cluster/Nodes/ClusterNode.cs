@@ -14,20 +14,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>One of several nodes that have a volume mounted at the same time.</summary>
+/// <summary>A node in cluster mode, which mounts a volume concurrently with other nodes.</summary>
 /// <remarks>
-/// <para>It has a mount and, where it runs a quorum slot, a voter and now and then the leader. The mount finds the
-/// leader by the quorum blocks and talks to it over the network, also when that is the node itself.</para>
-/// <para>Whatever breaks isolates the node: from that instant nothing reaches the devices or the other nodes, which
-/// fence it and go on (cluster §1.3).</para>
-/// <para>Any thread may use <see cref="Fs"/>; starting, unmounting and disposing are one caller's.</para>
+/// <para>Every node has a mount. A node with a quorum slot also runs a voter and, when elected, the leader. The mount
+/// finds the leader through the quorum blocks and connects over the network, even to its own node.</para>
+/// <para>Any fault isolates the node: from then on it sends nothing to the devices or to other nodes, which fence it
+/// and continue.</para>
+/// <para><see cref="Fs"/> is thread-safe. Starting, unmounting and disposing are not.</para>
 /// </remarks>
 public sealed class ClusterNode : INodeReceiver, IMountedNode
 {
-    // Commits of a leader at work are some milliseconds apart.
+    // A busy leader commits every few milliseconds.
     private const int MaxReads = 20;
 
-    // Many heartbeats, and shorter than it takes to switch a machine off and confirm that.
+    // Many heartbeats, but less than it takes to power off a host and confirm that.
     private static readonly TimeSpan RecentMessage = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _stop = new();
@@ -48,7 +48,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private volatile string _damage = "";
     private bool _isDown;
 
-    private ClusterNode(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
+    private ClusterNode(
+        NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
     {
         _parts = parts;
         _cut = cut;
@@ -90,57 +91,58 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <inheritdoc/>
     public ulong Term => _channel.Term;
 
-    /// <summary>Share modes count between nodes: the leader that was greeted last keeps them.</summary>
+    /// <summary>Whether the most recently greeted leader enforces share modes across nodes.</summary>
     public bool HasShareModes => _channel.HasShareModes;
 
-    /// <summary>The leader that was called last runs the Linux module.</summary>
+    /// <summary>Whether the most recently contacted leader is a kernel-module node.</summary>
     public bool IsLedByLinux => _seeker.IsLinux;
 
-    /// <summary>Number of the mount.</summary>
+    /// <summary>Mount ID.</summary>
     public ulong Rid => _parts.Rid;
 
-    /// <summary>What the node is among the voters; null: it has no quorum slot.</summary>
+    /// <summary>The node's election role; null if it has no quorum slot.</summary>
     public QuorumRole? Role => _voter?.Role;
 
-    /// <summary>True while the node leads and serves the others.</summary>
+    /// <summary>True while the node is the leader and serves requests.</summary>
     public bool IsLeading => _leadership.Status == LeaderServerStatus.Up;
 
-    /// <summary>Slot of the leader that the mount is connected with; null: with none.</summary>
+    /// <summary>Slot of the leader that the mount is connected to; null while disconnected.</summary>
     public QuorumSlot? LeaderSlot => _seeker.Leader;
 
     /// <summary>Slot of the leader that the mount is connected to, if that is another node.</summary>
     public QuorumSlot? FollowedSlot => LeaderSlot is { } leader && leader.Nr != _slot?.Nr ? leader : null;
 
-    /// <summary>All mounts of the volume, from memory; null: the node does not lead.</summary>
+    /// <summary>All mounts of the volume, from memory; null unless this node is the leader.</summary>
     public IReadOnlyList<ClusterMember>? LedMembers => IsLeading && _leadership.Term is { Leader: { } leader } term
         ? MembersOf(leader.Commit.Stable.Clients.Select(static client => (client.Key, client.Value)), Rid, term)
         : null;
 
-    /// <summary>Why the node stopped leading the last time that nobody had asked it to; empty: it never did.</summary>
+    /// <summary>The fault that last made the node step down as leader; empty if there was none.</summary>
     public string LeaderFault { get; private set; } = "";
 
-    /// <summary>Why the node was cut off from the volume; empty while it works.</summary>
+    /// <summary>Why the node was isolated; empty if it is not.</summary>
     public string IsolationReason => _mount.Transaction.IsolationReason;
 
-    /// <summary>Nodes with the Linux module that wanted a session with this one lately, and were refused.</summary>
+    /// <summary>Kernel-module nodes whose connections this node has recently refused.</summary>
     public IReadOnlyList<RefusedLinuxNode> RefusedLinuxNodes => _parts.Admission.Refused;
 
-    /// <summary>What <see cref="UnmountAsync"/> waits for at present, as a sentence; empty: for nothing.</summary>
+    /// <summary>A message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
+    /// waiting.</summary>
     public string UnmountStep => _mount.UnmountStep is { Length: > 0 } step ? step : _step;
 
-    /// <summary>The leader that the node runs; null: it does not lead.</summary>
+    /// <summary>The leader that this node runs; null if it is not the leader.</summary>
     internal LeaderServer? Leader => _leadership.Term?.Leader;
 
-    /// <summary>Mounts a volume beside others, and takes part in its elections.</summary>
-    /// <param name="meta">Metadata device, writable; stays the caller's.</param>
-    /// <param name="data">Data device, writable; stays the caller's.</param>
-    /// <param name="options">Valid options.</param>
-    /// <param name="network">Way to the others, not open yet; ended by the node, also when this fails.</param>
-    /// <param name="fencing">Cuts off nodes that are gone.</param>
+    /// <summary>Mounts a volume in cluster mode and takes part in its elections.</summary>
+    /// <param name="meta">Writable metadata device; the caller keeps ownership.</param>
+    /// <param name="data">Writable data device; the caller keeps ownership.</param>
+    /// <param name="options">Validated options.</param>
+    /// <param name="network">The network, not yet open. The node disposes of it, even if this call fails.</param>
+    /// <param name="fencing">Fences unresponsive nodes.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="prng">Randomness, never used for a node of this volume before.</param>
-    /// <param name="cancellationToken">Gives up; it may wait for a leader for as long as there is none.</param>
-    /// <returns>None and the node; else the error and a sentence that says what is in the way.</returns>
+    /// <param name="prng">Random source with a seed that no node of this volume has used.</param>
+    /// <param name="cancellationToken">Cancels the mount, which otherwise waits indefinitely for a leader.</param>
+    /// <returns>None and the node; or the error and an error message.</returns>
     public static async ValueTask<(FsError Error, ClusterNode? Node, string Message)> StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
@@ -157,7 +159,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return started;
     }
 
-    /// <summary>Finds who leads the volume now; null: nobody, or it cannot be read.</summary>
+    /// <summary>Finds the current leader; null if there is none or the quorum blocks are unreadable.</summary>
     public async ValueTask<QuorumLeader?> FindLeaderAsync(CancellationToken cancellationToken)
     {
         using var records = _parts.OpenRecords();
@@ -165,15 +167,15 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return error == FsError.None && snapshot.TryFindLeader(out var leader) ? leader : null;
     }
 
-    /// <summary>Lists all mounts of the volume, by their numbers.</summary>
-    /// <returns>Null: they cannot be read at the moment.</returns>
+    /// <summary>Lists all mounts of the volume in rid order.</summary>
+    /// <returns>Null if they cannot be read at the moment.</returns>
     public async ValueTask<IReadOnlyList<ClusterMember>?> ListMembersAsync(CancellationToken cancellationToken)
     {
         if (LedMembers is { } members)
             return members;
         List<(ulong Rid, MountedClient Client)>? clients = null;
 
-        // Others may have to try again: a leader at work replaces what they read.
+        // Nodes other than the leader may have to retry, because a busy leader overwrites the blocks they read.
         for (int attempt = 0; clients is null && attempt < MaxReads; attempt++)
         {
             clients = await RecordedClients.ReadAsync(_meta, cancellationToken);
@@ -202,17 +204,17 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return ages.TryGetValue(rid, out var age) && age < RecentMessage ? "it is sending election messages" : "";
     }
 
-    /// <summary>Has another node lead, if this one does, and waits until one does.</summary>
-    /// <param name="slot">Quorum slot of that node; null: any other.</param>
-    /// <param name="cancellationToken">Stops waiting; what has begun goes on.</param>
-    /// <returns>Who leads now; or null, and a sentence that says why.</returns>
+    /// <summary>Transfers leadership from this node to another and waits for the new leader.</summary>
+    /// <param name="slot">Quorum slot of the successor; null: any other node.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
+    /// <returns>The new leader; or null and an error message.</returns>
     public ValueTask<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(
         int? slot, CancellationToken cancellationToken) => _voter is { } voter && IsLeading
         ? LeaderHandover.RunAsync(_parts, voter, _slot!.Value.Nr, slot, cancellationToken)
-        : new((null, "This node does not lead."));
+        : new((null, "This node is not the leader."));
 
-    /// <summary>Leaves the volume cleanly: everything committed, nothing left behind.</summary>
-    /// <returns>None; Isolated when the node was cut off.</returns>
+    /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>
+    /// <returns>None; Isolated if the node was isolated.</returns>
     public async ValueTask<FsError> UnmountAsync()
     {
         if (_isDown)
@@ -220,7 +222,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         var error = await _mount.UnmountAsync();
         if (error != FsError.None)
             return error;
-        _step = "The leader takes back what the mount had, or waits for other nodes that leave.";
+        _step = "Waiting for the leader to reclaim this mount, or for other nodes to unmount.";
         error = await _channel.FarewellAsync(CancellationToken.None);
         if (error != FsError.None)
         {
@@ -228,7 +230,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             return error;
         }
 
-        _step = "The node ends its part in elections.";
+        _step = "Leaving the quorum.";
         StopSeeking();
         await _seeking;
         await StayForOthersAsync();
@@ -241,7 +243,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return FsError.None;
     }
 
-    /// <summary>Cuts the node off at once: nothing more reaches the devices or the other nodes.</summary>
+    /// <summary>Isolates the node immediately: it sends nothing more to the devices or to other nodes.</summary>
     public void Isolate(string reason) => _mount.Isolate(reason);
 
     /// <inheritdoc/>
@@ -256,7 +258,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             await _voting;
         }
 
-        // Others take a node that has ended for dead, and do not fence it.
+        // Stop all writes first: other nodes treat an exited node as dead and do not fence it.
         _leadership.Stop("the node is shutting down");
         await _leadership.Ended;
         await _recording;
@@ -290,7 +292,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             term?.Sessions?.IsConnected(client.Rid),
             term?.AgeOf(client.Rid)))];
 
-    // The last majority leaves together. If its leader ended half way, the rest needs this node's vote for another one.
+    // The last majority unmounts together. If its leader failed midway, the rest needs this vote to elect another.
     private async ValueTask StayForOthersAsync()
     {
         int votes = QuorumMember.VotesNeeded(_parts.Slots);
@@ -302,7 +304,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
                 return;
             }
 
-            _step = "Other nodes have not left yet, and need this one's vote.";
+            _step = "Waiting for other nodes to unmount: they need this node's vote.";
             await Task.Delay(_parts.Timing.Connect, _parts.Time, CancellationToken.None);
         }
     }
@@ -371,7 +373,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         return (error, null, message);
     }
 
-    // An election would take the volume from it, or ask it to stop.
+    // An election would depose an incompatible leader, or take the volume from a standalone mount.
     private static async ValueTask<string> FindForeignLeaderAsync(
         NodeContext parts, int? slot, CancellationToken cancellationToken)
     {
@@ -387,19 +389,20 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Network.Open(this);
         if (_voter is not null)
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
-        _seeking = GuardAsync(_seeker.RunAsync(_stop.Token), "The way to the leader");
+        _seeking = GuardAsync(_seeker.RunAsync(_stop.Token), "The leader connector");
         var error = await _channel.GreetAsync(cancellationToken);
         return error == FsError.None ? await _mount.StartAsync(cancellationToken) : error;
     }
 
-    // Others count on the vote of a member for as long as it is mounted, and would wait for it without a word (DEV-1).
+    // If the voter fails, isolate the mount: peers count every mounted member toward quorum and would wait silently for
+    // its vote.
     private async Task VoteAsync(Voter voter)
     {
         await voter.RunAsync();
         if (voter.Fault is not (FsError.None or FsError.Isolated) && !_stop.IsCancellationRequested)
         {
             Isolate($"The block of quorum slot {_slot!.Value.Nr} cannot be written: {FsErrorTable.TextOf(voter.Fault)}."
-                + " See to the metadata device and that no other node uses this slot, then mount again.");
+                + " Check the metadata device and that no other node uses this slot, then mount again.");
         }
     }
 
@@ -413,7 +416,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             return true;
         }
 
-        Isolate("The volume does not know this mount any more: it was fenced.");
+        Isolate("This mount was fenced and is no longer recorded in the volume.");
         return false;
     }
 
@@ -432,10 +435,10 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Report(new(ClusterEventKind.Following, leader.Term, $"mount {leader.Rid:x16} in slot {leader.Slot}"));
     }
 
-    // CancelAsync would wake whoever waits on threads of the pool.
+    // Not CancelAsync, which would resume the waiters on thread pool threads.
     private void StopSeeking() => _stop.Cancel();
 
-    // In this order: what is on its way to the devices must not be answered any more.
+    // Stop device I/O first, so that requests in flight to the devices are never acknowledged.
     private void CutOff()
     {
         _cut.Make();
@@ -453,7 +456,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         }
         catch (Exception exception)
         {
-            Isolate($"{part} met a broken invariant: {exception}");
+            Isolate($"{part} failed with an internal error: {exception}");
         }
     }
 }

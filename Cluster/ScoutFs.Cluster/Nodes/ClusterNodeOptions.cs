@@ -4,35 +4,35 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>How a node takes part in a cluster.</summary>
+/// <summary>Options of a node in cluster mode.</summary>
 public sealed record ClusterNodeOptions
 {
-    /// <summary>Quorum slot whose address is this node's, 0..14; null: it only mounts.</summary>
+    /// <summary>The quorum slot that has this node's address, 0..14; null: the node does not vote.</summary>
     public int? Slot { get; init; }
 
-    /// <summary>Number of the mount, neither 0 nor all ones, never used before; null: drawn.</summary>
+    /// <summary>Mount ID: never used before, and neither 0 nor all ones; null: random.</summary>
     public ulong? Rid { get; init; }
 
     /// <summary>Where the volume is mounted, for commands in messages.</summary>
     public string MountPoint { get; init; } = "DIR";
 
-    /// <summary>The mount.</summary>
+    /// <summary>Options of the mount.</summary>
     public MountOptions Mount { get; init; } = new();
 
-    /// <summary>The leader, whenever this node leads.</summary>
+    /// <summary>Options that apply while this node is the leader.</summary>
     public LeaderOptions Leader { get; init; } = new();
 
-    /// <summary>Told what the node waits for while it has no leader; empty: it has one. Any thread, and must not wait.
-    /// </summary>
+    /// <summary>Receives what the node is waiting for while it has no leader, and an empty string once it has one.
+    /// Called on any thread; must not block.</summary>
     public Action<string> Waiting { get; init; } = static _ => { };
 
     /// <summary>Receives the node before it joins, so that its view of the cluster is available while it waits.
     /// </summary>
     public Action<ClusterNode> Joining { get; init; } = static _ => { };
 
-    /// <summary>Receives elections, step-downs and recoveries. Any thread, and must not block.</summary>
+    /// <summary>Receives elections, step-downs and recoveries. Called on any thread; must not block.</summary>
     public Action<ClusterEvent> Report { get; init; } = static _ => { };
 
-    /// <summary>How long the node waits for others.</summary>
+    /// <summary>Timeouts and poll intervals.</summary>
     public NodeTiming Timing { get; init; } = new();
 }

@@ -5,19 +5,19 @@ using System.Threading;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Weighs claims that mounts are dead, made on this node or on others, against their signs of life.</summary>
-/// <remarks>Thread-safe. A node announces only its own claims, and repeats them for as long as it upholds them.
-/// DESIGN.md has the safety argument, in "Nodes tell each other who is dead".</remarks>
+/// <summary>Reconciles claims that mounts are dead, from this node or others, with their signs of life.</summary>
+/// <remarks>Thread-safe. A node announces only its own claims, and repeats them until it withdraws them.
+/// docs/concepts/quorum-and-fencing.md explains why this is safe.</remarks>
 /// <param name="time">Clock.</param>
 public sealed class FenceLedger(TimeProvider time)
 {
-    /// <summary>A mount that showed life so recently cannot be confirmed dead.</summary>
+    /// <summary>A mount with a sign of life within this time cannot be confirmed dead.</summary>
     public static readonly TimeSpan RecentLife = TimeSpan.FromSeconds(2);
 
-    /// <summary>A running node is never silent for so long.</summary>
+    /// <summary>A running node always shows a sign of life within this time.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
 
-    /// <summary>What another node has reported is valid for so long.</summary>
+    /// <summary>How long another node's report stays valid.</summary>
     public static readonly TimeSpan Lease = TimeSpan.FromSeconds(10);
 
     // The connection of a dead mount looks alive until it times out, and the leader reports that to other nodes.
@@ -50,7 +50,7 @@ public sealed class FenceLedger(TimeProvider time)
     private TimeSpan Now => time.GetElapsedTime(_start);
 
     /// <summary>Adds a claim of this node. A host vouches for a mount only once.</summary>
-    /// <returns>False: nothing has changed.</returns>
+    /// <returns>False if nothing changed.</returns>
     public bool Claim(ulong rid, DeathClaimKind kind)
     {
         lock (_latch)
@@ -62,14 +62,14 @@ public sealed class FenceLedger(TimeProvider time)
     }
 
     /// <summary>Withdraws claims of this node.</summary>
-    /// <returns>How many.</returns>
+    /// <returns>The number of claims withdrawn.</returns>
     public int Withdraw(Func<DeathClaim, bool> isObsolete)
     {
         lock (_latch)
             return _own.Keys.Where(isObsolete).ToArray().Count(claim => _own.Remove(claim));
     }
 
-    /// <summary>Takes the report of another node: all claims that it upholds now.</summary>
+    /// <summary>Accepts another node's report, which lists all its current claims.</summary>
     public void Receive(ulong source, IEnumerable<DeathClaim> claims)
     {
         lock (_latch)
@@ -86,8 +86,8 @@ public sealed class FenceLedger(TimeProvider time)
         }
     }
 
-    /// <summary>A mount was alive <paramref name="age"/> ago.</summary>
-    /// <returns>True: that refutes a claim of this node, which is withdrawn.</returns>
+    /// <summary>Records that a mount was alive <paramref name="age"/> ago.</summary>
+    /// <returns>True if that refutes a claim of this node, which is then withdrawn.</returns>
     public bool OnAlive(ulong rid, TimeSpan age)
     {
         lock (_latch)
@@ -110,7 +110,7 @@ public sealed class FenceLedger(TimeProvider time)
         }
     }
 
-    /// <summary>This node leads or follows a leader, so a majority of the hosts is up.</summary>
+    /// <summary>Records that this node is or follows a leader, so a majority of the hosts is up.</summary>
     public void OnQuorum()
     {
         lock (_latch)

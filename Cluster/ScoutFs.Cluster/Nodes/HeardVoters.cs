@@ -17,15 +17,15 @@ internal sealed class HeardVoters(IFencing fencing, TimeProvider time)
     private readonly Lock _latch = new();
     private readonly long?[] _heardAt = new long?[FormatConstants.QuorumSlots];
 
-    /// <summary>A message has arrived from a slot.</summary>
+    /// <summary>Records a message from a slot.</summary>
     public void OnMessage(int slot)
     {
         lock (_latch)
             _heardAt[slot] = time.GetTimestamp();
     }
 
-    /// <summary>Reads all quorum blocks, and reports the mounts that were heard to the fencing.</summary>
-    /// <returns>The blocks, and how long ago each of those mounts was last heard.</returns>
+    /// <summary>Reads all quorum blocks, and reports each mount that has sent messages as alive.</summary>
+    /// <returns>The blocks, and the age of the last message from each of those mounts.</returns>
     public async ValueTask<(FsError Error, QuorumSnapshot Snapshot, Dictionary<ulong, TimeSpan> Ages)> ReadAsync(
         QuorumRecords records, CancellationToken cancellationToken)
     {

@@ -5,34 +5,34 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Why a mount must be cut off from the devices (cluster §11).</summary>
+/// <summary>Why a mount must be fenced.</summary>
 public enum FenceReason
 {
-    /// <summary>It led before, and did not say that it has stopped.</summary>
+    /// <summary>It was the leader and did not record that it stopped.</summary>
     FormerLeader,
 
     /// <summary>It did not greet a new leader in time.</summary>
     MissedRecovery,
 
-    /// <summary>It lost its connection and did not come back in time.</summary>
+    /// <summary>It lost its connection and did not reconnect in time.</summary>
     LostConnection,
 }
 
-/// <summary>A mount that must be cut off before anybody takes what it had.</summary>
+/// <summary>A mount that must be fenced before its locks and space are reclaimed.</summary>
 /// <param name="Rid">The mount.</param>
-/// <param name="Address">Where it was seen last.</param>
-/// <param name="Reason">Why.</param>
+/// <param name="Address">Its last known address.</param>
+/// <param name="Reason">Why it must be fenced.</param>
 public sealed record FenceRequest(ulong Rid, InetAddress Address, FenceReason Reason)
 {
     /// <summary>The address: "10.0.0.1".</summary>
     public string AddressText => QuorumSlot.TextOf(Address.Addr);
 }
 
-/// <summary>Cuts mounts off from the devices. Port: reservations of the disks, a program, or a person.</summary>
+/// <summary>Fences mounts, by SCSI reservations, a fence program or manual confirmation.</summary>
 public interface IFencing
 {
-    /// <summary>Whether a mount is known to be dead already, so that nobody need wait for it. Returns at once.
-    /// </summary>
+    /// <summary>Whether a mount is already known to be dead, so there is no need to wait for it. Must not
+    /// block.</summary>
     bool IsDead(ulong rid) => false;
 
     /// <summary>Like <see cref="IsDead"/>, but a <see cref="DeathClaim"/> alone does not count.</summary>
@@ -50,7 +50,7 @@ public interface IFencing
     {
     }
 
-    /// <summary>Makes sure that a mount can never write to either device again; idempotent.</summary>
-    /// <returns>True when that is certain; false when it failed. Whoever asks gives up by cancelling.</returns>
+    /// <summary>Ensures that a mount can never write to either device again. Idempotent.</summary>
+    /// <returns>True once that is certain; false if fencing failed. The caller times out by canceling.</returns>
     ValueTask<bool> FenceAsync(FenceRequest request, CancellationToken cancellationToken);
 }

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>A node that has a volume mounted, alone or beside others.</summary>
+/// <summary>A node that has a volume mounted, in standalone or cluster mode.</summary>
 public interface IMountedNode : IAsyncDisposable
 {
     /// <summary>The mount.</summary>
@@ -17,14 +17,15 @@ public interface IMountedNode : IAsyncDisposable
     /// <summary>Term of the leader.</summary>
     ulong Term { get; }
 
-    /// <summary>Why the node was cut off from the volume; empty while it works.</summary>
+    /// <summary>Why the node was isolated; empty if it is not.</summary>
     string IsolationReason { get; }
 
-    /// <summary>What <see cref="UnmountAsync"/> waits for at present, as a sentence; empty: for nothing.</summary>
+    /// <summary>A message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
+    /// waiting.</summary>
     string UnmountStep { get; }
 
-    /// <summary>Leaves the volume cleanly: everything committed, nothing left behind.</summary>
-    /// <returns>None; Isolated when the node was cut off before; another error when everything is durable, but the
-    /// volume could not be given back.</returns>
+    /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>
+    /// <returns>None; Isolated if the node was isolated; another error if all changes are durable but the volume is
+    /// still marked as in use.</returns>
     ValueTask<FsError> UnmountAsync();
 }

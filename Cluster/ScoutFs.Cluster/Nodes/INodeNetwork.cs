@@ -8,58 +8,58 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>How one node reaches the others, and they it. Port: gRPC, or a simulated network.</summary>
+/// <summary>The transport between nodes: gRPC or a simulated network.</summary>
 /// <remarks>
-/// Any thread may call; no call is made with a latch held that <see cref="INodeReceiver"/> needs. Messages may be lost,
-/// late, repeated and in any order; frames of one connection come once and in order, or the connection ends.
+/// Thread-safe. Callers must not hold a lock that <see cref="INodeReceiver"/> needs. Quorum messages may be lost,
+/// delayed, duplicated or reordered. The frames of a connection arrive exactly once and in order, or it closes.
 /// </remarks>
 public interface INodeNetwork : IAsyncDisposable
 {
-    /// <summary>A thread from which heartbeats leave and at which they arrive, however busy the node is; null: there is
+    /// <summary>A dedicated thread that sends and receives heartbeats regardless of load; null if there is
     /// none.</summary>
     IVoterThread? VoterThread => null;
 
-    /// <summary>Hands everything that comes in to a node from now on; once.</summary>
+    /// <summary>Starts delivering incoming traffic to a node. Call once.</summary>
     void Open(INodeReceiver receiver);
 
-    /// <summary>Sends a message to the voter of a slot, once and without waiting. A message that has not left yet is
-    /// replaced: only the newest one counts.</summary>
+    /// <summary>Sends a message to the voter of a slot, without blocking or retrying. It replaces any unsent message,
+    /// because only the newest one matters.</summary>
     void Send(QuorumSlot to, in QuorumMessage message);
 
-    /// <summary>Sends a message to a voter that runs the Linux module, once and without waiting.</summary>
-    /// <remarks>Nothing else goes there: such a leader takes a connection without a greeting for a lost node (DEV-5).
-    /// </remarks>
+    /// <summary>Sends a message to a kernel-module voter, without blocking or retrying.</summary>
+    /// <remarks>Opens no connection: a kernel-module leader treats a connection without a greeting as a failed
+    /// node.</remarks>
     void SendToLinux(QuorumSlot to, in QuorumMessage message);
 
-    /// <summary>Connects a mount with the leader at a slot's address.</summary>
-    /// <param name="mount">Gets the link, unless the connection fails.</param>
-    /// <param name="leader">Where the leader is.</param>
-    /// <param name="cancellationToken">Gives up the attempt, not the connection.</param>
-    /// <returns>None; Cancelled; Io: nobody there listens.</returns>
-    /// <remarks>A connection whose other end stays silent for some seconds ends by itself, on both sides.</remarks>
+    /// <summary>Connects a mount to the leader at a slot's address.</summary>
+    /// <param name="mount">Receives the link if the connection succeeds.</param>
+    /// <param name="leader">The leader's slot.</param>
+    /// <param name="cancellationToken">Cancels the attempt, but not an established connection.</param>
+    /// <returns>None; Cancelled; Io if no leader is listening.</returns>
+    /// <remarks>Both ends close a connection whose peer is unresponsive for several seconds.</remarks>
     ValueTask<FsError> ConnectAsync(LeaderChannel mount, QuorumSlot leader, CancellationToken cancellationToken);
 
-    /// <summary>Voters that run the Linux module can be heard here, or nobody here need hear them.</summary>
+    /// <summary>Whether this node can receive the messages of kernel-module voters, or does not need to.</summary>
     bool HearsLinux { get; }
 
-    /// <summary>Connects a mount with a leader that runs the Linux module; likewise.</summary>
-    /// <remarks>Once there is a connection the mount greets over it, whatever happens meanwhile (DEV-5). It ends after
-    /// the silence that such a leader allows itself.</remarks>
+    /// <summary>Like <c>ConnectAsync</c>, for a kernel-module leader.</summary>
+    /// <remarks>Once connected, the mount always sends its greeting, or the leader would treat it as a failed node. The
+    /// connection has the same idle timeout as that leader uses.</remarks>
     ValueTask<FsError> ConnectToLinuxAsync(
         LeaderChannel mount, QuorumSlot leader, CancellationToken cancellationToken);
 
-    /// <summary>Waits a moment for messages to voters that are under way: without a leader's last one the others would
-    /// wait for its heartbeats.</summary>
+    /// <summary>Waits briefly for quorum messages in flight. Without a leader's resignation, the other voters would
+    /// wait for the heartbeat timeout.</summary>
     Task DrainAsync() => Task.CompletedTask;
 
-    /// <summary>From now on nothing leaves and nothing comes in; all connections end.</summary>
+    /// <summary>Closes all connections and stops sending and receiving.</summary>
     void Close();
 }
 
-/// <summary>What a node takes from its network. Only what returns a task waits.</summary>
+/// <summary>Receives a node's incoming traffic. Only methods that return a task may wait.</summary>
 public interface INodeReceiver
 {
-    /// <summary>Counters of the node, for what only its network sees.</summary>
+    /// <summary>Counters of the node, for events that only the network sees.</summary>
     Counters Counters { get; }
 
     /// <summary>Bit n: the volume has quorum slot n.</summary>
@@ -68,17 +68,17 @@ public interface INodeReceiver
     /// <summary>A valid message from the voter of another slot.</summary>
     void OnMessage(in QuorumMessage message);
 
-    /// <summary>A valid message that came unprotected, as voters that run the Linux module send them.</summary>
+    /// <summary>A valid but unauthenticated message, as sent by kernel-module voters.</summary>
     void OnUnprotectedMessage(in QuorumMessage message);
 
-    /// <summary>Whether a node that runs the Linux module may have a session with this leader.</summary>
+    /// <summary>Checks whether a kernel-module node may have a session with this leader.</summary>
     /// <param name="address">IPv4 address of the node.</param>
-    /// <param name="cancellationToken">The node has gone.</param>
-    /// <returns>Empty; or why not, with what lets it in, as sentences.</returns>
+    /// <param name="cancellationToken">Signaled when the node disconnects.</param>
+    /// <returns>Empty if it may; otherwise a message with the reason and how to allow it.</returns>
     ValueTask<string> FindLinuxObstacleAsync(uint address, CancellationToken cancellationToken);
 
-    /// <summary>Somebody has connected.</summary>
-    /// <param name="peer">Where it comes from.</param>
-    /// <returns>The leader's end; null: this node does not lead, and the connection must be refused.</returns>
+    /// <summary>Accepts an incoming connection.</summary>
+    /// <param name="peer">Its source address.</param>
+    /// <returns>The leader's endpoint; null if this node is not the leader and must refuse the connection.</returns>
     IFrameEndpoint? Accept(InetAddress peer);
 }

@@ -3,21 +3,21 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Where a voter runs, so that other work of its node cannot keep it from running. Port: a thread of its own,
-/// or the one thread of a simulated world.</summary>
+/// <summary>Runs a voter so that the node's other work cannot starve it: on a dedicated thread, or on the single thread
+/// of a simulation.</summary>
 public interface IVoterThread
 {
-    /// <summary>The node's clock, with timers that fire there.</summary>
+    /// <summary>The node's clock, with timers that fire on the voter's thread.</summary>
     TimeProvider Time { get; }
 
-    /// <summary>Runs a loop there, with all that follows its waits; once.</summary>
+    /// <summary>Runs a loop and all its continuations on the voter's thread. Call once.</summary>
     Task RunAsync(Func<Task> voter);
 
-    /// <summary>Runs a short action now; what follows its waits runs where the node's other work does.</summary>
+    /// <summary>Runs a short action now; its continuations run with the node's other work.</summary>
     void RunBeside(Action action);
 }
 
-/// <summary>Runs a voter among the node's other work.</summary>
+/// <summary>Runs a voter on the same threads as the node's other work.</summary>
 /// <param name="Time">The node's clock.</param>
 internal sealed record SharedVoterThread(TimeProvider Time) : IVoterThread
 {

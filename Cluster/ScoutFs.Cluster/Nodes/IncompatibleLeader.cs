@@ -7,18 +7,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>A leader that nodes of a cluster leave in peace: one that has the volume alone, or one that runs the Linux
-/// module and may have no sessions with them.</summary>
-/// <remarks>Whoever cannot talk with a leader must not lead beside it. What it has written to its quorum block counts,
-/// as its heartbeats may not come here.</remarks>
+/// <summary>Detects a leader that cluster nodes must not depose: a standalone mount, or a kernel-module node that is
+/// not allowed to have sessions with them.</summary>
+/// <remarks>Electing another leader would cause split brain. Detection uses the quorum blocks, because that leader's
+/// heartbeats may not reach this node.</remarks>
 internal static class IncompatibleLeader
 {
-    /// <summary>Finds one that may live.</summary>
+    /// <summary>Finds an incompatible leader that may still be running.</summary>
     public static async ValueTask<QuorumLeader?> FindAsync(
         QuorumSnapshot snapshot, NodeContext parts, CancellationToken cancellationToken) =>
         snapshot.TryFindLeader(out var leader) && await MayLiveAsync(leader, parts, cancellationToken) ? leader : null;
 
-    /// <summary>Whether a leader is foreign, and not known to be dead.</summary>
+    /// <summary>Whether a leader is incompatible and not known to be dead.</summary>
     public static async ValueTask<bool> MayLiveAsync(
         QuorumLeader leader, NodeContext parts, CancellationToken cancellationToken)
     {
@@ -41,7 +41,7 @@ internal static class IncompatibleLeader
         {
             return await DescribeAsync(foreign, parts, cancellationToken) + (foreign.IsAlone
                 ? " If it is dead, take it over."
-                : " If no Linux node is running any more, see \"Beside Linux nodes\" in OPERATIONS.md.");
+                : " If no Linux node is running any more, see docs/how-to/join-a-kernel-cluster.md.");
         }
 
         if (!snapshot.TryFindLeader(out var leader) || leader.IsInCluster || parts.Fencing.IsDead(leader.Rid))
@@ -61,22 +61,22 @@ internal static class IncompatibleLeader
         return "";
     }
 
-    /// <summary>Says who leads, and what to do.</summary>
+    /// <summary>Returns an error message that names the leader and the next step.</summary>
     public static async ValueTask<string> DescribeAsync(
         QuorumLeader leader, NodeContext parts, CancellationToken cancellationToken)
     {
         if (leader.IsAlone)
         {
-            return $"One node has the volume alone, in slot {leader.Slot}, mount {leader.Rid:x16}. "
+            return $"The volume is mounted in standalone mode, in slot {leader.Slot}, mount {leader.Rid:x16}. "
                 + "Unmount it there first.";
         }
 
         string way = !parts.Network.HearsLinux
-            ? "stop the program that has the UDP port of this node's slot."
-            : "let this node take part, in plain text: "
+            ? "stop the process that is using the UDP port of this node's slot."
+            : "let this node join without TLS: "
                 + await AdviseAsync(leader.Slot.Address, parts, cancellationToken);
-        return $"A node of Linux scoutfs leads the volume, in slot {leader.Slot}. Unmount it on the Linux nodes first, "
-            + $"or {way}";
+        return $"The leader is a Linux scoutfs node, in slot {leader.Slot}. Unmount the volume on the Linux nodes "
+            + $"first, or {way}";
     }
 
     // setfattr replaces the list, and a Linux node that is missing from it fences a user-mode node or is fenced by one.
@@ -90,7 +90,7 @@ internal static class IncompatibleLeader
         addresses = addresses.Union(slots.Where(static slot => QuorumSnapshot.WasLastUsedByLinux(slot.Block))
             .Select(static slot => slot.Slot.Address));
 
-        // A mount without a slot leaves no trace of its kind, so all of them are listed.
+        // The volume does not record whether a mount without a slot runs the kernel module, so list them all.
         var clients = await RecordedClients.ReadAsync(parts.Meta.Open(), cancellationToken) ?? [];
         addresses = addresses.Union(clients
             .Where(client => client.Rid != parts.Rid && (client.Client.Flags & MountedClient.FlagQuorum) == 0)

@@ -8,15 +8,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>A device that its node can be cut off from in an instant, whoever still uses it (cluster §1.3). Once the
-/// device itself refuses the node, nothing more is tried on any.</summary>
-/// <remarks>What was handed to the device before may still reach it. Any thread.</remarks>
+/// <summary>Wraps a device so that isolating the node immediately fails all new I/O. If the device itself rejects the
+/// node, all the node's devices are isolated.</summary>
+/// <remarks>Thread-safe. Requests that were already submitted may still reach the device.</remarks>
 internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 {
     private readonly IBlockDevice _device;
     private readonly IsolationSwitch _cut;
 
-    /// <summary>Guards a device, which stays the caller's.</summary>
+    /// <summary>Wraps a device; the caller keeps ownership.</summary>
     /// <param name="device">The device.</param>
     /// <param name="cut">Shared by all devices of the node.</param>
     public IsolatableDevice(IBlockDevice device, IsolationSwitch cut)

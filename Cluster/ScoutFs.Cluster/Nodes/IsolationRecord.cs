@@ -19,8 +19,8 @@ internal static class IsolationRecord
 
     /// <summary>Waits for the node's I/O in flight, then records that its term and its mount have ended.</summary>
     /// <param name="parts">The node.</param>
-    /// <param name="cut">Guards its devices.</param>
-    /// <param name="meta">The metadata device without that guard.</param>
+    /// <param name="cut">The isolation switch of its devices.</param>
+    /// <param name="meta">The metadata device, bypassing that switch.</param>
     /// <param name="slot">The node's quorum slot.</param>
     public static async Task WriteAsync(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, int slot)
     {

@@ -4,24 +4,24 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Whether a node is cut off from its devices, for good (cluster §1.3).</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>A one-way switch that isolates a node from its devices.</summary>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class IsolationSwitch
 {
-    // Interlocked: a request either sees the cut, or is counted by the time the cut is made.
+    // Interlocked: a request either sees the switch tripped, or is counted before it trips.
     private bool _isMade;
     private int _countInFlight;
 
-    /// <summary>The cut is made, and all earlier I/O requests have completed.</summary>
+    /// <summary>The switch has tripped, and all earlier I/O requests have completed.</summary>
     public bool IsDrained => Volatile.Read(ref _isMade) && Volatile.Read(ref _countInFlight) == 0;
 
-    /// <summary>Told once, soon after a device has refused the node, with a sentence that says so.</summary>
+    /// <summary>Called once with an error message, soon after a device has rejected the node.</summary>
     public Action<string> Refused { get; set; } = static _ => { };
 
-    /// <summary>Cuts the node off.</summary>
+    /// <summary>Trips the switch, which isolates the node.</summary>
     public void Make() => Interlocked.Exchange(ref _isMade, true);
 
-    /// <summary>Admits an I/O request, unless the cut is made; <see cref="Leave"/> follows its completion.</summary>
+    /// <summary>Admits an I/O request unless the switch has tripped. Call <see cref="Leave"/> on completion.</summary>
     public bool TryEnter()
     {
         _ = Interlocked.Increment(ref _countInFlight);
@@ -34,19 +34,18 @@ internal sealed class IsolationSwitch
     /// <summary>An admitted request has completed.</summary>
     public void Leave() => Interlocked.Decrement(ref _countInFlight);
 
-    /// <summary>A device refuses the node: others have cut it off there, so all devices are lost to it at once.
-    /// </summary>
+    /// <summary>Handles a device's rejection, which means that the node was fenced: isolates all its devices.</summary>
     public void OnRefusal(string device)
     {
         if (!Interlocked.Exchange(ref _isMade, true))
             _ = TellAsync(device);
     }
 
-    // Whoever waits for the transfer may hold anything.
+    // Notifies asynchronously, because the caller of the I/O request may hold any lock.
     private async Task TellAsync(string device)
     {
         await Task.Yield();
-        Refused($"{device} refuses this node: other nodes have cut it off, or have reserved the disk. What was "
-            + "committed last is safe. Unmount, and mount again with the same -o fence as the others.");
+        Refused($"{device} refuses this node: it was fenced, or another node has reserved the disk. The last commit "
+            + "is safe. Unmount, then mount again with the same -o fence as the other nodes.");
     }
 }

@@ -10,15 +10,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Keeps a mount connected with whoever leads (cluster §2.6, §3.5).</summary>
+/// <summary>Finds the current leader and keeps a mount connected to it.</summary>
 internal sealed class LeaderConnector : IDisposable
 {
-    // Shorter than a leader keeps the session of a mount that was wrong about it.
+    // Shorter than the time for which a leader keeps the session of a mount that wrongly considers it lost.
     private static readonly TimeSpan LostSessionPause = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan SuccessorPollInterval = TimeSpan.FromSeconds(1);
 
-    // A leader that hands over has a successor within moments.
+    // After a leadership transfer, the successor is elected almost immediately.
     private static readonly TimeSpan EagerPause = TimeSpan.FromMilliseconds(20);
     private const int EagerPolls = 15;
 
@@ -30,7 +30,7 @@ internal sealed class LeaderConnector : IDisposable
     private long? _lostAt;
     private volatile int _leaderNr = -1;
 
-    /// <summary>Creates it for a mount's end of its session.</summary>
+    /// <summary>Creates the connector for a mount's channel.</summary>
     public LeaderConnector(NodeContext parts, LeaderChannel channel)
     {
         _parts = parts;
@@ -41,20 +41,20 @@ internal sealed class LeaderConnector : IDisposable
         channel.IsCommitted = (log, token) => RecordedLogTrees.IsCommittedAsync(_meta, log, token);
     }
 
-    /// <summary>Told when a device or the leader refuses the node: it was fenced, and nobody else may ever tell it.
-    /// </summary>
+    /// <summary>Called when a device or the leader rejects the node. This may be its only notice that it was
+    /// fenced.</summary>
     public Action<string> Fenced { get; init; } = static _ => { };
 
     /// <summary>Called when a leader has accepted the connection.</summary>
     public Action<QuorumLeader> Connected { get; init; } = static _ => { };
 
-    /// <summary>The leader that was called last runs the Linux module.</summary>
+    /// <summary>Whether the most recently contacted leader is a kernel-module node.</summary>
     public bool IsLinux => _channel.IsLedByLinux;
 
-    /// <summary>Slot of the leader that the mount is connected with; null: with none. Any thread.</summary>
+    /// <summary>Slot of the leader that the mount is connected to; null while disconnected. Thread-safe.</summary>
     public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
 
-    /// <summary>Connects again and again, until it is cancelled or the mount is cut off.</summary>
+    /// <summary>Connects and reconnects until it is canceled or the mount is isolated.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         int eager = 0;
@@ -75,7 +75,7 @@ internal sealed class LeaderConnector : IDisposable
                 if (_channel.IsLeaving)
                     _channel.EndFarewell();
                 else
-                    Fenced("The volume does not know this mount any more: it was fenced.");
+                    Fenced("This mount was fenced and is no longer recorded in the volume.");
             }
 
             _ = await _parts.Time.DelayAsync(eager > 0 ? EagerPause : _parts.Timing.Connect, cancellationToken);
@@ -83,13 +83,13 @@ internal sealed class LeaderConnector : IDisposable
         }
 
         if (_channel.IsIsolated)
-            Fenced("The leader does not know this mount any more: it was fenced.");
+            Fenced("This mount was fenced, and the leader no longer accepts it.");
     }
 
     /// <inheritdoc/>
     public void Dispose() => _records.Dispose();
 
-    // Completes when the connection has ended; null: there is none.
+    // Returns a task that completes when the connection closes; null if no connection was made.
     private async ValueTask<Task?> TryConnectAsync(CancellationToken cancellationToken)
     {
         var (error, snapshot, _) = await _parts.Heard.ReadAsync(_records, cancellationToken);
@@ -146,22 +146,22 @@ internal sealed class LeaderConnector : IDisposable
     private async ValueTask<string> FindObstacleAsync(QuorumSnapshot snapshot, CancellationToken cancellationToken)
     {
         if (!snapshot.TryFindLeader(out var leader))
-            return "No node leads the volume: that takes nodes on more than half of its quorum slots.";
+            return "The volume has no leader: an election needs nodes in a majority of its quorum slots.";
         if (leader.IsInCluster)
             return "";
         if (await IncompatibleLeader.MayLiveAsync(leader, _parts, cancellationToken))
             return await IncompatibleLeader.DescribeAsync(leader, _parts, cancellationToken);
         if (leader.IsAlone || _parts.Fencing.IsDead(leader.Rid))
-            return "No node leads the volume: the one that did is dead, and another one is about to be elected.";
+            return "The volume has no leader: the previous one is dead, and a new one is about to be elected.";
 
-        // Each greeting of a session that it has given up makes such a leader start anew (DEV-28).
+        // Back off: each greeting for a session that a kernel-module leader has dropped makes that leader restart.
         return leader.Term == _channel.Term && _lostAt is { } lost
             && _parts.Time.GetElapsedTime(lost) < LostSessionPause
-            ? "The leader has given this mount's session up. It is being cut off, or will be let in again soon."
+            ? "The leader has dropped this mount's session. The mount will be fenced or readmitted soon."
             : "";
     }
 
-    // A leader that runs the Linux module tells nobody that it has a successor, and its machine may be off (DEV-26).
+    // Polls the quorum blocks: a kernel-module leader does not announce its successor, and its host may be down.
     private async ValueTask StayAsync(Task end, CancellationToken cancellationToken)
     {
         while (IsLinux && !end.IsCompleted && !cancellationToken.IsCancellationRequested)

@@ -8,16 +8,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Connects a leader with its sessions: each is the other's port.</summary>
+/// <summary>Adapts a leader and its sessions to each other's interfaces.</summary>
 internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
 {
     private readonly Action<string> _onFault;
 
-    /// <summary>Creates the connection; <see cref="Leader"/> and <see cref="Sessions"/> are set next.</summary>
-    /// <param name="onFault">Hears that the leader must stop.</param>
+    /// <summary>Creates the adapter; set <see cref="Leader"/> and <see cref="Sessions"/> next.</summary>
+    /// <param name="onFault">Called with the reason when the leader must stop.</param>
     public LeaderHandlers(Action<string> onFault) => _onFault = onFault;
 
-    /// <summary>Called with the sender of each greeting, before the leader records or recognises it.</summary>
+    /// <summary>Called with the sender of each greeting, before the leader records or recognizes it.</summary>
     public Action<ulong> Greeted { get; init; } = static _ => { };
 
     /// <summary>The leader.</summary>
@@ -45,7 +45,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
             bool isMember = (greeting.Flags & WireGreeting.FlagQuorum) != 0;
             var error = await Leader.GreetAsync(rid, peer, isMember, cancellationToken);
 
-            // It is the leader that is cut off or stops: the mount must ask the next one, not end itself.
+            // Here the leader is isolated or stopping. The mount must retry with the next one, not isolate itself.
             return error == FsError.Isolated ? FsError.Cancelled : error;
         }
 
@@ -57,7 +57,7 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     public void OnLocksRecovered(ulong rid, bool isLast) => Leader.OnLocksRecovered(rid);
 
     /// <inheritdoc/>
-    public void OnFault(Exception exception) => _onFault("it met a broken invariant: " + exception.Message);
+    public void OnFault(Exception exception) => _onFault("internal error: " + exception.Message);
 
     /// <inheritdoc/>
     public void DropLocks(ulong rid) => Sessions?.DropLocks(rid);

@@ -8,21 +8,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Has another node lead in place of one that does.</summary>
-/// <remarks>The leader ends first and records it, so that nobody is fenced for it; mounts go on with the next leader as
-/// after any other one.</remarks>
+/// <summary>Transfers leadership to another node.</summary>
+/// <remarks>The leader first stops and records that, so it need not be fenced. Mounts then reconnect as after any other
+/// change of leader.</remarks>
 internal static class LeaderHandover
 {
-    // From the last commit of the one to the first answer of the other, with every mount's locks told again.
+    // Covers the time from the old leader's last commit to the new one's first response, including lock recovery.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>Hands over, and waits until somebody leads again.</summary>
-    /// <param name="parts">The node that leads.</param>
+    /// <summary>Transfers leadership and waits for the new leader.</summary>
+    /// <param name="parts">The current leader's node.</param>
     /// <param name="voter">Its voter.</param>
     /// <param name="own">Its slot.</param>
-    /// <param name="wanted">Slot of the node that is to lead; null: any other.</param>
-    /// <param name="cancellationToken">Stops waiting; what has begun goes on.</param>
-    /// <returns>Who leads now; or null, and a sentence that says why.</returns>
+    /// <param name="wanted">Slot of the successor; null: any other node.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
+    /// <returns>The new leader; or null and an error message.</returns>
     public static async ValueTask<(QuorumLeader? Leader, string Obstacle)> RunAsync(
         NodeContext parts, Voter voter, int own, int? wanted, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal static class LeaderHandover
         if (error != FsError.None)
             return (null, $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}.");
         if (!before.TryFindLeader(out var last) || last.Rid != parts.Rid)
-            return (null, "This node leads no longer.");
+            return (null, "This node is no longer the leader.");
         if (wanted == own)
             return (last, "");
         int[] others = [.. before.Slots.Where(other => other.Slot.Nr != own && QuorumSnapshot.HasNode(other.Block))
@@ -44,10 +44,10 @@ internal static class LeaderHandover
         while (parts.Time.GetElapsedTime(start) < WaitTimeout)
         {
             if (!await parts.Time.DelayAsync(parts.Timing.Connect, cancellationToken))
-                return (null, "Nobody waits for the new leader any more.");
+                return (null, "The wait for the new leader was canceled.");
             (error, var now) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
 
-            // It has recorded that it serves, and not only that it was elected.
+            // The FENCE event shows that the new leader is serving, not merely elected.
             if (error == FsError.None && now.TryFindLeader(out var next) && next.Term > last.Term
                 && now.FencedTerm == next.Term)
             {
@@ -56,7 +56,7 @@ internal static class LeaderHandover
         }
 
         return (null, string.Create(
-            CultureInfo.InvariantCulture, $"No node has begun to lead within {WaitTimeout.TotalSeconds} s."));
+            CultureInfo.InvariantCulture, $"No node became the leader within {WaitTimeout.TotalSeconds} s."));
     }
 
     private static string Describe(QuorumSnapshot snapshot, int? wanted, int[] others)
@@ -76,7 +76,7 @@ internal static class LeaderHandover
                 : "No other user-mode node with a quorum slot has the volume mounted.";
         }
 
-        string known = $"Other nodes that could lead have slot {string.Join(", ", others)}.";
+        string known = $"Slots of other nodes that can become the leader: {string.Join(", ", others)}.";
         return snapshot.Slots.Any(slot => slot.Slot.Nr == wanted)
             ? $"The node of quorum slot {wanted} does not have the volume mounted. {known}"
             : $"The volume has no quorum slot {wanted}. {known}";

@@ -30,7 +30,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     private readonly List<Task> _work = [];
     private TimeSpan? _logMergeWait;
 
-    /// <summary>Called with a clause when an internal error keeps the leader from continuing.</summary>
+    /// <summary>Called with a clause when an internal error stops the leader.</summary>
     public required Action<string> Broken { get; init; }
 
     /// <summary>Called once with <see cref="Damage"/> when the leader finds corrupt metadata. The owner must isolate
@@ -49,15 +49,15 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     /// <summary>Sessions of the mounts; null until the leader has started.</summary>
     public SessionTable? Sessions => _sessions;
 
-    /// <summary>Sentences that name the corrupt block and say what to do; empty if none was found.</summary>
+    /// <summary>An error message that names the corrupt block and the next step; empty if none was found.</summary>
     public string Damage => _damage;
 
-    /// <summary>Cancelled when the leader is told to stop.</summary>
+    /// <summary>Canceled when the leader is asked to stop.</summary>
     public CancellationToken Stopping => _stop.Token;
 
     /// <summary>Reads the volume and accepts sessions. Locks are granted once each earlier mount has reconnected or
     /// was reclaimed.</summary>
-    /// <returns>None, or why the volume cannot be led.</returns>
+    /// <returns>None, or why the leader cannot start.</returns>
     public async ValueTask<FsError> StartAsync(
         IBlockDevice meta, IBlockDevice data, LeaderOptions options, Prng prng, CancellationToken cancellationToken)
     {
@@ -83,7 +83,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
         foreach (ulong rid in server.Recovery.PendingRids)
             sessions.ExpectMount(rid);
         _sessions = handlers.Sessions = sessions;
-        Track(WatchAsync(server.Broken, () => Broken("it met a broken invariant")));
+        Track(WatchAsync(server.Broken, () => Broken("internal error")));
         Track(WatchAsync(server.Damaged, () => ReportDamage(server.Fault)));
         return FsError.None;
     }
@@ -191,7 +191,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
         }
         catch (Exception exception)
         {
-            Broken("it met a broken invariant: " + exception);
+            Broken("internal error: " + exception);
         }
     }
 }

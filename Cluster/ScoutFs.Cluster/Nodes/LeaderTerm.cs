@@ -12,12 +12,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>One term of leading: from the last leaders' fences to the last commit (cluster §4.1, §4.2).</summary>
+/// <summary>One term as leader, from fencing the previous leaders to the last commit.</summary>
 /// <remarks>
-/// <para>Nothing is read that earlier leaders could still change: they are fenced first. Mounts that they had are
-/// waited for; who does not come, or goes and does not come back, is fenced and what it had is taken back.</para>
-/// <para>Order: <see cref="StartAsync"/> once; <see cref="Sessions"/> is there from then on; <see cref="Ended"/>
-/// completes when it cannot go on; <see cref="DisposeAsync"/> in any case.</para>
+/// <para>Earlier leaders are fenced before anything is read that they could change. The leader then waits for their
+/// mounts. A mount that fails to connect or reconnect in time is fenced and reclaimed.</para>
+/// <para>Call <see cref="StartAsync"/> once; <see cref="Sessions"/> is valid afterward. <see cref="Ended"/> completes
+/// when the leader cannot continue. Always call <see cref="DisposeAsync"/>.</para>
 /// </remarks>
 internal sealed class LeaderTerm : IAsyncDisposable
 {
@@ -33,11 +33,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
     // Used by StartAsync only.
     private QuorumSnapshot _quorumAtStart = new([]);
 
-    // When each recorded mount was seen first; replaced as a whole.
+    // When each recorded mount was first seen. Replaced as a whole, never modified.
     private volatile Dictionary<ulong, long> _seen = [];
 
     /// <summary>Creates the term; nothing is read yet.</summary>
-    /// <param name="parts">What the node stands on.</param>
+    /// <param name="parts">The node.</param>
     /// <param name="term">The term that the node was elected for.</param>
     /// <param name="damaged">See <see cref="LeaderHost.Damaged"/>.</param>
     public LeaderTerm(NodeContext parts, ulong term, Action<string> damaged)
@@ -53,8 +53,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         };
     }
 
-    /// <summary>Whether a voter is taken for dead: a leader that cannot hear of its successor is not waited for.
-    /// </summary>
+    /// <summary>Returns whether a voter is presumed dead. Such a former leader cannot learn of its successor, so there
+    /// is no point in waiting for it to step down.</summary>
     public Func<QuorumSlot, bool> IsSilent { get; init; } = static _ => false;
 
     /// <summary>Runs the leader of this term.</summary>
@@ -66,14 +66,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <summary>The leader; null while it starts.</summary>
     public LeaderServer? Leader => _host.Server;
 
-    /// <summary>Completes with a sentence when the leader cannot go on.</summary>
+    /// <summary>Completes with the reason when the leader cannot continue.</summary>
     public Task<string> Ended => _ended.Task;
 
-    /// <summary>For how long a mount has been with this leader.</summary>
+    /// <summary>Time since a mount joined this leader.</summary>
     public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _parts.Time.GetElapsedTime(at) : default;
 
     /// <summary>Fences earlier leaders, reads the volume and begins to serve.</summary>
-    /// <returns>Empty, or a sentence: why it cannot lead.</returns>
+    /// <returns>Empty, or the reason why this node cannot be the leader.</returns>
     public async ValueTask<string> StartAsync()
     {
         var (fault, former) = await FenceFormerLeadersAsync();
@@ -82,7 +82,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         var error = await _host.StartAsync(
             _parts.Meta.Open(), _parts.Data, _parts.Leader, _parts.Prng.Fork("leader " + _term), _host.Stopping);
         if (Leader is not { } leader)
-            return _host.Damage.Length > 0 ? _host.Damage : $"the volume cannot be led: {FsErrorTable.TextOf(error)}";
+            return _host.Damage.Length > 0 ? _host.Damage : $"the leader cannot start: {FsErrorTable.TextOf(error)}";
         var expected = leader.Recovery.PendingRids;
         if (expected.Count > 0)
             ReportRecovery("waiting for the locks of " + string.Join(", ", expected.Select(rid => $"{rid:x16}")));
@@ -102,14 +102,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
         return "";
     }
 
-    /// <summary>Nobody needs it any more: it ends soon.</summary>
+    /// <summary>Asks the term to end; does not wait.</summary>
     public void Cancel()
     {
         _ = _ended.TrySetResult("");
         _host.Cancel();
     }
 
-    /// <summary>Stops serving; nothing is written any more once it has completed. Once.</summary>
+    /// <summary>Stops serving. Nothing is written after this completes. Call once.</summary>
     public async ValueTask DisposeAsync()
     {
         Cancel();
@@ -125,7 +125,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     {
         var (error, former) = await FindFormerLeadersAsync();
         if (error == FsError.Exists)
-            return ("another node was elected in the same term, or after it", []);
+            return ("another node was elected in the same or a later term", []);
         if (error == FsError.VolumeInUse)
             return (await IncompatibleLeader.DescribeAsync(former[0], _parts, CancellationToken.None), []);
         if (error != FsError.None)
@@ -139,10 +139,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
             : ($"the leader of term {former[alive].Term}, mount {former[alive].Rid:x16}, could not be fenced", []);
     }
 
-    // One that lives hears of the new term, and ends by itself: nodes that start together elect more than one. With
-    // one or two slots that may happen in one term. Mounts tell leaders apart by their terms, so only one may ever
-    // serve in it: each recorded that it was elected before it looks here, and whoever sees another gives the term up.
-    // So does one whose record was late: a successor that has looked before it was there has not fenced it.
+    // Nodes that start together can elect several leaders. A running former leader learns of the new term and steps
+    // down by itself. With one or two slots, two can be elected in the same term, but only one may serve, because
+    // mounts identify leaders by term. So each records ELECT before reading here, and abandons the term if it sees
+    // another. It also abandons the term if there is a later one: that successor may have read the blocks before this
+    // ELECT was written, and then has not fenced this node.
     private async ValueTask<(FsError Error, IReadOnlyList<QuorumLeader> Former)> FindFormerLeadersAsync()
     {
         using var records = _parts.OpenRecords();
@@ -160,7 +161,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 && _parts.Time.GetElapsedTime(start) < _parts.Timing.StepDown;
             if (!mayEnd)
             {
-                // It was elected while this node was, and is not this node's to fence.
+                // An incompatible leader that was elected concurrently must not be fenced by this node.
                 foreach (var leader in former)
                 {
                     if (await IncompatibleLeader.MayLiveAsync(leader, _parts, _host.Stopping))
@@ -196,7 +197,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    // Who does not greet and say what locks it holds keeps everybody else from getting any (cluster §4.5).
+    // No locks are granted until every earlier mount has greeted and reported its locks, or has been reclaimed.
     private async Task AwaitMountsAsync(LeaderServer leader)
     {
         long start = _parts.Time.GetTimestamp();
@@ -217,8 +218,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
         ReportRecovery("complete; all earlier mounts have reconnected or were reclaimed");
     }
 
-    // By the volume's own list, not by connections that end: a mount may have died while it greeted, or have been
-    // refused after it was recorded, and would keep the last members from leaving for ever.
+    // Polls the recorded mounts instead of relying on closed connections. A mount may have died during its greeting, or
+    // been refused after it was recorded, and would then block the last members' unmount forever.
     private async Task WatchMountsAsync(LeaderServer leader)
     {
         var absent = new Dictionary<ulong, long>();
@@ -244,7 +245,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    // With two slots the other node can elect itself unheard, and crash before it fences this leader or gives up.
+    // With two slots the other node can elect itself unnoticed, then crash before it fences this leader or steps down.
     // Mounts would follow its record forever, and only a later term supersedes that.
     private async Task WatchRivalAsync()
     {
@@ -262,7 +263,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
         }
     }
 
-    /// <summary>Fences a mount, if there is a reason, and takes back what it had.</summary>
+    /// <summary>Reclaims a mount, after fencing it if a reason is given.</summary>
     private void StartRemoval(ulong rid, FenceReason? reason)
     {
         lock (_latch)
@@ -287,7 +288,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _ = Leader!.Commit.Stable.Clients.TryGetValue(rid, out var client);
             if (!await FenceAsync(new FenceRequest(rid, client.Address, why), _parts.Timing.Fence))
             {
-                End($"mount {rid:x16} is gone and could not be fenced");
+                End($"mount {rid:x16} is unresponsive and could not be fenced");
                 return;
             }
         }
@@ -310,14 +311,14 @@ internal sealed class LeaderTerm : IAsyncDisposable
             _ = _leaving.Remove(rid);
     }
 
-    // To a leader that has lost the network all others seem gone, and it hears of no successor. They would fence each
-    // other. The disk tells.
+    // A partitioned leader sees all other nodes as failed and receives no messages from its successor, so the two would
+    // fence each other. The quorum blocks show whether there is a successor.
     private async ValueTask<string> FindSuccessorAsync()
     {
         using var records = _parts.OpenRecords();
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, _host.Stopping);
         return error != FsError.None ? $"the quorum blocks cannot be read: {FsErrorTable.TextOf(error)}"
-            : snapshot.HasElectedAfter(_term) ? "another node was elected after it"
+            : snapshot.HasElectedAfter(_term) ? "another node was elected in a later term"
             : "";
     }
 

@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Whether a node leads: starts and ends its terms as its voter says.</summary>
-/// <remarks>One caller at a time starts and stops; anybody may ask and accept.</remarks>
+/// <summary>Starts and ends a node's terms as leader, as directed by its voter.</summary>
+/// <remarks>Calls that start and stop must be serialized. Status queries and <c>Accept</c> are thread-safe.</remarks>
 internal sealed class Leadership
 {
     private readonly NodeContext _parts;
@@ -21,25 +21,25 @@ internal sealed class Leadership
     private string? _stopReason;
     private TimeSpan _logMergeWait;
 
-    /// <summary>Creates the leadership of a node that does not lead.</summary>
+    /// <summary>Creates the state of a node that is not the leader.</summary>
     public Leadership(NodeContext parts) => _parts = parts;
 
-    /// <summary>Called when <see cref="Status"/> has changed by itself, without a latch.</summary>
+    /// <summary>Called, with no lock held, when <see cref="Status"/> changes asynchronously.</summary>
     public Action Changed { get; set; } = static () => { };
 
-    /// <summary>Whether a voter has said nothing for so long that it is taken for dead; without a latch.</summary>
+    /// <summary>Returns whether a voter is presumed dead for lack of messages. Called with no lock held.</summary>
     public Func<QuorumSlot, bool> IsSilent { get; set; } = static _ => false;
 
-    /// <summary>Told why a term has ended that the voter did not end.</summary>
+    /// <summary>Receives the reason when a term ends without the voter having stopped it.</summary>
     public Action<string> Failed { get; set; } = static _ => { };
 
     /// <summary>Called when the leader finds corrupt metadata; must isolate the node.</summary>
     public required Action<string> Damaged { get; init; }
 
-    /// <summary>Completes when nothing of the last term is on its way to a device any more; for who starts.</summary>
+    /// <summary>Completes when the last term has no I/O in flight. Only for the caller that starts terms.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
-    /// <summary>What the node's leader does.</summary>
+    /// <summary>Status of the node's leader.</summary>
     public LeaderServerStatus Status
     {
         get
@@ -49,7 +49,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The present term; null: the node does not lead.</summary>
+    /// <summary>The current term; null if the node is not the leader.</summary>
     public LeaderTerm? Term
     {
         get
@@ -59,7 +59,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The leader's end of a connection; null: the node does not lead.</summary>
+    /// <summary>Returns the leader's endpoint for a connection; null if the node is not the leader.</summary>
     public IFrameEndpoint? Accept(InetAddress peer)
     {
         lock (_latch)
@@ -76,7 +76,7 @@ internal sealed class Leadership
         }
     }
 
-    /// <summary>The node was elected.</summary>
+    /// <summary>Starts a term after the node was elected.</summary>
     public void Start(ulong term)
     {
         LeaderTerm started;
@@ -88,11 +88,11 @@ internal sealed class Leadership
             started.Host.SetLogMergeWait(_logMergeWait);
         }
 
-        _parts.Report(new(ClusterEventKind.Elected, term, "it fences former leaders before it serves"));
+        _parts.Report(new(ClusterEventKind.Elected, term, "fencing former leaders before serving requests"));
         Ended = RunAsync(started, term);
     }
 
-    /// <summary>The node leads no longer; completes later.</summary>
+    /// <summary>Begins to step down; does not wait.</summary>
     /// <param name="reason">A clause for the log.</param>
     public void Stop(string reason)
     {
@@ -121,7 +121,7 @@ internal sealed class Leadership
         }
         catch (Exception exception)
         {
-            reason = "it met a broken invariant: " + exception;
+            reason = "internal error: " + exception;
         }
 
         Become(LeaderServerStatus.Stopping, LeaderServerStatus.Up);

@@ -10,34 +10,34 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>A node that runs the Linux module, wanted a session and got none.</summary>
-/// <param name="Address">IPv4 address of its machine.</param>
-/// <param name="At">When it tried last.</param>
-/// <param name="Reason">Why not, with what lets it in, as sentences.</param>
+/// <summary>A kernel-module node whose connection was refused.</summary>
+/// <param name="Address">IPv4 address of its host.</param>
+/// <param name="At">Time of its last attempt.</param>
+/// <param name="Reason">A message with the reason and how to allow the node.</param>
 public sealed record RefusedLinuxNode(uint Address, DateTimeOffset At, string Reason)
 {
     /// <summary>The address: "10.0.0.1".</summary>
     public string AddressText => QuorumSlot.TextOf(Address);
 }
 
-/// <summary>Says which nodes that run the Linux module may have sessions, as the volume's setting has it.</summary>
+/// <summary>Decides which kernel-module nodes may have sessions, according to the volume's setting.</summary>
 /// <remarks>
-/// <para>The setting is read as it was committed last, without a lock: a new leader grants none before all mounts have
-/// greeted, the ones that this is about among them.</para>
-/// <para>Any thread may call.</para>
+/// <para>The setting is read from the last commit, without a cluster lock: a new leader grants no locks until all
+/// mounts have greeted, including those that are waiting for this decision.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class LinuxAdmission
 {
     private const int MaxRemembered = 64;
-    private const string Leaving = "This node leaves the volume.";
+    private const string Leaving = "This node is unmounting.";
 
-    // Who is refused tries again ten times a second.
+    // A refused node retries ten times per second.
     private static readonly TimeSpan ReadInterval = TimeSpan.FromSeconds(2);
 
     // Shorter than a Linux node needs to mount, crash and be fenced, which takes the reconnect timeout at least.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(10);
 
-    // Whoever does not try any more has been told, or has gone.
+    // A node that stops retrying has been unmounted or has failed.
     private static readonly TimeSpan Remembered = TimeSpan.FromMinutes(10);
 
     private readonly IBlockDevice _meta;
@@ -59,8 +59,8 @@ internal sealed class LinuxAdmission
     // Guarded by _latch.
     private readonly Dictionary<uint, RefusedLinuxNode> _refused = [];
 
-    /// <summary>Creates it for a node.</summary>
-    /// <param name="meta">Metadata device, for this alone; stays the caller's.</param>
+    /// <summary>Creates the admission check of a node.</summary>
+    /// <param name="meta">Metadata device, used only by this object; the caller keeps ownership.</param>
     /// <param name="time">Clock.</param>
     /// <param name="mountPoint">Where the volume is mounted, for commands in messages.</param>
     public LinuxAdmission(IBlockDevice meta, TimeProvider time, string mountPoint)
@@ -70,7 +70,7 @@ internal sealed class LinuxAdmission
         _mountPoint = mountPoint;
     }
 
-    /// <summary>Who was refused lately, by address.</summary>
+    /// <summary>Recently refused nodes, ordered by address.</summary>
     public IReadOnlyList<RefusedLinuxNode> Refused
     {
         get
@@ -115,12 +115,12 @@ internal sealed class LinuxAdmission
     public async ValueTask<LinuxNodes> GetAsync(CancellationToken cancellationToken) =>
         (await ReadAsync(cancellationToken)).Nodes;
 
-    /// <summary>Whether this node may have a session with the one at an address, whichever of them leads.</summary>
+    /// <summary>Whether this node may have a session with the node at an address, whichever is the leader.</summary>
     public async ValueTask<bool> MayTalkAsync(uint address, CancellationToken cancellationToken) =>
         (await ReadAsync(cancellationToken)).Nodes.Allowed.Contains(address);
 
     /// <summary>Whether the node at an address may have a session with this leader.</summary>
-    /// <returns>Empty; or why not.</returns>
+    /// <returns>Empty if it may; otherwise an error message.</returns>
     public async ValueTask<string> FindObstacleAsync(uint address, CancellationToken cancellationToken)
     {
         var (nodes, fault) = await ReadAsync(cancellationToken);
@@ -130,9 +130,9 @@ internal sealed class LinuxAdmission
             return "";
         }
 
-        string obstacle = fault.Length > 0 ? fault : "This volume lets no node with the Linux module in from there. "
-            + $"\"scoutfs linux-nodes {_mountPoint} allow {QuorumSlot.TextOf(address)}\" does; what it "
-            + "then says is neither encrypted nor authenticated.";
+        string obstacle = fault.Length > 0 ? fault : "This volume does not allow a kernel-module node at that address. "
+            + $"To allow it, run \"scoutfs linux-nodes {_mountPoint} allow {QuorumSlot.TextOf(address)}\". Its "
+            + "traffic will be neither encrypted nor authenticated.";
         Remember(new RefusedLinuxNode(address, _time.GetUtcNow(), obstacle));
         return obstacle;
     }
@@ -170,12 +170,12 @@ internal sealed class LinuxAdmission
             _hasRead = true;
             return nodes is not null
                 ? (nodes, "")
-                : (LinuxNodes.None, $"{LinuxNodes.XattrName} of the volume's root directory is damaged, so that nodes "
-                    + $"with the Linux module are refused. \"scoutfs linux-nodes {_mountPoint} refuse\" clears it.");
+                : (LinuxNodes.None, $"{LinuxNodes.XattrName} of the volume's root directory is corrupt, so kernel-"
+                    + $"module nodes are refused. Run \"scoutfs linux-nodes {_mountPoint} refuse\" to clear it.");
         }
         catch (VolumeException exception)
         {
-            return (LinuxNodes.None, "Whether nodes with the Linux module may come in cannot be read, so that they are "
+            return (LinuxNodes.None, "The list of allowed kernel-module nodes cannot be read, so they are all "
                 + "refused for now: " + exception.Message);
         }
     }

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Hands a session's messages to a mount: those about locks under its gate.</summary>
+/// <summary>Delivers the leader's messages to a mount. Lock messages run under the mount-wide lock.</summary>
 internal sealed class MountMessageDispatcher(Mount mount) : ILockMessages, IMountMessages
 {
     /// <inheritdoc/>

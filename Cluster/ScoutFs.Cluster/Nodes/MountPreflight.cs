@@ -8,11 +8,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>What each node looks at before it takes part in anything.</summary>
+/// <summary>Checks that a node performs before it mounts.</summary>
 internal static class MountPreflight
 {
-    /// <summary>Checks the options, and reads what the devices say they are.</summary>
-    /// <returns>None and the super block; else the error and a sentence that says what is in the way.</returns>
+    /// <summary>Validates the options and reads the superblocks of both devices.</summary>
+    /// <returns>None and the superblock; or the error and an error message.</returns>
     public static async ValueTask<(FsError Error, SuperBlock Super, string Message)> ReadAsync(
         IBlockDevice meta, IBlockDevice data, MountOptions options, CancellationToken cancellationToken)
     {

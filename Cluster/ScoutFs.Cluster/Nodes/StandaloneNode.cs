@@ -13,21 +13,22 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>One node that plays all parts in one process: quorum records, leader, session and mount.</summary>
+/// <summary>A node in standalone (single-node) mode: quorum records, leader, session and mount in one
+/// process.</summary>
 /// <remarks>
-/// <para>The mount talks to its leader by frames, as it would over a network. The quorum block and the mounted client
-/// item say that the volume is in use, so that nobody else, Linux included, starts beside this node unnoticed; a volume
-/// in use is refused unless every holder is confirmed dead. Linux members that start later hear of a living leader, as
-/// they would trust the record for some seconds only.</para>
-/// <para>Whatever breaks isolates the mount: nothing more is written, and the last committed state stands. Such a
-/// volume counts as in use until somebody takes it over.</para>
-/// <para>Any thread may use <see cref="Fs"/>; starting, unmounting and disposing are one caller's.</para>
+/// <para>The mount exchanges frames with its leader as it would over a network. The quorum block and the mounted client
+/// item mark the volume as in use for all other nodes, including Linux scoutfs. A volume in use is refused unless every
+/// holder is confirmed dead. The node also sends heartbeats, because kernel-module members that start later trust the
+/// quorum block for only a few seconds.</para>
+/// <para>Any fault isolates the mount: nothing more is written, and the last commit remains. The volume then stays in
+/// use until it is taken over.</para>
+/// <para><see cref="Fs"/> is thread-safe. Starting, unmounting and disposing are not.</para>
 /// </remarks>
 public sealed class StandaloneNode : IMountedNode
 {
     private static readonly TimeSpan FarewellTimeout = TimeSpan.FromSeconds(10);
 
-    // Whoever unmounts waits for it; the next mount goes on where it ended.
+    // Limits how long discard delays an unmount; the next mount discards the rest.
     private static readonly TimeSpan DiscardTimeout = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource<string> _damaged = new();
@@ -62,15 +63,16 @@ public sealed class StandaloneNode : IMountedNode
     /// <summary>The filesystem.</summary>
     public FileSystem Fs => Mount.FileSystem;
 
-    /// <summary>Term that this node leads in.</summary>
+    /// <summary>The term in which this node is the leader.</summary>
     public ulong Term => _claim.Term;
 
-    /// <summary>Why the node was cut off from the volume; empty while it works.</summary>
+    /// <summary>Why the node was isolated; empty if it is not.</summary>
     public string IsolationReason => _mount?.Transaction.IsolationReason is { Length: > 0 } reason
         ? reason
         : _brokenReason;
 
-    /// <summary>What <see cref="UnmountAsync"/> waits for at present, as a sentence; empty: for nothing.</summary>
+    /// <summary>A message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
+    /// waiting.</summary>
     public string UnmountStep
     {
         get
@@ -81,22 +83,22 @@ public sealed class StandaloneNode : IMountedNode
                 return "";
             var error = Leader.FarewellError;
             return error == FsError.None
-                ? "The leader takes back what the mount had."
-                : $"The leader cannot take back what the mount had ({FsErrorTable.TextOf(error)}), and tries again.";
+                ? "Waiting for the leader to reclaim this mount."
+                : $"The leader cannot reclaim this mount ({FsErrorTable.TextOf(error)}) and is retrying.";
         }
     }
 
     /// <summary>The leader.</summary>
     internal LeaderServer Leader => _host.Server!;
 
-    /// <summary>Takes a volume, starts its leader and mounts it.</summary>
-    /// <param name="meta">Metadata device, writable; stays the caller's.</param>
-    /// <param name="data">Data device, writable; stays the caller's.</param>
-    /// <param name="options">Valid options.</param>
+    /// <summary>Takes ownership of a volume, starts its leader and mounts it.</summary>
+    /// <param name="meta">Writable metadata device; the caller keeps ownership.</param>
+    /// <param name="data">Writable data device; the caller keeps ownership.</param>
+    /// <param name="options">Validated options.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="prng">Randomness, never used for a node of this volume before.</param>
-    /// <param name="cancellationToken">Gives up; what was taken is given back.</param>
-    /// <returns>None and the node; else the error and a sentence that says what is in the way.</returns>
+    /// <param name="prng">Random source with a seed that no node of this volume has used.</param>
+    /// <param name="cancellationToken">Cancels the mount and releases the volume.</param>
+    /// <returns>None and the node; or the error and an error message.</returns>
     public static async ValueTask<(FsError Error, StandaloneNode? Node, string Message)> StartAsync(
         IBlockDevice meta,
         IBlockDevice data,
@@ -114,7 +116,7 @@ public sealed class StandaloneNode : IMountedNode
         ulong rid = options.Rid ?? prng.Fork("rid").NextUInt64();
         rid = rid is 0 or ulong.MaxValue ? 1 : rid;
 
-        // Records, leader, mount and its workers write to it, and each flushes for itself.
+        // Shared by the quorum records, the leader, the mount and its workers, which flush independently.
         var cut = new IsolationSwitch();
         var shared = new SharedDevice(new IsolatableDevice(meta, cut));
         (error, var claim, var use) = await StandaloneOwnership.TakeAsync(
@@ -133,9 +135,9 @@ public sealed class StandaloneNode : IMountedNode
         return (error, null, message);
     }
 
-    /// <summary>Leaves the volume cleanly: everything committed, nothing left behind.</summary>
-    /// <returns>None; Isolated when the node was cut off before; a device's or damage's error when everything is
-    /// durable, but the volume could not be given back. After an error it counts as in use.</returns>
+    /// <summary>Unmounts cleanly: commits everything and releases the volume.</summary>
+    /// <returns>None; Isolated if the node was isolated; a device or corruption error if all changes are durable but
+    /// the volume could not be released. After an error the volume remains in use.</returns>
     public async ValueTask<FsError> UnmountAsync()
     {
         if (_isDown)
@@ -150,7 +152,7 @@ public sealed class StandaloneNode : IMountedNode
         {
             _counters.Add(Counter.ClientFarewellError);
             _host.DiagnoseFailedRequest();
-            Isolate($"The leader could not take back what the mount had: {FsErrorTable.TextOf(error)}. {_host.Damage}"
+            Isolate($"The leader could not reclaim this mount: {FsErrorTable.TextOf(error)}. {_host.Damage}"
                 .TrimEnd());
             return error;
         }
@@ -160,7 +162,7 @@ public sealed class StandaloneNode : IMountedNode
         return await _claim.ReleaseAsync();
     }
 
-    /// <summary>Stops without unmounting, if it was not unmounted: like a crash, but in order.</summary>
+    /// <summary>Stops the node. Without a prior unmount, the volume is left as after a crash.</summary>
     public async ValueTask DisposeAsync()
     {
         if (!_isDown)
@@ -175,7 +177,7 @@ public sealed class StandaloneNode : IMountedNode
         _claim.Dispose();
     }
 
-    // By a timer and not by the mount's loops, as earlier mounts may take long to clear away.
+    // Uses a timer instead of a mount loop, because reclaiming earlier mounts can delay the mount's start.
     private void BeginHeartbeats(
         QuorumSlot[] others, int slot, ulong fsid, StandaloneNodeOptions options, TimeProvider time)
     {
@@ -199,15 +201,15 @@ public sealed class StandaloneNode : IMountedNode
         {
             return string.Create(
                 CultureInfo.InvariantCulture,
-                $"Quorum slot {slot} is not configured in the volume on {name}; choose one that is, or change the "
-                + $"configuration.");
+                $"Quorum slot {slot} is not configured in the volume on {name}; choose a configured slot, or change "
+                + $"the quorum configuration.");
         }
 
         if (error != FsError.VolumeInUse || use is null)
-            return $"The volume on {name} cannot be taken: {FsErrorTable.TextOf(error)}.";
+            return $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}.";
         string holders = string.Join("; ", use.Holders.Select(holder => holder.ToString()));
-        return $"The volume on {name} is in use, or was not unmounted: {holders}. Unmount it there. If all of these "
-            + "are certainly dead, take it over.";
+        return $"The volume on {name} is in use or was not cleanly unmounted. Held by: {holders}. Unmount it there, "
+            + "or take it over if every holder is down.";
     }
 
     private async ValueTask<(FsError Error, string Message)> StartPartsAsync(
@@ -221,11 +223,11 @@ public sealed class StandaloneNode : IMountedNode
         Prng prng,
         CancellationToken cancellationToken)
     {
-        // Whoever cuts the mount off may have given the volume to somebody else: the leader must not write on, nor
-        // discard what is free here and in use there.
+        // Once the mount is isolated, another node may own the volume. The leader must then stop writing, and must not
+        // discard blocks that the new owner may be using.
         var leaderCut = new IsolationSwitch();
 
-        // What the mount writes counts from the leader's next commit on, which has to flush anyway.
+        // The mount's writes take effect with the leader's next commit, whose flush covers them too.
         var pair = meta.OpenPair();
         _host.SetLogMergeWait(options.Mount.LogMergeWaitTimeout);
         var error = await _host.StartAsync(
@@ -237,12 +239,12 @@ public sealed class StandaloneNode : IMountedNode
         if (_host.Server is not { } leader)
             return Fail("");
 
-        // All of them are confirmed dead: what they committed stays, what they had is taken back (cluster §4.6).
+        // All these mounts are confirmed dead. Their commits remain; their locks and allocators are reclaimed.
         foreach (ulong gone in leader.Recovery.PendingRids.ToArray())
         {
             error = await _host.ReclaimAsync(gone);
             if (error != FsError.None)
-                return Fail($"The dead mount {gone:x16} cannot be cleared away.");
+                return Fail($"The dead mount {gone:x16} cannot be reclaimed.");
         }
 
         error = await _claim.RecordServingAsync();
@@ -286,11 +288,11 @@ public sealed class StandaloneNode : IMountedNode
         (FsError, string) Fail(string detail) => MountPreflight.DescribeFailure(meta.Name, error, _host.Damage, detail);
     }
 
-    // A start that failed has changed nothing: what it can take back, it does, so that the volume is not in use.
+    // A failed start has changed no files. Release the volume if possible, so that it does not remain in use.
     private async ValueTask GiveUpAsync(TimeProvider time)
     {
-        // Also after a greeting that failed or was given up: the leader may have noted it. A farewell waits until the
-        // device is good again, which may be what the start failed for.
+        // Send a farewell even after a failed or canceled greeting, which the leader may have recorded. It needs a
+        // timeout, because it waits for the device to recover, and a device error may be why the start failed.
         using var timeout = new CancellationTokenSource(FarewellTimeout, time);
         bool isLeft = _link is null || await _channel!.FarewellAsync(timeout.Token) == FsError.None;
         await StopPartsAsync();
@@ -314,7 +316,7 @@ public sealed class StandaloneNode : IMountedNode
         long before = Leader.DiscardedBytes;
         var error = await Leader.TrimAsync(cancellationToken);
 
-        // What the mount has goes while no transaction of it is open.
+        // The mount's own free blocks are discarded between its transactions.
         while (error == FsError.None && Leader.IsDiscardWaiting)
             error = await Mount.Transaction.CommitAsync(cancellationToken);
         return (error, Leader.DiscardedBytes - before);
@@ -326,7 +328,7 @@ public sealed class StandaloneNode : IMountedNode
         _mount?.Isolate(reason);
     }
 
-    // A fenced or displaced node must not write on.
+    // A fenced or displaced node must stop writing.
     private async Task WatchClaimAsync(TimeSpan interval, TimeProvider time, CancellationToken cancellationToken)
     {
         try
@@ -339,7 +341,7 @@ public sealed class StandaloneNode : IMountedNode
                     _counters.Add(Counter.QuorumReadInvalidBlock);
                 if (error == FsError.Isolated)
                 {
-                    Isolate("Another node leads the volume, or uses this node's quorum slot.");
+                    Isolate("Another node has become the leader or is using this node's quorum slot.");
                     return;
                 }
             }
@@ -353,12 +355,12 @@ public sealed class StandaloneNode : IMountedNode
     // Only once the mount has started: a failed start needs its devices to release the claim.
     private async Task IsolateOnDamageAsync() => Isolate(await _damaged.Task);
 
-    // Over a link that has ended nothing would ever be answered.
+    // Requests would hang forever on a closed link.
     private async Task WatchLinkAsync()
     {
         string reason = await EndOfLinkAsync();
         if (!_isDown)
-            Isolate("The mount and its leader have lost each other." + reason);
+            Isolate("The link between the mount and its leader has closed." + reason);
     }
 
     private async ValueTask<string> EndOfLinkAsync()

@@ -6,34 +6,34 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>How a node that plays all parts takes and mounts a volume.</summary>
+/// <summary>Options of a node in standalone mode.</summary>
 public sealed record StandaloneNodeOptions
 {
-    /// <summary>Quorum slot to take, 0..14; null: the one of this machine, or the first that is configured.</summary>
+    /// <summary>Quorum slot to use, 0..14; null: this host's slot, or else the first configured one.</summary>
     public int? Slot { get; init; }
 
-    /// <summary>Whether a quorum slot has an address by which others reach this machine.</summary>
+    /// <summary>Returns whether a quorum slot's address belongs to this host.</summary>
     public Func<QuorumSlot, bool> IsSlotHere { get; init; } = static _ => false;
 
-    /// <summary>Sends a heartbeat to a slot of a volume (fsid), where a member may run the Linux module. Called only
-    /// where the slot that was taken is here. Any thread, and must not wait.</summary>
+    /// <summary>Sends a heartbeat for a volume (fsid) to a slot that may have a kernel-module member. Called only if
+    /// the node's own slot belongs to this host. Called on any thread; must not block.</summary>
     public Action<QuorumSlot, QuorumMessage, ulong> SendHeartbeat { get; init; } = static (_, _, _) => { };
 
-    /// <summary>Number of the mount, neither 0 nor all ones, never used before; null: drawn.</summary>
+    /// <summary>Mount ID: never used before, and neither 0 nor all ones; null: random.</summary>
     public ulong? Rid { get; init; }
 
-    /// <summary>The mount.</summary>
+    /// <summary>Options of the mount.</summary>
     public MountOptions Mount { get; init; } = new();
 
-    /// <summary>The leader, whose wait for log merges is the mount's option.</summary>
+    /// <summary>Options of the leader; its log merge wait comes from the mount options.</summary>
     public LeaderOptions Leader { get; init; } = new();
 
-    /// <summary>Asked about each holder of a volume in use; null refuses such a volume.</summary>
+    /// <summary>Called for each holder of a volume in use; null refuses such a volume.</summary>
     public HolderFencing? Fencing { get; init; }
 
-    /// <summary>Pause before the last look for others that start at the same time.</summary>
+    /// <summary>Delay before the final check for nodes that start concurrently.</summary>
     public TimeSpan Settle { get; init; } = StandaloneOwnership.DefaultSettle;
 
-    /// <summary>Time between looks whether the volume is still this node's.</summary>
+    /// <summary>Interval of checks that this node still owns the volume.</summary>
     public TimeSpan ClaimCheckInterval { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -8,25 +8,25 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Nodes;
 
-/// <summary>Gives a <see cref="QuorumMember"/> what it lives on: time, messages and records.</summary>
+/// <summary>Drives a <see cref="QuorumMember"/>: supplies time and messages, and executes its effects.</summary>
 /// <remarks>
-/// <para>One loop carries out everything in order. A message that is there goes before a deadline that has passed: a
-/// voter that was kept from running must not depose a leader whose heartbeat waits (cluster §12.1, H-1, H-2).</para>
-/// <para><see cref="Receive"/>, <see cref="Wake"/>, <see cref="HandOver"/>, <see cref="Leave"/> and <see cref="Isolate"/>
-/// may be called by any thread and never wait.</para>
+/// <para>One loop does everything in order. A queued message takes priority over an expired deadline: a voter that
+/// stalled must not depose a leader whose heartbeat is waiting in the queue.</para>
+/// <para><see cref="Receive"/>, <see cref="Wake"/>, <see cref="HandOver"/>, <see cref="Leave"/> and
+/// <see cref="Isolate"/> are thread-safe and never block.</para>
 /// </remarks>
 internal sealed class Voter : IDisposable
 {
-    // A voter that does not keep up needs the newest messages, not all.
+    // A voter that falls behind needs only the newest messages.
     private const int MaxMessages = 64;
 
-    // Together they take less time than a silent leader is trusted.
+    // All attempts together take less than the heartbeat timeout.
     private const int MaxAttempts = 10;
 
-    // A voter that wakes later than this was kept from running, and knows nothing of the others' silence.
+    // Waking later than this means that our own thread stalled, so missed heartbeats say nothing about the peers.
     private static readonly TimeSpan StallThreshold = TimeSpan.FromMilliseconds(500);
 
-    // After so long without a message a member with the Linux module may lead where one of ours was (DEV-5).
+    // After this long without sending, reread the slots: a kernel-module node may have replaced a user-mode one.
     private static readonly TimeSpan SlotRecheckAfter = TimeSpan.FromSeconds(2);
 
     private readonly NodeContext _parts;
@@ -74,19 +74,19 @@ internal sealed class Voter : IDisposable
         leadership.IsSilent = IsSilent;
     }
 
-    /// <summary>Role in the present term, for people.</summary>
+    /// <summary>Role in the current term, for status output.</summary>
     public QuorumRole Role => _member.Role;
 
-    /// <summary>Why the voter has ended before the node left; None: it has not.</summary>
+    /// <summary>The error that stopped the voter before unmount; None if there was none.</summary>
     public FsError Fault { get; private set; }
 
     /// <summary>Called before each candidacy; it may isolate the node, and then returns false.</summary>
     public required Func<ValueTask<bool>> MayStand { get; init; }
 
-    /// <summary>Votes and leads until the node leaves.</summary>
+    /// <summary>Takes part in elections until the node unmounts.</summary>
     public Task RunAsync() => _thread.RunAsync(VoteAsync);
 
-    /// <summary>A message has arrived.</summary>
+    /// <summary>Queues an incoming message.</summary>
     public void Receive(in QuorumMessage message)
     {
         _parts.Heard.OnMessage(message.From);
@@ -101,10 +101,10 @@ internal sealed class Voter : IDisposable
         Wake();
     }
 
-    /// <summary>A message has arrived that anybody can have sent.</summary>
+    /// <summary>Queues an unauthenticated message if its slot has a kernel-module member.</summary>
     public void ReceiveUnauthenticated(in QuorumMessage message) => _ = HearIfGenuineAsync(message);
 
-    /// <summary>Something has changed.</summary>
+    /// <summary>Wakes the loop after a state change.</summary>
     public void Wake()
     {
         TaskCompletionSource? sleep;
@@ -118,7 +118,7 @@ internal sealed class Voter : IDisposable
         _ = sleep?.TrySetResult();
     }
 
-    /// <summary>If the node leads, the voter of another slot is to do it.</summary>
+    /// <summary>Transfers leadership to another slot, if this node is the leader.</summary>
     public void HandOver(int successor)
     {
         lock (_latch)
@@ -126,7 +126,7 @@ internal sealed class Voter : IDisposable
         Wake();
     }
 
-    /// <summary>The node leaves: its leader stops first, then the records say so.</summary>
+    /// <summary>Leaves the quorum: stops the node's leader, then records that.</summary>
     public void Leave()
     {
         lock (_latch)
@@ -134,7 +134,7 @@ internal sealed class Voter : IDisposable
         Wake();
     }
 
-    /// <summary>The node is cut off: silence at once.</summary>
+    /// <summary>Stops sending and writing immediately, because the node is isolated.</summary>
     public void Isolate()
     {
         lock (_latch)
@@ -187,7 +187,7 @@ internal sealed class Voter : IDisposable
         }
     }
 
-    // After a step, with the role and the term from before it.
+    // Called after a step, with the role and term from before it.
     private void ReportElection(QuorumMessage? message, QuorumRole role, ulong term)
     {
         if (message is { Kind: QuorumMessageKind.Heartbeat or QuorumMessageKind.Resignation })
@@ -217,8 +217,8 @@ internal sealed class Voter : IDisposable
             return _messages.TryDequeue(out var message) ? message : null;
     }
 
-    // A leader that runs the Linux module may be one whose messages do not come here. It must not lose the volume to an
-    // election that only one side knows of.
+    // The heartbeats of a kernel-module leader may not reach this node. An election that it is unaware of would cause
+    // split brain.
     private async ValueTask<QuorumLeader?> ReadQuorumRecordsAsync()
     {
         if (await ReadRecordsAsync() is not { } snapshot)
@@ -227,8 +227,8 @@ internal sealed class Voter : IDisposable
         return await IncompatibleLeader.FindAsync(snapshot, _parts, CancellationToken.None);
     }
 
-    // A leader that this node could have no session with is none for it. Who leads has no time to look it up, and gives
-    // no votes.
+    // Do not vote for a candidate that this node could not connect to. A leader skips the check: it casts no votes and
+    // must not delay its heartbeats.
     private async ValueTask<ushort> FindUnwantedAsync(QuorumMessage? message)
     {
         int unwanted = _linux.Members;
@@ -260,7 +260,7 @@ internal sealed class Voter : IDisposable
             sleep = _sleep.Task;
         }
 
-        // The deadline must have passed when the timer fires. Who leaves has none, and waits for its leader to stop.
+        // The timer must fire after the deadline. A leaving voter has no deadline; it waits for its leader to stop.
         var left = _member.Deadline - Now + TimeSpan.FromMilliseconds(1);
         if (isLeaving)
             left = Timeout.InfiniteTimeSpan;
@@ -273,12 +273,12 @@ internal sealed class Voter : IDisposable
         {
             _isWoken = false;
 
-            // What others said meanwhile may still wait in the network.
+            // Messages sent during the stall may still be in flight.
             if (wasKept)
                 Array.Fill(_heard, _parts.Time.GetTimestamp());
         }
 
-        // Not twice in a row: a machine that is always late must stand some time, too.
+        // Never yield twice in a row: a host that is always late must still start an election eventually.
         _hasYielded = wasKept && !_hasYielded && _member.Role == QuorumRole.Follower;
         if (_hasYielded)
             _member.Yield(Now);
@@ -300,7 +300,7 @@ internal sealed class Voter : IDisposable
                     if (error == FsError.None)
                         break;
 
-                    // Whoever cannot keep records must not vote, and lead least of all (DEV-1).
+                    // A member that cannot write its quorum block must neither vote nor lead.
                     Fault = error;
                     _effects.Clear();
                     _member.Fail(_leadership.Status, _effects);
@@ -341,7 +341,7 @@ internal sealed class Voter : IDisposable
         _thread.RunBeside(() => _leadership.Stop(reason));
     }
 
-    // Who sends all the time looks at the slots meanwhile, and is not held up by a disk that hangs.
+    // A voter that sends continually rechecks the slots in the background, so a hung disk does not block it.
     private async ValueTask PrepareSendingAsync()
     {
         if (Now - _lastSent > SlotRecheckAfter)
@@ -360,7 +360,7 @@ internal sealed class Voter : IDisposable
         return snapshot;
     }
 
-    // A flush that fails once is no reason to vote never again: where all voters had one, nobody could lead.
+    // Retry transient errors: if one failed flush stopped each voter permanently, no leader could be elected.
     private async ValueTask<FsError> RecordAsync(QuorumEventKind kind, ulong term)
     {
         for (int attempt = 1; ; attempt++)
@@ -372,7 +372,7 @@ internal sealed class Voter : IDisposable
         }
     }
 
-    // Nothing came from it for as long as a leader is trusted, while this voter listened.
+    // Whether the slot has sent nothing for a whole heartbeat timeout during which this voter was running.
     private bool IsSilent(QuorumSlot slot)
     {
         lock (_latch)

@@ -11,22 +11,22 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>The setting <c>linux_nodes</c>: which nodes that run the Linux module may have sessions with others. All
-/// nodes share it: it lies on the volume, in an xattr of its root directory.</summary>
-/// <param name="Allowed">IPv4 addresses of the machines that may, ascending; none: every one is refused.</param>
-/// <remarks>Such sessions are neither encrypted nor authenticated: an address is all that there is to go by.</remarks>
+/// <summary>The <c>linux_nodes</c> setting: the kernel-module nodes that may have sessions with user-mode nodes. It is
+/// stored in an xattr of the volume's root directory, so all nodes share it.</summary>
+/// <param name="Allowed">IPv4 addresses of the allowed hosts, ascending; empty: all are refused.</param>
+/// <remarks>Such sessions are neither encrypted nor authenticated; the address is the only check.</remarks>
 public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
 {
-    /// <summary>Xattr that holds it. Only administrators see and set xattrs of this kind.</summary>
+    /// <summary>Name of the xattr. Only administrators can access the trusted namespace.</summary>
     public const string XattrName = "trusted.scoutfs.linux_nodes";
 
-    /// <summary>More than a volume can have nodes.</summary>
+    /// <summary>Exceeds the number of nodes that a volume can have.</summary>
     public const int MaxAddresses = 1000;
 
     private const string RefuseWord = "refuse";
     private const string AllowWord = "allow";
 
-    /// <summary>Nobody may: what counts unless somebody says otherwise.</summary>
+    /// <summary>The default, which allows no node.</summary>
     public static LinuxNodes None { get; } = new(ImmutableSortedSet<uint>.Empty);
 
     /// <summary>Reads the setting as last committed, without a lock.</summary>
@@ -38,8 +38,8 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
         return TryParse(value, out var nodes) ? nodes : null;
     }
 
-    /// <summary>Reads the value of the xattr: <c>refuse</c>, or <c>allow 10.0.0.4 10.0.0.5</c>.</summary>
-    /// <returns>False: it is something else, and nobody may.</returns>
+    /// <summary>Parses the value of the xattr: <c>refuse</c>, or <c>allow 10.0.0.4 10.0.0.5</c>.</summary>
+    /// <returns>False if the value is invalid; no node is allowed then.</returns>
     public static bool TryParse(ReadOnlySpan<byte> value, out LinuxNodes nodes)
     {
         nodes = None;
@@ -53,8 +53,8 @@ public sealed record LinuxNodes(ImmutableSortedSet<uint> Allowed)
     /// <summary>Whether a value of the xattr allows any node.</summary>
     public static bool AllowsAny(ReadOnlySpan<byte> value) => TryParse(value, out var nodes) && !nodes.Allowed.IsEmpty;
 
-    /// <summary>Reads addresses as people write them.</summary>
-    /// <returns>False: one is none, or they are too many.</returns>
+    /// <summary>Parses dotted-decimal addresses.</summary>
+    /// <returns>False if one is invalid or there are too many.</returns>
     public static bool TryParseAddresses(IReadOnlyCollection<string> texts, out LinuxNodes nodes)
     {
         nodes = None;

@@ -6,18 +6,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>Knows on which quorum slots members run the Linux module, by what they wrote to their blocks.</summary>
+/// <summary>Tracks which quorum slots have kernel-module members, according to their quorum blocks.</summary>
 /// <remarks>
-/// <para>Their messages come by UDP, which protects nothing. So such a message counts only from a slot that a Linux
-/// member has begun to use; those of all other slots come protected, and nobody can speak for them by UDP.</para>
-/// <para>Any thread may call, also when it has been disposed of.</para>
+/// <para>Their messages arrive by unauthenticated UDP. Such a message is therefore accepted only from a slot whose
+/// BEGIN event a kernel-module member wrote, so that UDP cannot be used to spoof any other slot.</para>
+/// <para>Thread-safe, also after disposal.</para>
 /// </remarks>
 public sealed class LinuxSlots : IDisposable
 {
-    // Nodes of this product send heartbeats so, too. Nobody need read the disk for each.
+    // User-mode nodes also send heartbeats by UDP; do not read the disk for each one.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    // Whoever sends anything else may lead in a moment. A member is there for longer than this before it stands.
+    // The sender of any other message may be elected soon. A new member waits longer than this before an election.
     private static readonly TimeSpan ElectionPollInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly QuorumRecords _records;
@@ -30,8 +30,8 @@ public sealed class LinuxSlots : IDisposable
     private int _underWay;
     private bool _isClosed;
 
-    /// <summary>Knows nothing yet.</summary>
-    /// <param name="records">Quorum blocks of the volume, which become its own.</param>
+    /// <summary>Creates a tracker that knows no members yet.</summary>
+    /// <param name="records">Quorum blocks of the volume; this object takes ownership.</param>
     /// <param name="time">Clock.</param>
     public LinuxSlots(QuorumRecords records, TimeProvider time)
     {
@@ -39,12 +39,12 @@ public sealed class LinuxSlots : IDisposable
         _time = time;
     }
 
-    /// <summary>Bit n: the member in slot n runs the Linux module, as far as is known.</summary>
+    /// <summary>Bit n: slot n is known to have a kernel-module member.</summary>
     public ushort Members => (ushort)Volatile.Read(ref _members);
 
-    /// <summary>Whether the member in a slot runs the Linux module, as far as is known.</summary>
-    /// <remarks>Looks again now and then, meanwhile: the next one there may be of the other kind, and a follower
-    /// says nothing until it is elected.</remarks>
+    /// <summary>Whether a slot is known to have a kernel-module member.</summary>
+    /// <remarks>Periodically rereads the block in the background: the slot's next member may be of the other kind, and
+    /// a follower sends nothing that would reveal it.</remarks>
     public bool Has(int slot)
     {
         if (TryBeginPoll(slot, PollInterval))
@@ -52,7 +52,7 @@ public sealed class LinuxSlots : IDisposable
         return (Members & (1 << slot)) != 0;
     }
 
-    /// <summary>Takes what somebody has read.</summary>
+    /// <summary>Updates the slots from quorum blocks that the caller has read.</summary>
     public void Learn(QuorumSnapshot snapshot)
     {
         lock (_latch)
@@ -62,8 +62,8 @@ public sealed class LinuxSlots : IDisposable
         }
     }
 
-    /// <summary>Whether a message that came by UDP is from whom it says; looks at the disk where that is not known.
-    /// </summary>
+    /// <summary>Whether a UDP message names a slot with a kernel-module member; reads the disk if that is
+    /// unknown.</summary>
     public async ValueTask<bool> IsGenuineAsync(QuorumMessage message)
     {
         if ((Members & (1 << message.From)) != 0)
@@ -75,7 +75,7 @@ public sealed class LinuxSlots : IDisposable
         return (Members & (1 << message.From)) != 0;
     }
 
-    /// <summary>Reads nothing any more; what is being read ends first.</summary>
+    /// <summary>Starts no more reads; the records are disposed of when the reads in flight complete.</summary>
     public void Dispose()
     {
         lock (_latch)

@@ -3,27 +3,27 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>What a host does for a quorum member.</summary>
+/// <summary>Actions that the driver of a quorum member executes.</summary>
 public enum QuorumEffectKind
 {
-    /// <summary>Record an event durably before anything that follows; a failure ends the member.</summary>
+    /// <summary>Record an event durably before any later effect; a failure stops the member.</summary>
     Persist,
 
-    /// <summary>Send a message to a slot, once, without waiting; failures do not matter.</summary>
+    /// <summary>Send a message to a slot, without blocking or retrying; failures are ignored.</summary>
     Send,
 
     /// <summary>Start the server of a term; from now on its status is not Down until it has stopped.</summary>
     StartServer,
 
-    /// <summary>Have the server stop; its status becomes Stopping now and Down later.</summary>
+    /// <summary>Stop the server; its status becomes Stopping now and Down later.</summary>
     StopServer,
 
-    /// <summary>The member does nothing any more.</summary>
+    /// <summary>The member has stopped permanently.</summary>
     End,
 }
 
-/// <summary>One thing to do.</summary>
-/// <param name="Kind">What.</param>
+/// <summary>One action to execute.</summary>
+/// <param name="Kind">The action.</param>
 /// <param name="Term">Term of the event, message or server.</param>
 /// <param name="Event">Persist: which event.</param>
 /// <param name="Message">Send: which message.</param>
@@ -35,23 +35,23 @@ public readonly record struct QuorumEffect(
     QuorumMessageKind Message = default,
     int To = -1);
 
-/// <summary>State of the server that a member runs while it leads.</summary>
+/// <summary>State of the server that a member runs while it is the leader.</summary>
 public enum LeaderServerStatus
 {
-    /// <summary>None runs.</summary>
+    /// <summary>Not running.</summary>
     Down,
 
-    /// <summary>It fences earlier leaders and reads the volume.</summary>
+    /// <summary>Fencing earlier leaders and reading the volume.</summary>
     Starting,
 
-    /// <summary>It serves. Every earlier leader was positively confirmed to be fenced (DEV-3).</summary>
+    /// <summary>Serving requests. Every earlier leader is confirmed to be fenced.</summary>
     Up,
 
-    /// <summary>It finishes.</summary>
+    /// <summary>Shutting down.</summary>
     Stopping,
 }
 
-/// <summary>What to do, in this order; see <see cref="QuorumMember"/>.</summary>
+/// <summary>Actions to execute in order; see <see cref="QuorumMember"/>.</summary>
 public sealed class QuorumEffects
 {
     private readonly List<QuorumEffect> _effects = [];
@@ -59,7 +59,7 @@ public sealed class QuorumEffects
     /// <summary>The effects, first to last.</summary>
     public IReadOnlyList<QuorumEffect> All => _effects;
 
-    /// <summary>Forgets all.</summary>
+    /// <summary>Removes all effects.</summary>
     public void Clear() => _effects.Clear();
 
     internal void Persist(QuorumEventKind kind, ulong term) =>

@@ -5,50 +5,49 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>What a quorum member is in its term.</summary>
+/// <summary>The role of a quorum member in its term.</summary>
 public enum QuorumRole
 {
-    /// <summary>It follows whoever leads.</summary>
+    /// <summary>Follows the current leader.</summary>
     Follower,
 
-    /// <summary>It asks for votes.</summary>
+    /// <summary>Is requesting votes.</summary>
     Candidate,
 
-    /// <summary>It leads.</summary>
+    /// <summary>Has won the election.</summary>
     Leader,
 }
 
-/// <summary>One voter of a volume (cluster §2.4): elects leaders, at most one a term.</summary>
+/// <summary>The election state machine of one quorum member. Elects at most one leader per term.</summary>
 /// <remarks>
-/// <para>A pure machine. The host waits for a datagram until <see cref="Deadline"/>, calls <see cref="Step"/> with it
-/// or without one, and then does what the effects say, in their order and one after the other, before the next step.
-/// Whatever must be durable stands before what depends on it: TERM before votes and requests in it, ELECT before the
-/// server, STOP before the news of it.</para>
-/// <para>When a record cannot be written the host calls <see cref="Fail"/>; then the member is silent for good and its
-/// server is stopped (DEV-1).</para>
-/// <para>Invariants: 1. The term never falls. 2. At most one vote a term, the own candidacy included, and none in the
-/// term found at start, in which an earlier life may have voted (DEV-4). 3. A server runs only in the term it was
-/// elected for. 4. FENCE is recorded only when the server says that it serves.</para>
+/// <para>Deterministic state machine. The driver waits for a message until <see cref="Deadline"/>, calls
+/// <see cref="Step"/> with or without one, and executes the effects sequentially before the next step. A record
+/// precedes whatever depends on it: TERM precedes the votes and vote requests of that term, ELECT the start of the
+/// server, and STOP the resignation message.</para>
+/// <para>If a record cannot be written, the driver calls <see cref="Fail"/>. The member then stops its server and never
+/// sends again.</para>
+/// <para>Invariants: 1. The term never decreases. 2. The member casts at most one vote per term, including for itself,
+/// and none in the term found at startup, in which a previous mount may have voted. 3. A server runs only in the term
+/// it was elected for. 4. FENCE is recorded only once the server is up.</para>
 /// </remarks>
 public sealed class QuorumMember
 {
-    /// <summary>A leader says so at this interval.</summary>
+    /// <summary>Interval of the leader's heartbeats.</summary>
     public static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(100);
 
-    // The election timeout is 250 ms and a random part below 100 ms, so that candidates seldom collide twice. Where
-    // records take longer than that, they would collide for ever: the random part doubles with each election that
-    // nobody has won.
+    // The election timeout is 250 ms plus up to 100 ms of jitter, so that candidates rarely collide twice. If writing
+    // records takes longer than that, they would collide forever, so the jitter doubles with each failed election.
     private const int ElectionMinMs = 250;
     private const int ElectionRandomMs = 100;
     private const int MaxDoublings = 6;
 
-    // A leader that has handed over stands again when its successor has not been elected by then.
+    // After transferring leadership, a member starts an election if its successor is not elected within this time.
     private static readonly TimeSpan SuccessionTimeout = TimeSpan.FromSeconds(2);
 
-    // All followers miss their leader at the same instant. They stand in the order of their slots, this far apart.
+    // All followers time out at the same instant. They start elections in slot order, this far apart.
     private static readonly TimeSpan ElectionStagger = TimeSpan.FromMilliseconds(50);
 
-    // Who resigns after fewer heartbeats could not lead, and the next may fare no better: then nobody hurries.
+    // A leader that resigns after fewer heartbeats failed to start, and so may the next: use the full election timeout.
     private const int SettledHeartbeats = 10;
 
     private readonly Prng _prng;
@@ -69,9 +68,9 @@ public sealed class QuorumMember
     /// <summary>Creates a member that has not started.</summary>
     /// <param name="slot">Its slot.</param>
     /// <param name="slots">Bit n: slot n is configured.</param>
-    /// <param name="heartbeatTimeout">How long it trusts a silent leader, 2..60 s.</param>
+    /// <param name="heartbeatTimeout">Heartbeat timeout, 2..60 s.</param>
     /// <param name="prng">Source of its election timeouts.</param>
-    /// <param name="counters">Counters of the node; null: nobody looks.</param>
+    /// <param name="counters">Counters of the node; null: not reported.</param>
     public QuorumMember(
         int slot, ushort slots, TimeSpan heartbeatTimeout, Prng prng, Counters? counters = null)
     {
@@ -84,32 +83,32 @@ public sealed class QuorumMember
         _votesNeeded = VotesNeeded(slots);
     }
 
-    /// <summary>How long a silent leader is trusted; a change counts from the next heartbeat on.</summary>
+    /// <summary>Heartbeat timeout; a change takes effect with the next heartbeat.</summary>
     public TimeSpan HeartbeatTimeout { get; set; }
 
-    /// <summary>Role in the present term.</summary>
+    /// <summary>Role in the current term.</summary>
     public QuorumRole Role { get; private set; }
 
-    /// <summary>Present term.</summary>
+    /// <summary>Current term.</summary>
     public ulong Term { get; private set; }
 
-    /// <summary>When to call <see cref="Step"/> although nothing has arrived.</summary>
+    /// <summary>When to call <see cref="Step"/> if no message arrives.</summary>
     public TimeSpan Deadline { get; private set; }
 
-    /// <summary>Greatest term that members have recorded, also those that cannot be heard: who stands goes beyond it,
-    /// or they would not listen to him later.</summary>
+    /// <summary>Highest term in the quorum blocks, including those of unreachable members. A candidate must exceed it,
+    /// or those members would ignore it later.</summary>
     public ulong RecordedTerm { get; set; }
 
-    /// <summary>Bit n: the candidate in slot n gets no vote, as this node could have no session with it.</summary>
+    /// <summary>Bit n: the candidate in slot n gets no vote, because this node could not connect to it.</summary>
     public ushort IneligibleSlots { get; set; }
 
-    /// <summary>True once the member does nothing any more.</summary>
+    /// <summary>True once the member has stopped permanently.</summary>
     public bool IsEnded { get; private set; }
 
-    /// <summary>Votes that came twice: two mounts in one slot, or a network that repeats.</summary>
+    /// <summary>Duplicate votes, caused by two mounts in one slot or by duplicated packets.</summary>
     public long CountDuplicateVotes { get; private set; }
 
-    /// <summary>Votes that elect a leader.</summary>
+    /// <summary>Number of votes that elect a leader.</summary>
     /// <param name="slots">Bit n: slot n is configured.</param>
     public static int VotesNeeded(ushort slots)
     {
@@ -117,10 +116,10 @@ public sealed class QuorumMember
         return count < 3 ? 1 : (count / 2) + 1;
     }
 
-    /// <summary>Starts (cluster §2.4).</summary>
+    /// <summary>Starts the member as a follower.</summary>
     /// <param name="snapshot">The quorum blocks that could be read.</param>
-    /// <param name="now">Time of a clock that never jumps.</param>
-    /// <param name="effects">Receives what to do.</param>
+    /// <param name="now">Monotonic time.</param>
+    /// <param name="effects">Receives the effects.</param>
     public void Start(QuorumSnapshot snapshot, TimeSpan now, QuorumEffects effects)
     {
         Term = snapshot.MaxTerm;
@@ -129,11 +128,12 @@ public sealed class QuorumMember
         effects.Persist(QuorumEventKind.Begin, Term);
     }
 
-    /// <summary>One iteration: rules R1 to R12 in order.</summary>
-    /// <param name="message">What arrived, or null when the wait ended at the deadline or for the server.</param>
-    /// <param name="server">Status of the own server.</param>
-    /// <param name="now">Time of the clock of <see cref="Start"/>.</param>
-    /// <param name="effects">Receives what to do.</param>
+    /// <summary>Runs one iteration: handles the message or timeout, counts votes, reconciles the server, then sends
+    /// heartbeats or a vote.</summary>
+    /// <param name="message">The message; null after a timeout or a change of the server's status.</param>
+    /// <param name="server">Status of this member's server.</param>
+    /// <param name="now">Time on the same clock as in <see cref="Start"/>.</param>
+    /// <param name="effects">Receives the effects.</param>
     public void Step(QuorumMessage? message, LeaderServerStatus server, TimeSpan now, QuorumEffects effects)
     {
         if (IsEnded)
@@ -144,7 +144,7 @@ public sealed class QuorumMember
             return;
         }
 
-        // Behind an outdated message a heartbeat may wait that is younger than the deadline.
+        // A stale message is not a timeout: a current heartbeat may be queued behind it.
         bool isSilent = message is null;
         if (message is { } arrived && (arrived.Term < Term || arrived.From == _slot))
             message = null;
@@ -174,8 +174,8 @@ public sealed class QuorumMember
         }
     }
 
-    /// <summary>Somebody leads whose messages do not come here: the member follows, and may stand a little later.
-    /// </summary>
+    /// <summary>Becomes a follower and postpones the next election, because there may be a leader whose messages do not
+    /// reach this member.</summary>
     public void Yield(TimeSpan now)
     {
         Invariant.Require(Role != QuorumRole.Leader);
@@ -184,11 +184,11 @@ public sealed class QuorumMember
         Deadline = now + NextElectionTimeout();
     }
 
-    /// <summary>Another member is to lead: the server stops, and then only he hears of it and stands first. Nothing
-    /// when this member does not lead.</summary>
-    /// <param name="successor">His slot.</param>
-    /// <param name="server">Status of the own server.</param>
-    /// <param name="effects">Receives what to do.</param>
+    /// <summary>Transfers leadership: stops the server, then sends the resignation only to the successor, so that it
+    /// starts an election first. Does nothing unless this member is the leader.</summary>
+    /// <param name="successor">The successor's slot.</param>
+    /// <param name="server">Status of this member's server.</param>
+    /// <param name="effects">Receives the effects.</param>
     public void HandOver(int successor, LeaderServerStatus server, QuorumEffects effects)
     {
         if (IsEnded || _isLeaving || Role != QuorumRole.Leader || server != LeaderServerStatus.Up)
@@ -197,8 +197,9 @@ public sealed class QuorumMember
         StopServer(server, effects);
     }
 
-    /// <summary>The mount leaves: the server stops first, then the records say so (DEV-2).</summary>
-    /// <remarks>The host goes on with <see cref="Step"/> whenever the server's status changes, until the end.</remarks>
+    /// <summary>Leaves the quorum at unmount: stops the server, then records that.</summary>
+    /// <remarks>The driver must call <see cref="Step"/> on each change of the server's status until the member
+    /// ends.</remarks>
     public void Leave(LeaderServerStatus server, QuorumEffects effects)
     {
         if (IsEnded)
@@ -207,7 +208,7 @@ public sealed class QuorumMember
         FinishLeaving(server, effects);
     }
 
-    /// <summary>A record could not be written, or the network is gone for good (DEV-1).</summary>
+    /// <summary>Stops the member after a failed record write or a permanent network failure.</summary>
     public void Fail(LeaderServerStatus server, QuorumEffects effects)
     {
         if (IsEnded)
@@ -217,10 +218,10 @@ public sealed class QuorumMember
         effects.End();
     }
 
-    /// <summary>The mount is cut off: silence at once, without a record.</summary>
+    /// <summary>Stops the member immediately, without writing a record, because the mount is isolated.</summary>
     public void Isolate() => IsEnded = true;
 
-    /// <summary>R2, R3, R4 and R6.</summary>
+    /// <summary>Handles a message: adopts a higher term, then applies a heartbeat, resignation or vote.</summary>
     private void Receive(in QuorumMessage message, TimeSpan now, QuorumEffects effects)
     {
         bool isHeartbeat = message.Kind == QuorumMessageKind.Heartbeat;
@@ -240,7 +241,7 @@ public sealed class QuorumMember
         {
             _lostElections = 0;
 
-            // A candidate hears that another one won its term (DEV-19).
+            // Another candidate has won this term.
             if (Role == QuorumRole.Candidate)
                 Follow();
             _heartbeats++;
@@ -259,12 +260,12 @@ public sealed class QuorumMember
         }
     }
 
-    /// <summary>R5. Persisted before it is sent (DEV-4).</summary>
+    /// <summary>Starts an election. The new term is persisted before votes are requested.</summary>
     private LeaderServerStatus StandForElection(LeaderServerStatus server, TimeSpan now, QuorumEffects effects)
     {
         Deadline = now + NextElectionTimeout();
 
-        // The old server must be gone before a new one can start.
+        // The old server must have stopped before a new one can start.
         if (server != LeaderServerStatus.Down || _serverTerm != 0)
         {
             _counters.Add(Counter.QuorumCandidateServerStopping);
@@ -282,7 +283,7 @@ public sealed class QuorumMember
         return server;
     }
 
-    /// <summary>R7. The heartbeat goes first, to end other candidacies while ELECT is being written.</summary>
+    /// <summary>Becomes the leader. Heartbeats go first, to end other candidacies while ELECT is written.</summary>
     private void Lead(TimeSpan now, QuorumEffects effects)
     {
         _counters.Add(Counter.QuorumElected);
@@ -297,7 +298,8 @@ public sealed class QuorumMember
         effects.StartServer(Term);
     }
 
-    /// <summary>R8, R9 and R10.</summary>
+    /// <summary>Records FENCE once the server is up, stops a deposed server, and records STOP once it is
+    /// down.</summary>
     private void ReconcileServer(LeaderServerStatus server, TimeSpan now, QuorumEffects effects)
     {
         bool isOurTime = Role == QuorumRole.Leader && Term == _serverTerm;
@@ -314,7 +316,7 @@ public sealed class QuorumMember
         ulong stopped = _serverTerm;
         _serverTerm = 0;
 
-        // Durable before it is told, so that the next leader finds nobody to fence.
+        // Persist STOP before announcing it, so that the next leader does not fence this node.
         effects.Persist(QuorumEventKind.Stop, stopped);
         if (Role != QuorumRole.Leader)
             return;

@@ -4,7 +4,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>Kinds of quorum messages; on the wire, never renumber (cluster §2.3).</summary>
+/// <summary>Kinds of quorum messages. These are wire values; never renumber them.</summary>
 public enum QuorumMessageKind : byte
 {
     /// <summary>A candidate asks for a vote.</summary>
@@ -13,15 +13,15 @@ public enum QuorumMessageKind : byte
     /// <summary>The vote.</summary>
     Vote = 1,
 
-    /// <summary>A leader lives.</summary>
+    /// <summary>The leader is running.</summary>
     Heartbeat = 2,
 
     /// <summary>A leader has stopped.</summary>
     Resignation = 3,
 }
 
-/// <summary>A message between quorum members (cluster §2.3).</summary>
-/// <param name="Kind">What it says.</param>
+/// <summary>A message between quorum members.</summary>
+/// <param name="Kind">The kind of message.</param>
 /// <param name="From">Sender's slot, 0..14.</param>
 /// <param name="Term">Sender's term.</param>
 public readonly record struct QuorumMessage(QuorumMessageKind Kind, int From, ulong Term)
@@ -38,8 +38,7 @@ public readonly record struct QuorumMessage(QuorumMessageKind Kind, int From, ul
     /// <summary>Writes the 32 bytes of a datagram.</summary>
     /// <param name="into">Receives them.</param>
     /// <param name="fsid">Volume.</param>
-    /// <param name="token">Number by which the receiver knows the sender, in a field that Linux ignores; 0: none.
-    /// </param>
+    /// <param name="token">Identifies the sender to the receiver, in a field that Linux ignores; 0: none.</param>
     public void Write(Span<byte> into, ulong fsid, ulong token = 0)
     {
         into = into[..WireBytes];
@@ -56,11 +55,11 @@ public readonly record struct QuorumMessage(QuorumMessageKind Kind, int From, ul
     public static ulong TokenOf(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes[TokenAt..]);
 
     /// <summary>Reads a datagram.</summary>
-    /// <param name="bytes">What arrived.</param>
+    /// <param name="bytes">The received bytes.</param>
     /// <param name="fsid">Volume.</param>
     /// <param name="slots">Bit n: slot n is configured.</param>
     /// <param name="message">The message.</param>
-    /// <returns>False: it is damaged, for another volume or from nobody; to be counted and ignored.</returns>
+    /// <returns>False if it is corrupt, for another volume or from an unknown slot; count and ignore it.</returns>
     public static bool TryRead(ReadOnlySpan<byte> bytes, ulong fsid, ushort slots, out QuorumMessage message)
     {
         message = default;

@@ -8,12 +8,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>The quorum blocks of a volume: reads all, writes one slot's, an event at a time (cluster §2.2).</summary>
+/// <summary>Reads the quorum blocks of a volume, and writes events to one slot's block.</summary>
 /// <remarks>
-/// <para>A write reads and verifies the block, changes one event, writes the 4096 bytes that devices write atomically,
-/// and flushes. Only the mount that runs on a slot writes the slot's block; from its BEGIN on a block that says
-/// otherwise stops it.</para>
-/// <para>Any thread may call; calls are carried out one after the other, as a write must not overtake its read.</para>
+/// <para>A write reads and verifies the block, changes one event, writes the 4096 bytes atomically, and flushes. Only
+/// the mount that uses a slot writes its block. After BEGIN, a write fails if the block names another mount.</para>
+/// <para>Thread-safe. Calls are serialized, so that read-modify-write cycles do not interleave.</para>
 /// </remarks>
 public sealed class QuorumRecords : IDisposable
 {
@@ -22,9 +21,9 @@ public sealed class QuorumRecords : IDisposable
     private readonly BlockPool _pool = new(1);
     private readonly AsyncMutex _turn = new();
 
-    /// <summary>Creates access to the quorum blocks of a volume.</summary>
-    /// <param name="meta">Metadata device; stays the caller's.</param>
-    /// <param name="super">The volume's super block.</param>
+    /// <summary>Creates an accessor for the quorum blocks of a volume.</summary>
+    /// <param name="meta">Metadata device; the caller keeps ownership.</param>
+    /// <param name="super">The volume's superblock.</param>
     public QuorumRecords(IBlockDevice meta, in SuperBlock super)
     {
         _meta = meta;
@@ -32,8 +31,8 @@ public sealed class QuorumRecords : IDisposable
         Slots = QuorumSlot.Of(super.QuorumConfig);
     }
 
-    /// <summary>The mount that writes has the volume alone: others must neither wait for its heartbeats nor cut it off.
-    /// </summary>
+    /// <summary>The writer is a standalone mount: other nodes must neither wait for its heartbeats nor fence
+    /// it.</summary>
     public bool IsAlone { get; init; }
 
     /// <summary>Configured slots, ascending.</summary>
@@ -59,8 +58,8 @@ public sealed class QuorumRecords : IDisposable
     }
 
     /// <summary>Reads the blocks of all configured slots.</summary>
-    /// <param name="skipUnreadable">Leave out blocks that cannot be read, which is right only where nothing depends on
-    /// what they would say (a member's first term).</param>
+    /// <param name="skipUnreadable">Omits unreadable blocks. Use it only if safety does not depend on their contents,
+    /// as for a member's initial term.</param>
     /// <param name="cancellationToken">Stops between blocks.</param>
     /// <returns>None; or the first error.</returns>
     public async ValueTask<(FsError Error, QuorumSnapshot Snapshot)> ReadAllAsync(
@@ -82,13 +81,13 @@ public sealed class QuorumRecords : IDisposable
     /// <summary>Records an event durably.</summary>
     /// <param name="slot">The mount's own slot.</param>
     /// <param name="rid">The mount.</param>
-    /// <param name="kind">What happened; Begin takes the slot over, all others need it to be the mount's.</param>
+    /// <param name="kind">The event. Begin takes over the slot; all others require that the mount owns it.</param>
     /// <param name="term">Term of the event.</param>
-    /// <param name="time">Any clock of the machine that never jumps; for people.</param>
-    /// <param name="writeNr">The block must still be the one of this number of writes; null: whatever it is.</param>
-    /// <returns>None; Io when another mount uses the slot; Corrupt; or the device's error. Then the event may be
-    /// recorded or not.</returns>
-    /// <remarks>Not cancellable: who stops in between does not know what others will read.</remarks>
+    /// <param name="time">The host's monotonic time; informational only.</param>
+    /// <param name="writeNr">The write number that the block must still have; null: any.</param>
+    /// <returns>None; Io if another mount uses the slot; Corrupt; or the device's error, after which the event may or
+    /// may not be recorded.</returns>
+    /// <remarks>Not cancelable, because the caller would not know what other nodes will read.</remarks>
     public async ValueTask<FsError> WriteAsync(
         int slot, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, ulong? writeNr = null)
     {

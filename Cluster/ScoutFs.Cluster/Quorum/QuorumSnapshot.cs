@@ -5,34 +5,34 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>A leader as its slot's quorum block shows it.</summary>
-/// <param name="Slot">Where it was elected.</param>
+/// <summary>A leader as recorded in its slot's quorum block.</summary>
+/// <param name="Slot">The slot in which it was elected.</param>
 /// <param name="Rid">Its mount.</param>
 /// <param name="Term">Its term.</param>
-/// <param name="Time">Its machine's clock at that time, which may have started at the machine's boot.</param>
+/// <param name="Time">Its host's clock at the election, which may count from the host's boot.</param>
 public readonly record struct QuorumLeader(QuorumSlot Slot, ulong Rid, ulong Term, TimeSpan Time)
 {
-    /// <summary>It is a node of a cluster of this product: no node of Linux scoutfs, which speaks another protocol, and
-    /// none that has the volume alone.</summary>
+    /// <summary>It is a user-mode node in cluster mode: neither a kernel-module node, which uses another transport, nor
+    /// a standalone mount.</summary>
     public bool IsInCluster { get; init; }
 
-    /// <summary>It is a node of this product that has the volume alone.</summary>
+    /// <summary>It is a user-mode node in standalone mode.</summary>
     public bool IsAlone { get; init; }
 }
 
-/// <summary>What the quorum blocks of a volume said when they were read.</summary>
+/// <summary>The contents of a volume's quorum blocks at the time they were read.</summary>
 /// <param name="Slots">Configured slots with their blocks, ascending.</param>
 public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock Block)> Slots)
 {
     /// <summary>Greatest term of any event; 0: none yet.</summary>
     public ulong MaxTerm => Slots.Select(slot => QuorumLiveness.MaxTerm(slot.Block)).DefaultIfEmpty().Max();
 
-    /// <summary>The last term whose leader had all earlier ones fenced; 0: none.</summary>
+    /// <summary>The last term whose leader recorded that all earlier leaders are fenced; 0: none.</summary>
     public ulong FencedTerm => QuorumLiveness.FencedTerm(Slots.Select(slot => slot.Block));
 
-    /// <summary>The leader that mounts should talk to, dead or alive (cluster §2.6).</summary>
-    /// <returns>False: nobody leads. Who was fenced by a later leader does not either, whatever his record says.
-    /// </returns>
+    /// <summary>Finds the leader that mounts should connect to. It may have crashed.</summary>
+    /// <returns>False if there is none. A leader that a successor has fenced is ignored, even without a STOP
+    /// event.</returns>
     public bool TryFindLeader(out QuorumLeader leader)
     {
         leader = default;
@@ -50,12 +50,12 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
         return leader.Term != 0;
     }
 
-    /// <summary>The earlier leaders that a new one must know dead before it reads the volume (cluster §2.5).</summary>
+    /// <summary>Finds the earlier leaders that a new leader must fence before it reads the volume.</summary>
     /// <param name="rid">The new leader.</param>
     /// <param name="term">Its term.</param>
     public IReadOnlyList<QuorumLeader> FindOldLeaders(ulong rid, ulong term)
     {
-        // Who recorded FENCE has fenced everybody of earlier terms.
+        // A FENCE event means that all leaders of earlier terms are fenced.
         ulong fenced = FencedTerm;
         var leaders = new List<QuorumLeader>();
         foreach (var (slot, block) in Slots)
@@ -81,22 +81,22 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
         }
     }
 
-    /// <summary>True when somebody else was elected in a term, whatever has become of him.</summary>
+    /// <summary>Whether another mount was elected in a term, even if it has stopped since.</summary>
     public bool HasElectedAnother(ulong rid, ulong term) => Slots.Any(slot =>
         Event(slot.Block, QuorumEventKind.Elect) is var elect && elect.Term == term && elect.Rid != rid);
 
-    /// <summary>True when somebody was elected in a later term, whatever has become of him.</summary>
+    /// <summary>Whether any mount was elected in a later term, even if it has stopped since.</summary>
     public bool HasElectedAfter(ulong term) =>
         Slots.Any(slot => Event(slot.Block, QuorumEventKind.Elect).Term > term);
 
-    /// <summary>Whether a node of a cluster of this product has a slot at present; perhaps it has crashed.</summary>
+    /// <summary>Whether a user-mode cluster node occupies a slot. It may have crashed.</summary>
     public static bool HasNode(in QuorumBlock block)
     {
         var begin = Event(block, QuorumEventKind.Begin);
         return QuorumLiveness.IsTaken(block) && begin.Pad == QuorumEvent.MarkOf(begin.Rid, isAlone: false);
     }
 
-    /// <summary>Whether a member with the Linux module has a slot at present; perhaps it has crashed.</summary>
+    /// <summary>Whether a kernel-module node occupies a slot. It may have crashed.</summary>
     public static bool HasLinux(in QuorumBlock block) => QuorumLiveness.IsTaken(block) && WasLastUsedByLinux(block);
 
     /// <summary>Whether the last member that used a slot ran the kernel module; it may have unmounted.</summary>
@@ -110,7 +110,7 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
     /// <summary>An event of a block.</summary>
     public static QuorumEvent Event(in QuorumBlock block, QuorumEventKind kind) => block.Events[(int)kind];
 
-    /// <summary>The clock of an event.</summary>
+    /// <summary>The timestamp of an event.</summary>
     public static TimeSpan TimeOf(in QuorumEvent found) =>
         new((long)(found.Sec % ((ulong)long.MaxValue / TimeSpan.TicksPerSecond)) * TimeSpan.TicksPerSecond
             + (found.Nsec / TimeSpan.NanosecondsPerTick));

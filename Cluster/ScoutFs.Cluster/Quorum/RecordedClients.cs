@@ -9,14 +9,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>The mounted clients that a volume records, as read by somebody who does not lead it.</summary>
+/// <summary>The mounted client items of a volume, as read from the device by a node that is not the leader.</summary>
 internal static class RecordedClients
 {
     // Enough for any path through the tree of mounted clients, which is small.
     private const int CacheBlocks = 64;
 
     /// <summary>Whether a volume records a mount now.</summary>
-    /// <returns>Null: unknown. The device gives errors, or a leader at work replaces what is being read.</returns>
+    /// <returns>Null if unknown: the device failed, or a busy leader overwrote the blocks being read.</returns>
     public static async ValueTask<bool?> HasAsync(IBlockDevice meta, ulong rid, CancellationToken cancellationToken) =>
         (await ReadAsync(meta, cancellationToken))?.Exists(client => client.Rid == rid);
 
@@ -41,7 +41,7 @@ internal static class RecordedClients
     }
 
     /// <summary>Reads all mounted clients.</summary>
-    /// <returns>None and the clients; null with the reason why they cannot be followed.</returns>
+    /// <returns>None and the clients; or the error and null.</returns>
     public static async ValueTask<(FsError Error, List<(ulong Rid, MountedClient Client)>? Clients)> ReadAsync(
         IBlockDevice meta, SuperBlock super, CancellationToken cancellationToken)
     {

@@ -15,8 +15,8 @@ internal static class RecordedLogTrees
 
     /// <summary>Whether a leader has committed a transaction and opened the mount's next one in the same log tree.
     /// </summary>
-    /// <remarks>GetLogTrees cannot answer this: it may finalise the tree, after which a repeated commit fails.
-    /// </remarks>
+    /// <remarks>GetLogTrees cannot answer this: it may finalize the tree, after which a repeated commit
+    /// fails.</remarks>
     /// <returns>False also if the item cannot be read, for example because the leader is replacing it.</returns>
     public static async ValueTask<bool> IsCommittedAsync(
         IBlockDevice meta, LogTrees sent, CancellationToken cancellationToken)

@@ -8,24 +8,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>Confirms that a holder can never write to either device again; false: it may still live.</summary>
+/// <summary>Confirms that a holder can never write to either device again; false if it may be running.</summary>
 public delegate ValueTask<bool> HolderFencing(VolumeHolder holder, CancellationToken cancellationToken);
 
-/// <summary>A volume taken by one node that plays all parts, with the records that a cluster's member leaves.</summary>
+/// <summary>Exclusive ownership of a volume by a standalone node, recorded like the term of a cluster leader.</summary>
 /// <remarks>
-/// <para>The node takes part in no election: it takes a volume that nobody holds, or whose holders are confirmed dead.
-/// It writes BEGIN, TERM and ELECT of a new term before it reads what it is going to change, so that every other node,
-/// Linux included, sees a leader there; and it looks once more at what others wrote meanwhile, so that of two nodes
-/// that start together at least one finds the other and backs out. Two that were given the same slot, which a cluster
-/// forbids, write the same block: the last look comes after a pause that is longer than the time between a read and a
-/// write of one event, so that the earlier writer sees that it was overwritten.</para>
-/// <para>Order: <see cref="TakeAsync"/>; start the leader; <see cref="RecordServingAsync"/>; now and then
-/// <see cref="CheckAsync"/>; stop the leader; <see cref="ReleaseAsync"/>. A node that crashes leaves its records, which
-/// makes the volume one in use. <see cref="CheckAsync"/> may run beside anything but <see cref="Dispose"/>.</para>
+/// <para>There is no election: the node takes a volume that has no holders, or whose holders are confirmed dead. It
+/// writes BEGIN, TERM and ELECT for a new term before it reads anything that it will change, so all other nodes,
+/// including Linux scoutfs, see a leader. It then rereads the quorum blocks, so that of two nodes that start together
+/// at least one sees the other and backs out. Two nodes with the same slot, which a cluster forbids, write the same
+/// block. The reread therefore follows a delay longer than one read-modify-write cycle, so that the earlier writer sees
+/// that it was overwritten.</para>
+/// <para>Call order: <see cref="TakeAsync"/>; start the leader; <see cref="RecordServingAsync"/>; periodically
+/// <see cref="CheckAsync"/>; stop the leader; <see cref="ReleaseAsync"/>. After a crash the records remain and mark the
+/// volume as in use. <see cref="CheckAsync"/> may run concurrently with anything but <see cref="Dispose"/>.</para>
 /// </remarks>
 public sealed class StandaloneOwnership : IDisposable
 {
-    /// <summary>A pause that devices in working order never come near between a read and a write.</summary>
+    /// <summary>A delay far longer than a read-modify-write cycle on a healthy device.</summary>
     public static readonly TimeSpan DefaultSettle = TimeSpan.FromMilliseconds(100);
 
     private readonly QuorumRecords _records;
@@ -45,20 +45,20 @@ public sealed class StandaloneOwnership : IDisposable
         FormerUse = formerUse;
     }
 
-    /// <summary>Term that the node leads in.</summary>
+    /// <summary>The term in which the node is the leader.</summary>
     public ulong Term { get; }
 
     /// <summary>
-    /// Who held the volume before. All are confirmed dead; those with IsClient are the leader's to reclaim.
+    /// The previous holders, all confirmed dead. The leader must reclaim those with IsClient set.
     /// </summary>
     public VolumeHolders FormerUse { get; }
 
-    /// <summary>Finds out who holds a volume; only reads.</summary>
-    /// <returns>None; Corrupt or Stale when the metadata cannot be followed; or the device's error.</returns>
+    /// <summary>Finds the holders of a volume without writing to it.</summary>
+    /// <returns>None; Corrupt or Stale if the metadata cannot be traversed; or the device's error.</returns>
     public static async ValueTask<(FsError Error, VolumeHolders? Use)> InspectAsync(
         IBlockDevice meta, CancellationToken cancellationToken)
     {
-        // A leader at work replaces what is being read.
+        // A busy leader may overwrite the blocks being read.
         const int MaxReads = 20;
         for (int attempt = 1; ; attempt++)
         {
@@ -72,18 +72,17 @@ public sealed class StandaloneOwnership : IDisposable
         }
     }
 
-    /// <summary>Takes a volume.</summary>
-    /// <param name="meta">Metadata device, writable; stays the caller's.</param>
+    /// <summary>Takes ownership of a volume.</summary>
+    /// <param name="meta">Writable metadata device; the caller keeps ownership.</param>
     /// <param name="slot">A configured quorum slot, whose block the node writes.</param>
-    /// <param name="rid">The node's mount; neither 0 nor all ones, and never used before.</param>
-    /// <param name="fencing">Asked about every holder of a volume in use, before anything is written; null: a volume in
-    /// use is refused.</param>
-    /// <param name="settle">Pause before the last look; <see cref="DefaultSettle"/> unless nobody else can have the
+    /// <param name="rid">Mount ID: never used before, and neither 0 nor all ones.</param>
+    /// <param name="fencing">Called for every holder before anything is written; null refuses a volume in use.</param>
+    /// <param name="settle">Delay before the reread; <see cref="DefaultSettle"/> unless no other node can have the
     /// slot.</param>
-    /// <param name="time">Clock for the records and the pause.</param>
-    /// <param name="cancellationToken">Honoured until the first write.</param>
-    /// <returns>None and the claim; VolumeInUse with who holds it; Invalid for a slot that is not configured; or a
-    /// device's error.</returns>
+    /// <param name="time">Clock for the records and the delay.</param>
+    /// <param name="cancellationToken">Honored until the first write.</param>
+    /// <returns>None and the claim; VolumeInUse and the holders; Invalid for a slot that is not configured; or a device
+    /// error.</returns>
     public static async ValueTask<(FsError Error, StandaloneOwnership? Claim, VolumeHolders? Use)> TakeAsync(
         IBlockDevice meta,
         int slot,
@@ -130,25 +129,25 @@ public sealed class StandaloneOwnership : IDisposable
         }
     }
 
-    /// <summary>The leader is up: earlier leaders need never be fenced again (cluster R8).</summary>
+    /// <summary>Records FENCE once the leader is up, so that earlier leaders need never be fenced again.</summary>
     public ValueTask<FsError> RecordServingAsync() => WriteAsync(QuorumEventKind.Fence, Term);
 
-    /// <summary>Looks whether the volume is still this node's.</summary>
-    /// <returns>None; Isolated when another mount has taken the slot or leads: nothing may be written any more; or the
-    /// device's error, after which it is unknown.</returns>
+    /// <summary>Checks that this node still owns the volume.</summary>
+    /// <returns>None; Isolated if another mount has taken the slot or is the leader, so that all writes must stop; or
+    /// the device's error, which leaves ownership unknown.</returns>
     public async ValueTask<FsError> CheckAsync(CancellationToken cancellationToken)
     {
         var (error, snapshot) = await _records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         if (error != FsError.None)
             return error;
 
-        // One of the same term started together with us, has seen us and backs out.
+        // A leader of the same term started concurrently; it has seen this node and is backing out.
         bool isLed = snapshot.TryFindLeader(out var leader) && leader.Term > Term;
         return IsOwnSlotOurs(snapshot) && !isLed ? FsError.None : FsError.Isolated;
     }
 
-    /// <summary>Gives the volume back: after the leader's last write, which must be durable (cluster Q5).</summary>
-    /// <returns>None; or why the records remain, so that the volume counts as one in use.</returns>
+    /// <summary>Releases the volume. The leader's last write must already be durable.</summary>
+    /// <returns>None; or an error, after which the records remain and mark the volume as in use.</returns>
     public async ValueTask<FsError> ReleaseAsync()
     {
         Invariant.Require(!_isReleased);
@@ -170,15 +169,15 @@ public sealed class StandaloneOwnership : IDisposable
         if (clients is not null)
             return (FsError.None, VolumeHolders.Of(quorum, clients));
 
-        // A leader that is at work replaces blocks under us. Then its record says enough.
+        // A busy leader overwrites the blocks being read. Its quorum block then suffices to show that it is there.
         var use = VolumeHolders.Of(quorum, []) with { IsComplete = false };
         return use.IsInUse && error != FsError.Cancelled ? (FsError.None, use) : (error, null);
     }
 
-    /// <summary>Writes BEGIN, TERM and ELECT, and looks for others who did so at the same time.</summary>
+    /// <summary>Writes BEGIN, TERM and ELECT, then checks for nodes that did so concurrently.</summary>
     private async ValueTask<(FsError Error, VolumeHolders? Use)> RecordElectionAsync(TimeSpan settle)
     {
-        // A slot that somebody has begun to use since it was looked at is not begun again.
+        // Do not write BEGIN if another node has written the slot since it was inspected.
         ulong seen = FormerUse.Quorum.Slots.First(slot => slot.Slot.Nr == _slot).Block.WriteNr;
         var error = await _records.WriteAsync(
             _slot, _rid, QuorumEventKind.Begin, Term - 1, _time.GetElapsedTime(0), seen);
@@ -196,7 +195,7 @@ public sealed class StandaloneOwnership : IDisposable
         if (IsOwnSlotOurs(snapshot) && IsUnchangedElsewhere(snapshot))
             return (FsError.None, FormerUse);
 
-        // Records of a slot that is no longer ours are not ours to write; ReleaseAsync leaves them alone.
+        // If another mount has taken the slot, ReleaseAsync leaves its records unchanged.
         _ = await ReleaseAsync();
         var use = VolumeHolders.Of(snapshot, []);
         return (FsError.VolumeInUse, use with { Holders = [.. use.Holders.Where(holder => holder.Rid != _rid)] });

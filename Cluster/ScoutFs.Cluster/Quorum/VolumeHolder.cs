@@ -5,10 +5,10 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Quorum;
 
-/// <summary>In which way a mount holds a volume.</summary>
+/// <summary>How a mount holds a volume.</summary>
 public enum VolumeHolderKind
 {
-    /// <summary>It was elected, and has not stopped leading.</summary>
+    /// <summary>It was elected and has not recorded that it stopped.</summary>
     Leader,
 
     /// <summary>Its quorum service runs, or ran until it crashed.</summary>
@@ -18,14 +18,14 @@ public enum VolumeHolderKind
     Mount,
 }
 
-/// <summary>A trace that a mount has left on a volume and not taken back: it uses the volume, or has crashed.</summary>
-/// <param name="Kind">The strongest way in which it holds the volume.</param>
+/// <summary>A mount that is still recorded in a volume: it is either running or has crashed.</summary>
+/// <param name="Kind">The highest role in which it holds the volume.</param>
 /// <param name="Rid">The mount.</param>
 /// <param name="Slot">Its quorum slot, or null.</param>
-/// <param name="Address">IPv4 address that it was known by; 0: unknown.</param>
+/// <param name="Address">Its recorded IPv4 address; 0: unknown.</param>
 /// <param name="Port">Port, 0: unknown.</param>
 /// <param name="Term">Term of its leadership, or of its last event; 0 for mounts that were not members.</param>
-/// <param name="Time">Its machine's clock at its last event.</param>
+/// <param name="Time">Its host's clock at its last event.</param>
 /// <param name="IsClient">It has a mounted client item, which a leader must reclaim.</param>
 public sealed record VolumeHolder(
     VolumeHolderKind Kind,
@@ -37,7 +37,7 @@ public sealed record VolumeHolder(
     TimeSpan Time,
     bool IsClient)
 {
-    /// <summary>One line for people: <c>leader of term 3, mount 0123456789abcdef, slot 0, 10.0.0.1:5000</c>.</summary>
+    /// <summary>Formats one line: <c>leader of term 3, mount 0123456789abcdef, slot 0, 10.0.0.1:5000</c>.</summary>
     public override string ToString()
     {
         string role = Kind switch
@@ -52,15 +52,15 @@ public sealed record VolumeHolder(
     }
 }
 
-/// <summary>Who holds a volume (cluster §§1, 2.2; format §5).</summary>
-/// <param name="Holders">Leaders first, then members, then other mounts; empty: the volume was left cleanly.</param>
+/// <summary>The holders of a volume (format §5).</summary>
+/// <param name="Holders">Leaders, then members, then other mounts; empty if the volume was cleanly unmounted.</param>
 /// <param name="Quorum">The quorum blocks.</param>
 public sealed record VolumeHolders(IReadOnlyList<VolumeHolder> Holders, QuorumSnapshot Quorum)
 {
-    /// <summary>False: the mounted clients could not be followed, and only quorum members are listed.</summary>
+    /// <summary>False if the mounted clients could not be read, so that only quorum members are listed.</summary>
     public bool IsComplete { get; init; } = true;
 
-    /// <summary>True unless everybody has left cleanly.</summary>
+    /// <summary>True unless all mounts have unmounted cleanly.</summary>
     public bool IsInUse => Holders.Count > 0;
 
     /// <summary>Finds the holders of a volume from its quorum blocks and mounted clients.</summary>

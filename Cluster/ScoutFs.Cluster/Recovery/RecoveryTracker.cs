@@ -4,9 +4,8 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Cluster.Recovery;
 
-/// <summary>Which mounts of the previous leader have yet to greet this one and to say what locks they hold (cluster
-/// §4.5).</summary>
-/// <remarks>Thread safe. Who is still pending after RECOV_TIMEOUT is fenced by whoever owns the timer.</remarks>
+/// <summary>Tracks the mounts of the previous leader that have yet to greet this one and report their locks.</summary>
+/// <remarks>Thread-safe. The owner fences mounts that are still pending after the recovery timeout.</remarks>
 public sealed class RecoveryTracker
 {
     // Guarded by _latch.
@@ -14,7 +13,7 @@ public sealed class RecoveryTracker
     private readonly SortedSet<ulong> _greetings;
     private readonly SortedSet<ulong> _locks;
 
-    // Completed under no latch.
+    // Completed outside _latch.
     private readonly TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _locksRecovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -26,14 +25,15 @@ public sealed class RecoveryTracker
         CompleteWhatIsDone();
     }
 
-    /// <summary>Completes once every mount has greeted or is gone: open map requests may be answered.</summary>
+    /// <summary>Completes once every mount has greeted or been reclaimed; open inode map requests may then
+    /// run.</summary>
     public Task Greeted => _greeted.Task;
 
-    /// <summary>Completes once every mount has recovered its locks or is gone: locks may be granted, and transactions
-    /// opened (DEV-11).</summary>
+    /// <summary>Completes once every mount has recovered its locks or been reclaimed. Locks may then be granted and
+    /// transactions opened.</summary>
     public Task LocksRecovered => _locksRecovered.Task;
 
-    /// <summary>Mounts that are pending in any way, ascending.</summary>
+    /// <summary>Mounts whose recovery is incomplete, in ascending order.</summary>
     public IReadOnlyList<ulong> PendingRids
     {
         get
@@ -66,7 +66,7 @@ public sealed class RecoveryTracker
         CompleteWhatIsDone();
     }
 
-    /// <summary>A mount is gone: nothing is expected of it any more.</summary>
+    /// <summary>Stops waiting for a mount that has been reclaimed.</summary>
     public void Finish(ulong rid)
     {
         lock (_latch)

@@ -2,33 +2,33 @@ using System;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>One end of a session, as transports see it: frames are taken from it and handed to it.</summary>
+/// <summary>One end of a session as a transport sees it: the source and sink of frames.</summary>
 /// <remarks>
-/// <para>A transport makes these calls one after the other for each direction, and after
-/// <see cref="OnDisconnected"/> none. It holds no latch of its own meanwhile, as endpoints call their owners.</para>
-/// <para>Each call names its connection: an endpoint that has met a newer one ignores the old one's calls.</para>
+/// <para>A transport serializes the calls of each direction and makes none after <see cref="OnDisconnected"/>. It must
+/// hold no lock during a call, because endpoints call their owners.</para>
+/// <para>Each call names its connection. An endpoint ignores calls for a connection that has been replaced.</para>
 /// </remarks>
 public interface IFrameEndpoint
 {
     /// <summary>Copies the next frame to be sent.</summary>
     /// <param name="link">The connection.</param>
     /// <param name="into">At least <see cref="ReliableSession.MaxFrameBytes"/>.</param>
-    /// <returns>Its length in bytes, or 0: none until <see cref="IFrameLink.NotifyFrames"/>.</returns>
+    /// <returns>Its length in bytes; 0 if there is none until <see cref="IFrameLink.NotifyFrames"/>.</returns>
     int TakeFrame(IFrameLink link, Span<byte> into);
 
     /// <summary>One whole frame has arrived.</summary>
     /// <returns>False when the connection must be closed.</returns>
     bool OnFrame(IFrameLink link, ReadOnlySpan<byte> frame);
 
-    /// <summary>The connection is gone.</summary>
+    /// <summary>The connection has closed.</summary>
     void OnDisconnected(IFrameLink link);
 }
 
-/// <summary>What nodes can do beyond the frames of the Linux module; bits of the hello, never renumber.</summary>
+/// <summary>Extensions to the kernel module's protocol. These are bits of the hello; never renumber them.</summary>
 [Flags]
 public enum LinkFeatures : ulong
 {
-    /// <summary>Nothing.</summary>
+    /// <summary>No extensions.</summary>
     None = 0,
 
     /// <summary>The commands for share modes.</summary>
@@ -37,20 +37,20 @@ public enum LinkFeatures : ulong
     /// <summary>The command for change notices.</summary>
     Notices = 2,
 
-    /// <summary>What this release can do.</summary>
+    /// <summary>All extensions that this release supports.</summary>
     All = ShareModes | Notices,
 }
 
 /// <summary>A connection as one of its ends sees it.</summary>
-/// <remarks>Calls never wait and never call back; they may be made with any latch held, by any thread.</remarks>
+/// <remarks>Thread-safe. Calls never block or call back, so the caller may hold any lock.</remarks>
 public interface IFrameLink
 {
-    /// <summary>What both ends can do; everything where they are in one program.</summary>
+    /// <summary>The features that both ends support; all of them within one process.</summary>
     LinkFeatures Features => LinkFeatures.All;
 
-    /// <summary>There may be frames to take.</summary>
+    /// <summary>Signals that the endpoint may have frames to send.</summary>
     void NotifyFrames();
 
-    /// <summary>Ends the connection; both ends learn of it later.</summary>
+    /// <summary>Closes the connection; both ends are notified asynchronously.</summary>
     void Close();
 }

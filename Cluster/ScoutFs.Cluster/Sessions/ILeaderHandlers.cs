@@ -7,34 +7,34 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>What sessions need of the node that leads. Port of the sessions.</summary>
+/// <summary>The sessions' interface to the leader.</summary>
 public interface ILeaderHandlers
 {
-    /// <summary>The next core seq. May be called with latches held by any thread; waits for nothing.</summary>
+    /// <summary>Issues the next seq. Thread-safe and non-blocking; the caller may hold locks.</summary>
     ulong NextSeq();
 
-    /// <summary>Later seqs are greater than this one. Called like <see cref="NextSeq"/>.</summary>
+    /// <summary>Ensures that later seqs are greater than this one. Same rules as <see cref="NextSeq"/>.</summary>
     void RaiseSeq(ulong seq);
 
-    /// <summary>A mount greets: makes it a mounted client, or verifies that it is one (cluster §3.6, DEV-10).</summary>
+    /// <summary>Handles a greeting: records the mount as a mounted client, or verifies that it is one.</summary>
     /// <param name="rid">The mount.</param>
-    /// <param name="greeting">Its greeting; volume and version have been checked. ServerTerm 0: it has met no leader
-    /// yet, so its item is inserted and committed; an item that exists already is success. Otherwise the item must
-    /// exist, unless the farewell flag is set.</param>
-    /// <param name="peer">Where it is, as the connection knows.</param>
-    /// <param name="cancellationToken">The leader stops.</param>
-    /// <returns>None; Isolated when the item is gone, which tells the mount that it has been fenced; errors of commits.
-    /// </returns>
+    /// <param name="greeting">Its greeting, with volume and version already checked. If ServerTerm is 0, the mount is
+    /// new, and its item is inserted and committed unless it exists. Otherwise the item must exist, unless the farewell
+    /// flag is set.</param>
+    /// <param name="peer">Source address of the connection.</param>
+    /// <param name="cancellationToken">Signaled when the leader stops.</param>
+    /// <returns>None; Isolated if the item is missing, which means that the mount was fenced; or a commit
+    /// error.</returns>
     ValueTask<FsError> GreetAsync(
         ulong rid, WireGreeting greeting, InetAddress peer, CancellationToken cancellationToken);
 
-    /// <summary>What answers all other requests.</summary>
+    /// <summary>Serves all other requests.</summary>
     ILeaderRequests Requests { get; }
 
-    /// <summary>A mount's locks are known, or gone with it: farewells are to be looked at (cluster §3.7).</summary>
-    /// <remarks>Called without latches.</remarks>
+    /// <summary>Reports that a mount's locks are recovered or dropped, so farewells must be re-evaluated.</summary>
+    /// <remarks>Called with no lock held.</remarks>
     void OnLocksRecovered(ulong rid, bool isLast);
 
-    /// <summary>A request ended in an exception, which nobody else sees: the leader must stop (cluster §4.2).</summary>
+    /// <summary>Reports an otherwise unobserved exception from a request. The leader must stop.</summary>
     void OnFault(Exception exception);
 }

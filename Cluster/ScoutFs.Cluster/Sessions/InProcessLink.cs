@@ -5,17 +5,17 @@ using System.Threading.Tasks.Sources;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>A connection inside one process: whole frames, copied from one end to the other.</summary>
+/// <summary>A connection within one process, which copies whole frames from one end to the other.</summary>
 /// <remarks>
-/// <para>Each direction is a loop that sleeps until its sender has something. It runs in the synchronization context
-/// that <see cref="Connect"/> was called in; without one wherever continuations of tasks run. Whoever sends therefore
-/// never meets the receiver's code in its own stack, and may hold what it likes.</para>
-/// <para>A frame is delivered once or, if the link closes before, not at all. When both loops have ended both ends
-/// learn that the connection is gone.</para>
+/// <para>Each direction is a loop that sleeps until its sender has a frame. It runs in the synchronization context of
+/// the <see cref="Connect"/> call, or on the thread pool if there is none. The receiver therefore never runs on the
+/// sender's stack, and the sender may hold any lock.</para>
+/// <para>A frame is delivered exactly once, unless the link closes first. Both ends are notified of the disconnect
+/// after both loops have exited.</para>
 /// </remarks>
 public sealed class InProcessLink
 {
-    // Frames a loop delivers before it lets others run that share its context.
+    // Frames that a loop delivers before it yields to other work in its context.
     private const int FramesPerTurn = 64;
 
     private readonly End _mount;
@@ -29,13 +29,13 @@ public sealed class InProcessLink
     }
 
     /// <summary>
-    /// Ends when the link is closed and both ends know it. Faulted when an end threw, which closed the link as well.
+    /// Completes when the link is closed and both ends are notified. Faults if an end threw, which closes the link.
     /// </summary>
     public Task Completion { get; private set; } = Task.CompletedTask;
 
-    /// <summary>Connects a mount with a leader, and lets it greet.</summary>
+    /// <summary>Connects a mount to a leader and starts its greeting.</summary>
     /// <param name="mount">The mount's end.</param>
-    /// <param name="leader">What <see cref="SessionTable.Accept"/> gave for this connection.</param>
+    /// <param name="leader">The result of <see cref="SessionTable.Accept"/> for this connection.</param>
     public static InProcessLink Connect(LeaderChannel mount, IFrameEndpoint leader)
     {
         var link = new InProcessLink(mount, leader);
@@ -44,7 +44,7 @@ public sealed class InProcessLink
         return link;
     }
 
-    /// <summary>Closes the link; what is under way may be lost. Never waits.</summary>
+    /// <summary>Closes the link without blocking; frames in flight may be lost.</summary>
     public void Close()
     {
         _isClosed = true;
@@ -87,7 +87,7 @@ public sealed class InProcessLink
         }
         finally
         {
-            // Also when an end threw: the other loop must not sleep on.
+            // Wake the other loop, even if an end threw.
             Close();
         }
     }
@@ -104,7 +104,7 @@ public sealed class InProcessLink
         public void Close() => link.Close();
     }
 
-    /// <summary>Wakes one sleeper, or the next one that comes; without allocation.</summary>
+    /// <summary>An allocation-free auto-reset event for one waiter.</summary>
     private sealed class Signal : IValueTaskSource
     {
         private readonly Lock _latch = new();

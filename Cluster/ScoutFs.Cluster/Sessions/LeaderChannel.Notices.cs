@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <content>Change notices to and from other mounts (docs/internals/protocol.md, "Change notices").</content>
+/// <content>Change notices to and from other mounts; see docs/internals/protocol.md.</content>
 public sealed partial class LeaderChannel : IChangeNotices
 {
     private volatile Func<ChangeNotice, Task<bool>>? _recipient;
@@ -34,7 +34,7 @@ public sealed partial class LeaderChannel : IChangeNotices
         return error != FsError.None || response.IsWatched != 0;
     }
 
-    // A new leader may not know the command. Called with the latch held.
+    // A new leader may not support the command. Called with _latch held.
     private void WithdrawNotices()
     {
         var withdrawn = new List<object>();

@@ -10,14 +10,14 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>The mount's end of its session: the engine's calls become frames, the leader's frames calls.</summary>
+/// <summary>The mount's end of its session: turns calls into frames, and the leader's frames into calls.</summary>
 /// <remarks>
-/// <para>It outlives connections and leaders: whoever owns it finds a leader, makes a link to it and calls
-/// <see cref="Connect"/>, as often as needed. Requests wait meanwhile.</para>
-/// <para>Thread rules: every member may be called from any thread with any latch of the mount held; they only queue.
-/// <see cref="ILockMessages"/> and <see cref="IMountMessages"/> are called by the link, one call at a time, in the
-/// order in which the leader sent the messages, without a latch of the channel.</para>
-/// <para>Once isolated, for whatever reason, it stays so: every call ends with Isolated and nothing is sent.</para>
+/// <para>It outlives connections and leaders. Its owner finds the leader, opens a link and calls <see cref="Connect"/>
+/// as often as needed. Requests wait while there is no link.</para>
+/// <para>Thread-safe. Members only enqueue, so the caller may hold any lock of the mount. The link calls
+/// <see cref="ILockMessages"/> and <see cref="IMountMessages"/> one at a time, in the order in which the leader sent
+/// the messages, without holding the channel's lock.</para>
+/// <para>Isolation is permanent: every call then fails with Isolated, and nothing is sent.</para>
 /// </remarks>
 public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpoint
 {
@@ -46,12 +46,12 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     private bool _isResumed;
     private volatile bool _isLedByLinux;
 
-    /// <summary>Creates the end of a mount that has met no leader.</summary>
+    /// <summary>Creates the channel of a mount that has not contacted a leader yet.</summary>
     /// <param name="fsid">Volume.</param>
     /// <param name="formatVersion">Format version of the volume.</param>
     /// <param name="rid">Mount.</param>
-    /// <param name="isQuorumMember">The mount runs a quorum slot.</param>
-    /// <param name="counters">Counters of the node; null: nobody looks.</param>
+    /// <param name="isQuorumMember">The mount has a quorum slot.</param>
+    /// <param name="counters">Counters of the node; null: not reported.</param>
     public LeaderChannel(
         ulong fsid, ulong formatVersion, ulong rid, bool isQuorumMember, Counters? counters = null)
     {
@@ -64,8 +64,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         _isQuorumMember = isQuorumMember;
     }
 
-    /// <summary>True once the mount is cut off: <see cref="Isolate"/> was called, or a leader refused it for good.
-    /// </summary>
+    /// <summary>True once <see cref="Isolate"/> was called or a leader has permanently refused the mount.</summary>
     public bool IsIsolated
     {
         get
@@ -75,7 +74,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         }
     }
 
-    /// <summary>Term of the leader that was greeted last; 0: none yet.</summary>
+    /// <summary>Term of the most recently greeted leader; 0: none yet.</summary>
     public ulong Term
     {
         get
@@ -88,7 +87,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     /// <summary>Share modes between this mount and others.</summary>
     public IShareModes Shares => _shares;
 
-    /// <summary>The leader that was greeted last keeps share modes.</summary>
+    /// <summary>Whether the most recently greeted leader enforces share modes.</summary>
     public bool HasShareModes
     {
         get
@@ -115,8 +114,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         }
     }
 
-    /// <summary>The last leader greeted this mount as one that it knew, and then said nothing to it: one that runs the
-    /// Linux module does so when it has given the session up (DEV-28).</summary>
+    /// <summary>The last leader accepted this mount's reconnect, then disconnected without sending anything. A
+    /// kernel-module leader does that when it has dropped the session.</summary>
     public bool HasLostSession
     {
         get
@@ -126,15 +125,15 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         }
     }
 
-    /// <summary>Called when the link in use has ended, without a latch; set before the first <see cref="Connect"/>.
-    /// </summary>
+    /// <summary>Called, with no lock held, when the current link closes. Set before the first
+    /// <see cref="Connect"/>.</summary>
     public Action Disconnected { get; set; } = static () => { };
 
     /// <summary>Checks on the device whether a transaction is committed and the next one is open; set before the first
     /// <see cref="Connect"/>.</summary>
     public Func<LogTrees, CancellationToken, ValueTask<bool>> IsCommitted { get; set; } = static (_, _) => new(false);
 
-    /// <summary>Names those who receive the leader's messages; once, before the first <see cref="Connect"/>.</summary>
+    /// <summary>Sets the receivers of the leader's messages. Call once, before <see cref="Connect"/>.</summary>
     public void Attach(ILockMessages locks, IMountMessages mount)
     {
         Invariant.Require(_locks is null);
@@ -142,8 +141,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         _mount = mount;
     }
 
-    /// <summary>Uses a link to a leader from now on, and greets it.</summary>
-    /// <returns>False: isolated, the link was closed.</returns>
+    /// <summary>Switches to a new link and greets the leader.</summary>
+    /// <returns>False if the mount is isolated; the link is then closed.</returns>
     public bool Connect(IFrameLink link)
     {
         Invariant.Require(_locks is not null);
@@ -172,7 +171,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return isUsed;
     }
 
-    /// <summary>Leaves the leader; there is another one.</summary>
+    /// <summary>Closes the link, because the leader has been superseded.</summary>
     public void Disconnect()
     {
         IFrameLink? link;
@@ -182,14 +181,14 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     }
 
     /// <summary>Waits until a leader has accepted the mount for the first time.</summary>
-    /// <returns>None; Invalid when the volume is another one for the leader; Isolated; Cancelled.</returns>
+    /// <returns>None; Invalid if the leader serves a different volume; Isolated; Cancelled.</returns>
     public async ValueTask<FsError> GreetAsync(CancellationToken cancellationToken)
     {
         return await _greeted.Task.OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>The volume says that the mount is none any more: its farewell was carried out, and only the answer was
-    /// lost (cluster §3.7).</summary>
+    /// <summary>Completes a farewell whose response was lost. Call it when the volume no longer records the
+    /// mount.</summary>
     public void EndFarewell()
     {
         PendingCall? farewell;
@@ -198,8 +197,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         _ = farewell?.TrySetResult(FsError.None);
     }
 
-    /// <summary>Tells the leader that the mount holds nothing any more and writes nothing any more.</summary>
-    /// <returns>None: the leader has forgotten the mount; Io, Isolated or Cancelled.</returns>
+    /// <summary>Notifies the leader that the mount holds no locks and will not write again.</summary>
+    /// <returns>None once the leader has reclaimed the mount; Io, Isolated or Cancelled.</returns>
     public async ValueTask<FsError> FarewellAsync(CancellationToken cancellationToken)
     {
         lock (_latch)
@@ -214,7 +213,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return await CallAsync(farewell, cancellationToken);
     }
 
-    /// <summary>Cuts the mount off: what waits ends with Isolated, nothing is sent any more (cluster §1.3).</summary>
+    /// <summary>Isolates the mount: pending calls fail with Isolated, and nothing more is sent.</summary>
     public void Isolate()
     {
         var abandoned = new List<object>();
@@ -395,7 +394,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         Disconnected();
     }
 
-    /// <summary>Checks the answer to our greeting and opens the session; called with the latch held.</summary>
+    /// <summary>Validates the greeting response and opens the session. Called with <c>_latch</c> held.</summary>
     private bool TryAccept(IFrameLink link, in ReceivedFrame received)
     {
         if (received.Error != 0 || received.Payload.Length != Disk.SizeOf<WireGreeting>())
@@ -407,10 +406,10 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         _isResumed = greeting.ServerTerm == _session.Term;
         if (!_isResumed)
         {
-            // What the old leader asked is not answered any more; its successor asks again (DEV-9).
+            // Drop the old leader's requests unanswered; its successor sends its own.
             _asked.Clear();
 
-            // This one may not know these commands. If it does, it hears of all open files ahead of all locks.
+            // The new leader may not support these commands. If it does, open files are reported before locks.
             _session.Withdraw(WireCommand.Share);
             _session.Withdraw(WireCommand.ShareReport);
             WithdrawNotices();
@@ -421,7 +420,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return true;
     }
 
-    /// <summary>Takes an answer about share modes, or answers a recall; called with the latch held.</summary>
+    /// <summary>Handles a share mode response or recall. Called with <c>_latch</c> held.</summary>
     private bool OnShare(IFrameLink link, in ReceivedFrame received)
     {
         if (!_shares.IsServed || received.Payload.Length != Disk.SizeOf<WireShare>())
@@ -439,7 +438,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return true;
     }
 
-    /// <summary>Queues a request about share modes; called with the latch held.</summary>
+    /// <summary>Queues a share mode request. Called with <c>_latch</c> held.</summary>
     private ulong SendShares(WireCommand command, ReadOnlySpan<byte> payload)
     {
         ulong id = _session.Request(command, payload, state: null);
@@ -456,8 +455,8 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             return true;
         }
 
-        // A leader that does not know us any more says so: we have been fenced (DEV-10). A first greeting that is
-        // refused is not going to be accepted later either; after that a refusal ends this connection only.
+        // Isolated means that this mount was fenced. Any other refusal is final for the first greeting, but for later
+        // greetings it only closes this connection.
         var error = WireErrors.FromWire(wireError);
         if (error == FsError.Isolated)
             Isolate();
@@ -569,7 +568,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         if (error != FsError.None)
             return (error, default);
 
-        // A leader that answers something else is broken, not the volume.
+        // A response of the wrong size is a fault of the leader, not corruption of the volume.
         return call.Response.Length == Disk.SizeOf<T>()
             ? (FsError.None, Disk.Ref<T>(call.Response))
             : (FsError.Io, default);

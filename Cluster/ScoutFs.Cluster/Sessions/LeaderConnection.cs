@@ -6,9 +6,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>One connection that a leader has accepted: it is nobody's until its greeting (cluster §3.6).</summary>
+/// <summary>A connection that the leader has accepted. It belongs to no session until its greeting.</summary>
 /// <remarks>
-/// A connection that never greets, or breaks the rules, is closed and forgotten; it fences nobody (DEV-5, DEV-6).
+/// A connection that never greets or violates the protocol is simply closed; that causes no fencing.
 /// </remarks>
 internal sealed class LeaderConnection : IFrameEndpoint
 {
@@ -31,13 +31,13 @@ internal sealed class LeaderConnection : IFrameEndpoint
         _peer = peer;
     }
 
-    /// <summary>What both ends can do; known from the first frame on.</summary>
+    /// <summary>The features that both ends support; known after the first frame.</summary>
     public LinkFeatures Features => _link?.Features ?? LinkFeatures.None;
 
     /// <summary>The session has frames to send.</summary>
     public void NotifyFrames() => _link?.NotifyFrames();
 
-    /// <summary>Ends the connection.</summary>
+    /// <summary>Closes the connection.</summary>
     public void Close() => _link?.Close();
 
     /// <inheritdoc/>
@@ -51,7 +51,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
                 return 0;
             if (_isRefused)
             {
-                // One frame, then the end.
+                // Send the refusal, then close.
                 _isRefused = false;
                 _isClosed = true;
                 Disk.Ref<FrameHeader>(into) = _refusal;
@@ -146,7 +146,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
             isClosed = _isClosed;
         }
 
-        // A connection that went while it was being accepted has not told the session so.
+        // If the connection closed during the greeting, the session has not been notified yet.
         if (isClosed)
             _table.OnDisconnected(this, session!);
         else

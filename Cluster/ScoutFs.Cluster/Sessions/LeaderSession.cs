@@ -8,17 +8,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>The leader's end of one mount's session: frames become calls, answers and messages become frames.</summary>
+/// <summary>The leader's end of one mount's session: turns frames into calls, and results into frames.</summary>
 /// <remarks>
-/// One object per mount for the whole time of a leader, whatever becomes of connections, so that nothing sent while
-/// the mount reconnects is lost (DEV-8). Calls may come from any thread; those that send only queue.
+/// One object serves a mount for the whole term, across connections, so nothing that is sent during a reconnect is
+/// lost. Thread-safe; methods that send only enqueue.
 /// </remarks>
 internal sealed class LeaderSession
 {
     private readonly SessionTable _table;
     private readonly ulong _term;
 
-    // Guarded by _latch. Taken inside the table's latch, never around it.
+    // Guarded by _latch. Lock order: the table's lock, then this one.
     private readonly Lock _latch = new();
     private readonly ReliableSession _session;
     private LeaderConnection? _connection;
@@ -68,7 +68,7 @@ internal sealed class LeaderSession
         }
     }
 
-    /// <summary>True once the mount may go.</summary>
+    /// <summary>True once the mount's farewell has succeeded.</summary>
     public bool IsFarewellAnswered
     {
         get
@@ -78,7 +78,7 @@ internal sealed class LeaderSession
         }
     }
 
-    /// <summary>Uses a new connection, unless one with a later greeting is in use (cluster §3.6.5).</summary>
+    /// <summary>Switches to a new connection, unless the current one has a later greeting.</summary>
     public bool Attach(LeaderConnection connection, ulong greetingId, in WireGreeting answer)
     {
         LeaderConnection? old;
@@ -97,7 +97,7 @@ internal sealed class LeaderSession
         return true;
     }
 
-    /// <summary>The connection is gone; false when it was not the present one.</summary>
+    /// <summary>Detaches a closed connection; returns false if it was not the current one.</summary>
     public bool Detach(LeaderConnection connection)
     {
         lock (_latch)
@@ -110,7 +110,7 @@ internal sealed class LeaderSession
         }
     }
 
-    /// <summary>Ends the session: the mount is gone, or the leader stops.</summary>
+    /// <summary>Ends the session, because the mount has unmounted or was fenced, or the leader is stopping.</summary>
     public void Abandon()
     {
         LeaderConnection? connection;
@@ -134,7 +134,7 @@ internal sealed class LeaderSession
         }
     }
 
-    /// <summary>Queues an answer to the mount.</summary>
+    /// <summary>Queues a response to the mount.</summary>
     public void Respond(WireCommand command, ulong id, FsError error, ReadOnlySpan<byte> payload)
     {
         lock (_latch)
@@ -176,9 +176,9 @@ internal sealed class LeaderSession
     private static bool IsExactly<T>(in ReceivedFrame received)
         where T : unmanaged => received.Payload.Length == Disk.SizeOf<T>();
 
-    /// <summary>False when the leader has only stopped: the mount's request waits for its successor (N3).</summary>
-    /// <remarks>Isolated from a leader that goes on means that the mount is none any more: its session ends, and it
-    /// learns why when it greets again (DEV-10).</remarks>
+    /// <summary>Whether to send a result. If the leader is stopping, the mount resends to its successor.</summary>
+    /// <remarks>Isolated from a running leader means that the mount has been reclaimed. Its session is closed, and its
+    /// next greeting receives the error.</remarks>
     private bool IsAnswer(FsError error)
     {
         if (error == FsError.Isolated && !_table.Stopping.IsCancellationRequested)
@@ -241,7 +241,7 @@ internal sealed class LeaderSession
         }
     }
 
-    /// <summary>Starts what a mount asks for. Wrong lengths: cluster §3.2.</summary>
+    /// <summary>Starts a mount's request. <c>RefuseLength</c> handles payloads of the wrong length.</summary>
     private bool OnRequest(in ReceivedFrame received)
     {
         var requests = _table.Handlers.Requests;
@@ -316,14 +316,13 @@ internal sealed class LeaderSession
         }
         catch (Exception exception)
         {
-            // A handler failed before its first wait.
+            // A handler threw synchronously.
             _table.Handlers.OnFault(exception);
             return false;
         }
     }
 
-    /// <summary>Requests of a wrong length are answered so, but a few commands and unknown ones end the connection.
-    /// </summary>
+    /// <summary>Fails a malformed request with Invalid; for a few commands, closes the connection instead.</summary>
     private bool RefuseLength(WireCommand command, ulong id)
     {
         _table.Counters.Add(Counter.NetUnknownRequest);

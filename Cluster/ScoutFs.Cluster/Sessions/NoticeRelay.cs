@@ -5,8 +5,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>Relays a mount's change notice to the other mounts, and responds when they have (docs/internals/protocol.md, "Change
-/// notices").</summary>
+/// <summary>Relays a mount's change notice to the other mounts, and responds once they have all responded. See
+/// docs/internals/protocol.md.</summary>
 /// <remarks>It never waits for a mount that has no connection. Not thread-safe.</remarks>
 internal sealed class NoticeRelay
 {

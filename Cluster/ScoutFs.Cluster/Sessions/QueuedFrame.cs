@@ -8,19 +8,19 @@ namespace ScoutFs.Cluster.Sessions;
 /// <summary>A frame that one end of a session keeps until the other end has answered or acknowledged it.</summary>
 internal sealed class QueuedFrame(byte[] bytes)
 {
-    /// <summary>Header and payload, with room behind them.</summary>
+    /// <summary>Header and payload, followed by unused capacity.</summary>
     public byte[] Bytes { get; } = bytes;
 
-    /// <summary>Header and payload in bytes.</summary>
+    /// <summary>Length of header and payload in bytes.</summary>
     public int LengthBytes { get; set; }
 
-    /// <summary>Owner's object that belongs to a request, or null.</summary>
+    /// <summary>The owner's state for a request, or null.</summary>
     public object? State { get; set; }
 
-    /// <summary>Neighbours in the queue, in order of seq.</summary>
+    /// <summary>The previous frame in seq order.</summary>
     public QueuedFrame? Previous { get; set; }
 
-    /// <summary>Neighbours in the queue, in order of seq.</summary>
+    /// <summary>The next frame in seq order.</summary>
     public QueuedFrame? Next { get; set; }
 
     /// <summary>The header.</summary>
@@ -35,13 +35,13 @@ internal sealed class FrameQueue
     /// <summary>Oldest frame.</summary>
     public QueuedFrame? First { get; private set; }
 
-    /// <summary>Oldest frame that the present connection has not carried.</summary>
+    /// <summary>Oldest frame not yet sent on the current connection.</summary>
     public QueuedFrame? Unsent { get; private set; }
 
     /// <summary>Frames in the queue.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Puts the newest frame at the end.</summary>
+    /// <summary>Appends a frame.</summary>
     public void Append(QueuedFrame frame)
     {
         frame.Previous = _last;
@@ -55,7 +55,7 @@ internal sealed class FrameQueue
         Count++;
     }
 
-    /// <summary>Takes a frame out.</summary>
+    /// <summary>Removes a frame.</summary>
     public void Remove(QueuedFrame frame)
     {
         if (Unsent == frame)
@@ -80,25 +80,25 @@ internal sealed class FrameQueue
         return frame;
     }
 
-    /// <summary>Everything is to be sent again, over a new connection.</summary>
+    /// <summary>Marks all frames as unsent, for a new connection.</summary>
     public void Rewind() => Unsent = First;
 }
 
-/// <summary>Frames for reuse, of two sizes; those of a session, not shared.</summary>
-/// <remarks>Frames come back with their old bytes; whoever takes one writes header and payload anew.</remarks>
+/// <summary>A per-session pool of frames in two sizes.</summary>
+/// <remarks>Reused frames are not cleared; the caller overwrites header and payload.</remarks>
 internal sealed class FramePool
 {
     // Lock messages (80 bytes) and most others fit; the rest is rare.
     private const int SmallBytes = 128;
     private const int LargeBytes = ReliableSession.MaxFrameBytes;
 
-    // More are left to the collector, so that one burst does not hold memory for ever.
+    // Any more are left to the GC, so that one burst does not pin memory forever.
     private const int MaxKept = 256;
 
     private readonly Stack<QueuedFrame> _small = new();
     private readonly Stack<QueuedFrame> _large = new();
 
-    /// <summary>Takes a frame with room for a length.</summary>
+    /// <summary>Rents a frame of the given length.</summary>
     public QueuedFrame Take(int lengthBytes)
     {
         bool isSmall = lengthBytes <= SmallBytes;
@@ -108,7 +108,7 @@ internal sealed class FramePool
         return frame;
     }
 
-    /// <summary>Gives back a frame that is in no queue.</summary>
+    /// <summary>Returns a frame that is not in any queue.</summary>
     public void Return(QueuedFrame frame)
     {
         frame.State = null;

@@ -5,20 +5,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>What becomes of a frame that arrived.</summary>
+/// <summary>How to handle a received frame.</summary>
 public enum FrameVerdict
 {
-    /// <summary>It is new and for the owner.</summary>
+    /// <summary>It is new; deliver it to the owner.</summary>
     Deliver,
 
-    /// <summary>It came a second time, or answers something nobody asked; nothing is to be done.</summary>
+    /// <summary>It is a duplicate or an unsolicited response; ignore it.</summary>
     Drop,
 
-    /// <summary>It breaks the protocol; the connection must be closed (cluster §3.2).</summary>
+    /// <summary>It violates the protocol; close the connection.</summary>
     Broken,
 }
 
-/// <summary>A frame for the owner of a session; valid while the bytes it came in are.</summary>
+/// <summary>A frame for the owner of a session; valid only as long as the receive buffer.</summary>
 public readonly ref struct ReceivedFrame
 {
     internal ReceivedFrame(scoped in FrameHeader header, ReadOnlySpan<byte> payload, object? state)
@@ -31,46 +31,43 @@ public readonly ref struct ReceivedFrame
         State = state;
     }
 
-    /// <summary>What it is about.</summary>
+    /// <summary>The command.</summary>
     public WireCommand Command { get; }
 
-    /// <summary>True for an answer to a request of this end.</summary>
+    /// <summary>True for a response to a request of this end.</summary>
     public bool IsResponse { get; }
 
-    /// <summary>The request's id, at the end that sent the request.</summary>
+    /// <summary>The request ID, assigned by the end that sent the request.</summary>
     public ulong Id { get; }
 
-    /// <summary>Error byte of an answer (<see cref="WireErrors"/>).</summary>
+    /// <summary>Error byte of a response (<see cref="WireErrors"/>).</summary>
     public byte Error { get; }
 
     /// <summary>Payload, 0..1100 bytes.</summary>
     public ReadOnlySpan<byte> Payload { get; }
 
-    /// <summary>Answers: what the owner gave with the request.</summary>
+    /// <summary>For a response, the state that the owner passed with the request.</summary>
     public object? State { get; }
 }
 
-/// <summary>One end of a session: order, acknowledgement and re-sending of frames (cluster §3.1).</summary>
+/// <summary>One end of a session: ordering, acknowledgment and retransmission of frames.</summary>
 /// <remarks>
-/// <para>A pure machine: no I/O, no time. The owner puts frames in, a transport takes them out when it can send and
-/// puts in what arrives. A lost connection loses nothing: everything that the other end has not confirmed goes out
-/// again over the next one, and what arrives twice is dropped.</para>
+/// <para>Deterministic state machine, without I/O or timers. The owner queues frames; a transport takes them when it
+/// can send and passes in those it receives. Unacknowledged frames are resent on the next connection, and duplicates
+/// are dropped, so a lost connection loses nothing.</para>
 /// <para>Invariants:
-/// 1. Everything sent over one connection is in order of seq, also what is sent again (DEV-7). Greetings alone go
-/// first.
-/// 2. A request stays queued until its answer came, an answer until the other end's frames acknowledge it.
-/// 3. Towards a leader of another term requests stay, answers go: they belonged to the old leader's requests (N3,
-/// N4, DEV-9).
-/// 4. Nothing but a greeting is sent or accepted before the greeting is done (DEV-6).</para>
-/// <para>Thread rules: one caller at a time. Nothing is allocated per frame once the queue has been as long before.
-/// </para>
+/// 1. A connection carries the greeting first, then all frames in seq order, including resent ones.
+/// 2. A request stays queued until its response arrives, and a response until the peer acknowledges it.
+/// 3. When the leader's term changes, requests are resent, but responses to the old leader are dropped.
+/// 4. Nothing but a greeting is sent or accepted until the greeting is complete.</para>
+/// <para>Not thread-safe. Allocates only when the queue grows beyond its previous length.</para>
 /// </remarks>
 public sealed class ReliableSession
 {
-    /// <summary>Header in bytes.</summary>
+    /// <summary>Header size in bytes.</summary>
     public const int HeaderBytes = 32;
 
-    /// <summary>Greatest frame in bytes.</summary>
+    /// <summary>Maximum frame size in bytes.</summary>
     public const int MaxFrameBytes = HeaderBytes + FrameHeader.MaxPayloadBytes;
 
     private readonly FramePool _pool = new();
@@ -93,27 +90,27 @@ public sealed class ReliableSession
         Term = term;
     }
 
-    /// <summary>Term of the leader at the other end, or of this one; 0: a mount that has met none yet.</summary>
+    /// <summary>The leader's term; 0 for a mount that has not greeted one yet.</summary>
     public ulong Term { get; private set; }
 
-    /// <summary>True while everything may be sent and received: the connection's greeting is done.</summary>
+    /// <summary>True once the connection's greeting is complete, so that other frames may flow.</summary>
     public bool IsOpen => _isOpen;
 
-    /// <summary>Requests of this end without an answer.</summary>
+    /// <summary>Requests of this end that await a response.</summary>
     public int RequestCount => _requests.Count;
 
-    /// <summary>Frames that the other end has not confirmed.</summary>
+    /// <summary>Frames that the peer has not acknowledged.</summary>
     public int QueuedCount => _asked.Count + _answered.Count;
 
-    /// <summary>The mount's end; null counters: nobody looks.</summary>
+    /// <summary>Creates the mount's end; the counters are optional.</summary>
     public static ReliableSession ForMount(Counters? counters = null) => new(isMount: true, term: 0, counters);
 
-    /// <summary>The leader's end; null counters: nobody looks.</summary>
+    /// <summary>Creates the leader's end; the counters are optional.</summary>
     public static ReliableSession ForLeader(ulong term, Counters? counters = null) =>
         new(isMount: false, term, counters);
 
-    /// <summary>Checks the rules that every frame keeps (cluster §3.2).</summary>
-    /// <returns>False when it breaks one; the connection must be closed.</returns>
+    /// <summary>Parses and validates a frame.</summary>
+    /// <returns>False if it is malformed; the connection must be closed.</returns>
     public static bool TryParse(ReadOnlySpan<byte> frame, out FrameHeader header, out ReadOnlySpan<byte> payload)
     {
         header = default;
@@ -127,7 +124,7 @@ public sealed class ReliableSession
         return true;
     }
 
-    /// <summary>Checks a header alone, so that nobody waits for the payload of a frame that is none.</summary>
+    /// <summary>Validates a header alone, so that a transport does not wait for the payload of a bad frame.</summary>
     public static bool IsValid(in FrameHeader header)
     {
         bool isResponse = (header.Flags & FrameHeader.FlagResponse) != 0;
@@ -142,7 +139,7 @@ public sealed class ReliableSession
         return header.Pad[0] == 0 && header.Pad[1] == 0 && header.Pad[2] == 0;
     }
 
-    /// <summary>Mount: a connection to some leader exists; the greeting is what it may carry first.</summary>
+    /// <summary>Mount only: queues the greeting as the first frame of a new connection.</summary>
     /// <param name="fsid">Volume.</param>
     /// <param name="formatVersion">Format version of the volume.</param>
     /// <param name="rid">Mount.</param>
@@ -163,7 +160,7 @@ public sealed class ReliableSession
         _isOpen = false;
     }
 
-    /// <summary>Mount: the leader that answered is the right one; everything unconfirmed goes out.</summary>
+    /// <summary>Mount only: accepts the leader's greeting response and resends all unacknowledged frames.</summary>
     public void Accept(ulong term)
     {
         Invariant.Require(_isMount && _isGreeting);
@@ -177,7 +174,7 @@ public sealed class ReliableSession
         Open();
     }
 
-    /// <summary>Leader: a connection of this session's mount exists; its greeting's answer goes first.</summary>
+    /// <summary>Leader only: queues the greeting response as the first frame of a new connection.</summary>
     public void AnswerGreeting(ulong greetingId, in WireGreeting answer)
     {
         Invariant.Require(!_isMount);
@@ -185,7 +182,7 @@ public sealed class ReliableSession
         Open();
     }
 
-    /// <summary>The connection is gone. Everything unconfirmed waits for the next one.</summary>
+    /// <summary>Handles a closed connection. Unacknowledged frames wait for the next one.</summary>
     public void Disconnect()
     {
         _isOpen = false;
@@ -194,10 +191,10 @@ public sealed class ReliableSession
     }
 
     /// <summary>Queues a request.</summary>
-    /// <param name="command">What is asked.</param>
+    /// <param name="command">The command.</param>
     /// <param name="payload">0..1100 bytes.</param>
-    /// <param name="state">Comes back with the answer.</param>
-    /// <returns>The request's id.</returns>
+    /// <param name="state">Returned with the response.</param>
+    /// <returns>The request ID.</returns>
     public ulong Request(WireCommand command, ReadOnlySpan<byte> payload, object? state)
     {
         var frame = NewFrame(command, ++_lastId, payload, response: false, error: 0);
@@ -207,7 +204,7 @@ public sealed class ReliableSession
         return _lastId;
     }
 
-    /// <summary>Mount: forgets the requests of a command, before <see cref="Accept"/> of another leader.</summary>
+    /// <summary>Mount only: drops the requests of a command, before <see cref="Accept"/> of a new leader.</summary>
     /// <param name="command">The command.</param>
     /// <param name="withdrawn">Receives the states of the requests; null: they are not needed.</param>
     public void Withdraw(WireCommand command, ICollection<object>? withdrawn = null)
@@ -224,20 +221,20 @@ public sealed class ReliableSession
         }
     }
 
-    /// <summary>Queues an answer.</summary>
-    /// <param name="term">Term of the leader that asked, or answers.</param>
-    /// <param name="command">What was asked.</param>
-    /// <param name="id">The request's id.</param>
+    /// <summary>Queues a response.</summary>
+    /// <param name="term">The leader's term when the request was received.</param>
+    /// <param name="command">The request's command.</param>
+    /// <param name="id">The request ID.</param>
     /// <param name="error">Error byte; an error carries no payload.</param>
     /// <param name="payload">0..1100 bytes.</param>
-    /// <remarks>An answer to the request of a leader that has a successor is dropped (DEV-9).</remarks>
+    /// <remarks>A response to a superseded leader is dropped.</remarks>
     public void Respond(ulong term, WireCommand command, ulong id, byte error, ReadOnlySpan<byte> payload)
     {
         if (term == Term)
             _answered.Append(NewFrame(command, id, error == 0 ? payload : default, response: true, error));
     }
 
-    /// <summary>Copies the next frame to be sent over the present connection.</summary>
+    /// <summary>Copies the next frame to be sent on the current connection.</summary>
     /// <param name="into">At least <see cref="MaxFrameBytes"/>.</param>
     /// <returns>Its length, or 0 when there is none.</returns>
     public int TakeFrame(Span<byte> into)
@@ -255,7 +252,7 @@ public sealed class ReliableSession
         return lengthBytes;
     }
 
-    /// <summary>Takes a frame that arrived over the present connection.</summary>
+    /// <summary>Processes a frame received on the current connection.</summary>
     public FrameVerdict Receive(ReadOnlySpan<byte> frame, out ReceivedFrame received)
     {
         _counters.Add(Counter.NetRecvMessages);
@@ -266,7 +263,7 @@ public sealed class ReliableSession
         return verdict;
     }
 
-    /// <summary>Ends the session: nothing is sent any more.</summary>
+    /// <summary>Ends the session; nothing more is sent.</summary>
     /// <param name="abandoned">Receives the states of unanswered requests, in order.</param>
     public void Abandon(ICollection<object> abandoned)
     {
@@ -290,7 +287,7 @@ public sealed class ReliableSession
         bool isResponse = (header.Flags & FrameHeader.FlagResponse) != 0;
         if (header.Command == (byte)WireCommand.Greeting)
         {
-            // The leader's connection takes greetings itself, so one that comes here is a second one.
+            // LeaderConnection consumes the first greeting, so one that reaches the leader's session is a repeat.
             if (!_isMount || !isResponse || !_isGreeting)
                 return FrameVerdict.Broken;
             received = new ReceivedFrame(header, payload, state: null);
@@ -335,7 +332,7 @@ public sealed class ReliableSession
         _answered.Rewind();
     }
 
-    /// <summary>Requests and answers share one sequence but are retired apart: two queues, merged here.</summary>
+    /// <summary>Merges the request and response queues, which share one seq space but retire separately.</summary>
     private QueuedFrame? NextUnsent()
     {
         bool isAnswer = _answered.Unsent is { } answer
@@ -369,7 +366,7 @@ public sealed class ReliableSession
         if (!response || lastSeq == 0)
             return;
 
-        // An answer has number 1 on every connection, and uses none up after the first.
+        // A greeting response has seq 1 on every connection; only the first one consumes a seq.
         _greeting.Header.Seq = 1;
         _lastSeq = lastSeq;
     }
@@ -387,7 +384,7 @@ public sealed class ReliableSession
         _pool.Return(frame);
     }
 
-    /// <summary>Retires answers up to an acknowledged seq.</summary>
+    /// <summary>Retires responses up to an acknowledged seq.</summary>
     private void DropResponses(ulong seq)
     {
         while (_answered.First is { } answer && answer.Header.Seq <= seq)

@@ -11,13 +11,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>The sessions of one leader, with the services that live from them: locks, open map, share modes.</summary>
+/// <summary>A leader's sessions and the services built on them: locks, open inode map and share modes.</summary>
 /// <remarks>
 /// <para>Order of use: create; <see cref="ExpectMount"/> for every mounted client that an earlier leader left; then
 /// <see cref="Accept"/> for every connection. <see cref="DropLocks"/> and <see cref="DropOpenMap"/> are parts of a
 /// mount's reclaim, <see cref="Close"/> ends its session. <see cref="Stop"/> ends all.</para>
-/// <para>Thread rules: any thread, any latch of the caller held that no handler takes. Nothing waits but what returns
-/// a task.</para>
+/// <para>Thread-safe. The caller may hold any lock that no handler takes. Only methods that return a task wait.</para>
 /// </remarks>
 public sealed class SessionTable
 {
@@ -44,9 +43,9 @@ public sealed class SessionTable
     /// <param name="fsid">Volume.</param>
     /// <param name="formatVersion">Format version of the volume.</param>
     /// <param name="term">Term of the leader, at least 1.</param>
-    /// <param name="handlers">What the leader does.</param>
-    /// <param name="stopping">Cancelled when the leader stops; requests that wait then end without an answer.</param>
-    /// <param name="counters">Counters of the node; null: nobody looks.</param>
+    /// <param name="handlers">The leader.</param>
+    /// <param name="stopping">Canceled when the leader stops; pending requests then get no response.</param>
+    /// <param name="counters">Counters of the node; null: not reported.</param>
     public SessionTable(
         ulong fsid,
         ulong formatVersion,
@@ -88,17 +87,16 @@ public sealed class SessionTable
         }
     }
 
-    /// <summary>What the leader does.</summary>
+    /// <summary>The leader.</summary>
     internal ILeaderHandlers Handlers { get; }
 
-    /// <summary>Cancelled when the leader stops.</summary>
+    /// <summary>Canceled when the leader stops.</summary>
     internal CancellationToken Stopping { get; }
 
     /// <summary>Counters of the node.</summary>
     internal Counters Counters { get; }
 
-    /// <summary>A mounted client of an earlier leader exists: its greeting and locks are waited for (cluster §4.5).
-    /// </summary>
+    /// <summary>Registers a mounted client of an earlier leader, whose greeting and locks must be awaited.</summary>
     public void ExpectMount(ulong rid)
     {
         lock (_latch)
@@ -110,14 +108,14 @@ public sealed class SessionTable
         }
     }
 
-    /// <summary>True while a mount's locks are unknown: its farewell must wait (cluster §3.7).</summary>
+    /// <summary>True while a mount's locks are unknown, during which its farewell must wait.</summary>
     public bool IsRecoveringLocks(ulong rid)
     {
         lock (_latch)
             return _locks.IsRecoveringMount(rid);
     }
 
-    /// <summary>Whether a mount has a connection at present.</summary>
+    /// <summary>Whether a mount is currently connected.</summary>
     public bool IsConnected(ulong rid)
     {
         lock (_latch)
@@ -125,10 +123,10 @@ public sealed class SessionTable
     }
 
     /// <summary>The leader's side of a new connection.</summary>
-    /// <param name="peer">Where it comes from.</param>
+    /// <param name="peer">Its source address.</param>
     public IFrameEndpoint Accept(InetAddress peer) => new LeaderConnection(this, peer);
 
-    /// <summary>Drops locks and share modes of a mount that is gone, and grants what waited (cluster §4.6).</summary>
+    /// <summary>Drops the locks and share modes of a reclaimed mount, and grants the requests they blocked.</summary>
     public void DropLocks(ulong rid)
     {
         lock (_latch)
@@ -141,7 +139,7 @@ public sealed class SessionTable
         ReportRecovered();
     }
 
-    /// <summary>Removes a mount from the open map and from what waits for it (cluster §4.6.5).</summary>
+    /// <summary>Removes a mount from the open inode map and from the requests that are waiting for it.</summary>
     public void DropOpenMap(ulong rid)
     {
         lock (_latch)
@@ -151,7 +149,7 @@ public sealed class SessionTable
         }
     }
 
-    /// <summary>Asks a mount to commit soon; one without a session gets nothing.</summary>
+    /// <summary>Asks a mount to commit soon. Does nothing if it has no session.</summary>
     public void SendSyncLogTrees(ulong rid)
     {
         lock (_latch)
@@ -172,7 +170,7 @@ public sealed class SessionTable
         session?.Abandon();
     }
 
-    /// <summary>Ends all sessions; nothing is sent any more.</summary>
+    /// <summary>Ends all sessions; nothing more is sent.</summary>
     public void Stop()
     {
         List<LeaderSession> sessions;
@@ -187,8 +185,8 @@ public sealed class SessionTable
             session.Abandon();
     }
 
-    /// <summary>First part of a greeting: is it for this volume, and does the leader know the mount.</summary>
-    /// <returns>None; Cancelled: the leader ends, and another will answer; else why the mount is refused.</returns>
+    /// <summary>First phase of a greeting: checks the volume and that the leader knows the mount.</summary>
+    /// <returns>None; Cancelled if this leader is stopping and a successor will respond; or the refusal.</returns>
     internal async ValueTask<FsError> CheckGreetingAsync(WireGreeting greeting, InetAddress peer)
     {
         if (greeting.Fsid != _fsid || greeting.FormatVersion != _formatVersion)
@@ -196,13 +194,13 @@ public sealed class SessionTable
         if (greeting.Rid == 0 || greeting.Rid == ulong.MaxValue)
             return FsError.Invalid;
 
-        // The mount has met a later leader: this one knows nothing of it, and ends soon.
+        // The mount has greeted a later leader, so this one has been deposed and will stop soon.
         if (greeting.ServerTerm > _term)
             return FsError.Cancelled;
         return await Handlers.GreetAsync(greeting.Rid, greeting, peer, Stopping);
     }
 
-    /// <summary>Second part of a greeting: finds or makes the session (cluster §3.6.5).</summary>
+    /// <summary>Second phase of a greeting: finds or creates the session.</summary>
     /// <returns>As above.</returns>
     internal FsError Join(
         LeaderConnection connection, in WireGreeting greeting, ulong greetingId, out LeaderSession? session)
@@ -216,17 +214,18 @@ public sealed class SessionTable
             if (_isStopped)
                 return FsError.Cancelled;
 
-            // Its session has ended and with it the window to come back: it is being fenced.
+            // The session has ended, and with it the reconnect window: the mount is being fenced.
             if (isNew && !isFirstContact && !isLeaving)
                 return FsError.Isolated;
 
-            // Its locks belong to others now. A mount that has never met a leader has none, and starts afresh.
+            // A reclaimed mount's locks now belong to other mounts. One that never greeted a leader has none, and may
+            // start over.
             if (greeting.ServerTerm == 0UL)
                 _reclaimed.Remove(rid);
             else if (!isLeaving && _reclaimed.Contains(rid))
                 return FsError.Isolated;
 
-            // A mount that met this leader knows it. One that does not know may only have missed our answer.
+            // A repeated first greeting is valid only if the mount missed the response, so it has sent nothing else.
             if (!isNew && isFirstContact && session!.HasReceived)
                 return FsError.Invalid;
             session ??= new LeaderSession(this, rid, _term);
@@ -252,7 +251,7 @@ public sealed class SessionTable
         return FsError.None;
     }
 
-    /// <summary>A connection with a session is gone.</summary>
+    /// <summary>Handles the loss of a session's connection.</summary>
     internal void OnDisconnected(LeaderConnection connection, LeaderSession session)
     {
         if (!session.Detach(connection))
@@ -263,21 +262,21 @@ public sealed class SessionTable
             Close(session.Rid);
     }
 
-    /// <summary>A mount asks for a lock; false: close its connection.</summary>
+    /// <summary>Handles a lock request; false: close the connection.</summary>
     internal bool OnLockRequest(ulong rid, ulong requestId, in WireLock request)
     {
         lock (_latch)
             return IsServed(rid) && _locks.OnRequest(rid, requestId, request) == FsError.None;
     }
 
-    /// <summary>A mount has lowered a lock; false: close its connection.</summary>
+    /// <summary>Handles an invalidation response; false: close the connection.</summary>
     internal bool OnInvalidationAnswer(ulong rid, in WireLock answer)
     {
         lock (_latch)
             return _locks.OnInvalidationAnswer(rid, answer) == FsError.None;
     }
 
-    /// <summary>A mount says which locks it holds; false: close its connection.</summary>
+    /// <summary>Handles a lock recovery response; false: close the connection.</summary>
     internal bool OnRecoverAnswer(ulong rid, ReadOnlySpan<WireLock> locks)
     {
         FsError error;
@@ -287,14 +286,14 @@ public sealed class SessionTable
         return error == FsError.None;
     }
 
-    /// <summary>A mount asks for the open map of a group.</summary>
+    /// <summary>Handles a request for the open inode map of a group.</summary>
     internal void OnOpenMapRequest(ulong rid, ulong requestId, ulong group)
     {
         lock (_latch)
             _openMap.Request(rid, requestId, group);
     }
 
-    /// <summary>A mount says which inodes it has in use.</summary>
+    /// <summary>Handles a mount's report of its open inodes.</summary>
     internal void OnOpenInodes(ulong rid, in WireOpenInoMap answer)
     {
         lock (_latch)
@@ -315,7 +314,7 @@ public sealed class SessionTable
             _notices.OnResponse(rid, response.RelayId, response.IsWatched != 0);
     }
 
-    /// <summary>A mount wants share bits.</summary>
+    /// <summary>Handles a request for share bits.</summary>
     internal void OnShareRequest(ulong rid, ulong requestId, ShareClaim wanted)
     {
         lock (_latch)
@@ -325,7 +324,7 @@ public sealed class SessionTable
         }
     }
 
-    /// <summary>A mount says which share bits it has, in whole rows.</summary>
+    /// <summary>Handles a mount's report of its share bits; the payload must be whole rows.</summary>
     internal void OnShareReport(ulong rid, ReadOnlySpan<byte> rows)
     {
         lock (_latch)
@@ -344,7 +343,7 @@ public sealed class SessionTable
             _shares.OnRecalled(rid, used);
     }
 
-    /// <summary>Opens a transaction once all locks are known: its seq is above every held one (DEV-11).</summary>
+    /// <summary>Opens a transaction after lock recovery, so that its seq exceeds those of all held locks.</summary>
     internal async ValueTask<(FsError Error, LogTrees LogTrees)> GetLogTreesAsync(ulong rid)
     {
         if (IsRecovering && await _locksKnown.Task.OrCancelledAsync(Stopping) != FsError.None)
@@ -361,7 +360,7 @@ public sealed class SessionTable
             _openMap.Release();
     }
 
-    /// <summary>Tells the leader what happened under the latch.</summary>
+    /// <summary>Reports the recoveries that ended under <c>_latch</c> to the leader, outside that lock.</summary>
     private void ReportRecovered()
     {
         while (true)
@@ -393,7 +392,7 @@ public sealed class SessionTable
             session.Respond(command, id, FsError.None, payload);
     }
 
-    /// <summary>Where the services send; always called under the latch.</summary>
+    /// <summary>Sends the services' messages; always called with <c>_latch</c> held.</summary>
     private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort, IShareServerPort
     {
         public ulong NextSeq() => table.Handlers.NextSeq();
@@ -413,7 +412,7 @@ public sealed class SessionTable
         {
             table._recovered.Enqueue((rid, isLast));
 
-            // Mounts report their share bits ahead of their locks.
+            // Mounts report their share bits before their locks.
             if (isLast)
                 table._shares.Release();
         }

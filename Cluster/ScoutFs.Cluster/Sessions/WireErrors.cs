@@ -2,13 +2,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Sessions;
 
-/// <summary>Error byte of response frames (cluster §3.2).</summary>
+/// <summary>The error byte of response frames.</summary>
 public static class WireErrors
 {
-    /// <summary>Greatest byte that has a meaning.</summary>
+    /// <summary>Highest defined value.</summary>
     public const byte Greatest = 6;
 
-    /// <summary>The byte for an outcome; what the wire has no value for goes as EINVAL.</summary>
+    /// <summary>Encodes an error; those without a wire value become EINVAL.</summary>
     public static byte ToWire(FsError error) => error switch
     {
         FsError.None => 0,
@@ -16,7 +16,7 @@ public static class WireErrors
         FsError.NoBuffers => 2,
         FsError.Io or FsError.Corrupt or FsError.Stale => 3,
 
-        // What a device of the leader refuses is no fault of the request.
+        // Errors of the leader's devices are not the request's fault, so they become EIO.
         FsError.DeviceNotFound or FsError.AccessDenied or FsError.DeviceBusy or FsError.ReadOnly
             or FsError.Misaligned or FsError.OutOfRange => 3,
         FsError.NoSpace => 4,
@@ -24,7 +24,7 @@ public static class WireErrors
         _ => 5,
     };
 
-    /// <summary>The outcome for a byte; unknown values count as Invalid.</summary>
+    /// <summary>Decodes an error; unknown values become Invalid.</summary>
     public static FsError FromWire(byte error) => error switch
     {
         0 => FsError.None,

@@ -8,18 +8,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Shares;
 
-/// <summary>The mount's half of share modes: the bits that it uses, and those that it may use unasked.</summary>
+/// <summary>The mount's side of share modes: the bits in use, and the cached grants that need no request.</summary>
 /// <remarks>
-/// <para>Invariant: a leader that keeps share modes knows of all these bits before another mount can ask for the file.
-/// </para>
-/// <para>Thread rules: the members of <see cref="IShareModes"/> take the latch, all others are called with it. It is
-/// the session's own, so that a change here and its frame are one step, also against a change of leaders.</para>
+/// <para>Invariant: a leader that enforces share modes knows all these bits before another mount can request the
+/// file.</para>
+/// <para>The members of <see cref="IShareModes"/> take the lock; all others require it to be held. It is the session's
+/// lock, so that a change and its frame are atomic, also with respect to a change of leader.</para>
 /// </remarks>
-/// <param name="latch">Latch of the session.</param>
-/// <param name="send">Queues a request and returns its id; called with the latch.</param>
+/// <param name="latch">The session's lock.</param>
+/// <param name="send">Queues a request and returns its ID; called with the lock held.</param>
 internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byte>, ulong> send) : IShareModes
 {
-    /// <summary>Closed files whose bits are kept.</summary>
+    /// <summary>Maximum number of closed files whose bits stay cached.</summary>
     public const int IdleLimit = 8192;
 
     private const int CountBits = 6;
@@ -31,7 +31,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     private int _reportBytes;
     private bool _hasEnded;
 
-    /// <summary>The leader that was greeted last keeps share modes.</summary>
+    /// <summary>Whether the most recently greeted leader enforces share modes.</summary>
     public bool IsServed { get; private set; }
 
     /// <inheritdoc/>
@@ -84,14 +84,14 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         }
     }
 
-    /// <summary>The leader answers the request of that id.</summary>
+    /// <summary>Handles the leader's response to a request.</summary>
     public void OnAnswer(ulong requestId, ShareBits granted)
     {
         if (_wishes.Remove(requestId, out var wish))
             Finish(wish, isGranted: granted == wish.Bits);
     }
 
-    /// <summary>Gives up the bits of a file that are not in use, and returns the others.</summary>
+    /// <summary>Releases the unused bits of a file and returns those in use.</summary>
     public ShareClaim OnRecall(ShareKey key)
     {
         if (!_files.TryGetValue(key, out var file))
@@ -100,8 +100,8 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         return new ShareClaim(key, file.Used);
     }
 
-    /// <summary>Begins anew with another leader; nothing that was queued for the last one is sent any more.</summary>
-    /// <param name="isServed">It keeps share modes.</param>
+    /// <summary>Starts over with a new leader; nothing queued for the previous one is sent.</summary>
+    /// <param name="isServed">Whether the new leader enforces share modes.</param>
     public void OnNewLeader(bool isServed)
     {
         IsServed = isServed;
@@ -109,7 +109,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         _idle.Clear();
         foreach (var (key, file) in _files)
         {
-            // Not even bits in use stay granted: under a leader without share modes others may have got in their way.
+            // Revoke even bits in use: under a leader without share modes, other mounts may have conflicting opens.
             file.Granted = ShareBits.None;
             if (file.CountUsers == 0)
                 _ = _files.Remove(key);
@@ -129,8 +129,8 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         }
     }
 
-    /// <summary>Sends what the leader has not been told yet. Due before a lock is lowered: others can find the files
-    /// then that were created under it.</summary>
+    /// <summary>Sends the pending reports. Must be called before a lock is downgraded, because other mounts can then
+    /// find the files that were created under it.</summary>
     public void Flush()
     {
         if (_reportBytes > 0)
@@ -138,7 +138,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         _reportBytes = 0;
     }
 
-    /// <summary>The mount leaves or is cut off: it uses nothing any more, and whoever waits is told Isolated.</summary>
+    /// <summary>Drops all state at unmount or isolation; pending requests fail with Isolated.</summary>
     public void End()
     {
         _hasEnded = true;
@@ -159,13 +159,13 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
 
     private void Ask(PendingRequest wish)
     {
-        // A report that gives this file up must not come after the grant.
+        // A report that releases this file must not arrive after the grant.
         Flush();
         var row = ShareRows.ToWire(new ShareClaim(wish.File.Key, wish.Bits));
         _wishes.Add(send(WireCommand.Share, Disk.Bytes(in row)), wish);
     }
 
-    // The use begins here, not when its caller wakes up: a recall may be right behind the grant.
+    // Count the use here, not when the caller resumes: a recall may immediately follow the grant.
     private void Finish(PendingRequest wish, bool isGranted)
     {
         if (isGranted)
@@ -225,7 +225,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
 
         public LinkedListNode<ClaimedFile> IdleNode => field ??= new(this);
 
-        // Uses, and wishes that the leader has not answered.
+        // Active uses plus pending requests.
         public int CountUsers { get; set; }
 
         public ShareBits Granted { get; set; }

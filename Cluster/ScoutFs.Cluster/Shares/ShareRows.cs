@@ -5,14 +5,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Shares;
 
-/// <summary>Claims as frames carry them.</summary>
+/// <summary>Wire encoding of share claims.</summary>
 internal static class ShareRows
 {
-    /// <summary>The row of a claim.</summary>
+    /// <summary>Encodes a claim as a row.</summary>
     public static WireShare ToWire(ShareClaim claim) =>
         new() { Ino = claim.Key.Ino, Stream = claim.Key.Stream, Bits = (byte)claim.Bits };
 
-    /// <summary>The claim of the first row in a payload, without bits that are not known.</summary>
+    /// <summary>Decodes the first row of a payload, ignoring unknown bits.</summary>
     public static ShareClaim FromWire(ReadOnlySpan<byte> payload)
     {
         ref readonly var row = ref Disk.Ref<WireShare>(payload);

@@ -4,24 +4,24 @@ using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Cluster.Shares;
 
-/// <summary>How the table of share modes reaches mounts. Port, implemented by the sessions; calls only queue.</summary>
+/// <summary>Sends share mode messages to mounts. Implemented by the sessions; calls only enqueue.</summary>
 internal interface IShareServerPort
 {
-    /// <summary>Answers a mount's request of that id: with the bits that it wanted, or with none.</summary>
+    /// <summary>Responds to a mount's request with the requested bits, or with none to refuse it.</summary>
     void AnswerShare(ulong rid, ulong requestId, ShareClaim granted);
 
     /// <summary>Asks a mount to keep only the bits of a file that it uses.</summary>
     void RecallShare(ulong rid, ShareKey key);
 }
 
-/// <summary>The leader's half of share modes: which bits of which file each mount may be using.</summary>
+/// <summary>The leader's side of share modes: tracks the bits that each mount may be using on each file.</summary>
 /// <remarks>
-/// <para>A pure machine; one caller at a time. Mounts keep bits after their files are closed, so the table alone can
-/// grant, but never refuse.</para>
+/// <para>Deterministic state machine; not thread-safe. Mounts cache bits after closing their files, so the table alone
+/// suffices to grant a request, but not to refuse one.</para>
 /// <para>Invariants, per file:
 /// 1. Requests are answered in order of arrival.
-/// 2. One is refused only by what a mount has answered to a recall that was sent after the request came.
-/// 3. Nothing is granted while a recall is under way, so that its answer cannot undo a grant.</para>
+/// 2. A request is refused only because of a response to a recall that was sent after the request arrived.
+/// 3. Nothing is granted while a recall is in flight, so that its response cannot undo a grant.</para>
 /// </remarks>
 internal sealed class ShareServer(IShareServerPort port)
 {
@@ -30,13 +30,13 @@ internal sealed class ShareServer(IShareServerPort port)
     private readonly Dictionary<ShareKey, SharedFile> _files = [];
     private bool _isHeld;
 
-    /// <summary>Files that some mount has or wants bits of.</summary>
+    /// <summary>Number of files with held or requested bits.</summary>
     public int FileCount => _files.Count;
 
-    /// <summary>Answers nothing from now on: not all mounts have said what they use.</summary>
+    /// <summary>Defers requests until all mounts have reported their bits.</summary>
     public void Hold() => _isHeld = true;
 
-    /// <summary>All mounts have said what they use, or are gone.</summary>
+    /// <summary>Processes deferred requests once all mounts have reported or been reclaimed.</summary>
     public void Release()
     {
         _isHeld = false;
@@ -44,7 +44,7 @@ internal sealed class ShareServer(IShareServerPort port)
             Process(key, file);
     }
 
-    /// <summary>A mount wants bits besides those that it has.</summary>
+    /// <summary>Handles a mount's request for additional bits.</summary>
     public void OnRequest(ulong rid, ulong requestId, ShareClaim wanted)
     {
         var file = FindOrAdd(wanted.Key);
@@ -52,7 +52,7 @@ internal sealed class ShareServer(IShareServerPort port)
         Process(wanted.Key, file);
     }
 
-    /// <summary>A mount says by itself which bits it has: of a new file, from an earlier leader, or none.</summary>
+    /// <summary>Handles an unsolicited report: the bits of a new file, bits from an earlier leader, or none.</summary>
     public void OnReport(ulong rid, ShareClaim kept)
     {
         var file = FindOrAdd(kept.Key);
@@ -60,7 +60,7 @@ internal sealed class ShareServer(IShareServerPort port)
         Process(kept.Key, file);
     }
 
-    /// <summary>A mount answers a recall. Answers that nobody waits for are dropped.</summary>
+    /// <summary>Handles the response to a recall; drops unexpected responses.</summary>
     public void OnRecalled(ulong rid, ShareClaim used)
     {
         if (!_files.TryGetValue(used.Key, out var file) || file.Find(rid) is not { IsRecalled: true } holder)
@@ -70,7 +70,7 @@ internal sealed class ShareServer(IShareServerPort port)
         Process(used.Key, file);
     }
 
-    /// <summary>A mount has left, or is fenced: it has and wants nothing any more.</summary>
+    /// <summary>Drops all bits and requests of a mount that has unmounted or was fenced.</summary>
     public void Reclaim(ulong rid)
     {
         foreach (var (key, file) in _files)
@@ -100,7 +100,7 @@ internal sealed class ShareServer(IShareServerPort port)
             _ = _files.Remove(key);
     }
 
-    // Answers the oldest request, or asks those who may be in its way.
+    // Responds to the oldest request, or first recalls the bits that may conflict with it.
     private void Advance(ShareKey key, SharedFile file, Request request)
     {
         var others = file.Holders

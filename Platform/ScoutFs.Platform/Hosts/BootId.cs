@@ -6,13 +6,13 @@ using Microsoft.Win32;
 
 namespace ScoutFs.Platform.Hosts;
 
-/// <summary>Names this run of the system: another one after each start.</summary>
+/// <summary>Identifies the current boot of the OS.</summary>
 public static class BootId
 {
     private const string LinuxFile = "/proc/sys/kernel/random/boot_id";
     private const string WindowsKey = @"SOFTWARE\ScoutFs.Boot";
 
-    /// <summary>The name; empty: unknown.</summary>
+    /// <summary>Returns the boot ID; empty if it is unknown.</summary>
     public static string Read()
     {
         if (OperatingSystem.IsWindows())
@@ -20,7 +20,7 @@ public static class BootId
         return File.Exists(LinuxFile) ? File.ReadAllText(LinuxFile).Trim() : "";
     }
 
-    // Windows has no such name. A volatile key lives as long as the system runs: whoever needs it first makes it.
+    // Windows has no boot ID. A volatile registry key lasts until shutdown, so the first caller creates one.
     [SupportedOSPlatform("windows")]
     private static string ReadWindows()
     {
@@ -32,7 +32,7 @@ public static class BootId
                 return known;
             key.SetValue(null, Guid.NewGuid().ToString());
 
-            // Of two who make it at once one may get a name that is gone: it proves nothing later.
+            // If two processes race, one may return an ID that is then overwritten; such an ID proves nothing later.
             return key.GetValue(null) as string ?? "";
         }
         catch (Exception exception) when (exception is UnauthorizedAccessException or SecurityException or IOException)
