@@ -3,20 +3,20 @@ using System.IO;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>Mount points as the system's table of mounts has them: absolute, without symbolic links. On Windows also
-/// drives, "X:".</summary>
+/// <summary>Normalizes mount points to the form of the OS mount table: absolute and without symbolic links. On Windows
+/// a mount point can also be a drive, "X:".</summary>
 public static class MountPointPath
 {
-    // As the kernel has it.
+    // The limit of the Linux kernel.
     private const int MaxSymlinks = 40;
 
-    // Names of devices of Windows, under which drives are the same for all users.
+    // The Win32 device namespace, in which drives are global to all users.
     private const string DevicePrefix = @"\\.\";
 
     /// <summary>Whether a resolved mount point is a drive.</summary>
     public static bool IsDrive(string mountPoint) => mountPoint.Length == 2 && mountPoint[1] == ':';
 
-    /// <summary>The drive that a text names, "X:", however people write it; null: it is something else.</summary>
+    /// <summary>Normalizes any spelling of a drive to "X:"; null if the text is not a drive.</summary>
     public static string? DriveOf(string text)
     {
         if (text.StartsWith(DevicePrefix, StringComparison.Ordinal))
@@ -27,12 +27,12 @@ public static class MountPointPath
     }
 
     /// <summary>Resolves a path as typed.</summary>
-    /// <remarks>Only names and links are read, never attributes: it answers also for the mount point of a node that
-    /// hangs.</remarks>
-    /// <exception cref="IOException">It has too many symbolic links.</exception>
+    /// <remarks>Reads only names and links, never attributes, so it does not block on the mount point of a hung
+    /// node.</remarks>
+    /// <exception cref="IOException">The path has too many symbolic links.</exception>
     public static string Resolve(string path)
     {
-        // Alone, a drive would mean the current directory on it.
+        // GetFullPath would resolve a bare drive to its current directory.
         if (OperatingSystem.IsWindows() && DriveOf(path) is { } drive)
             return drive;
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
@@ -56,7 +56,7 @@ public static class MountPointPath
 
             if (++countLinks > MaxSymlinks)
                 throw new IOException($"{path} has too many symbolic links.");
-            // Starts over: the target may lead through links, or up.
+            // Start over: the target may contain links or "..".
             full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(resolved, target, rest)));
             resolved = "/";
             rest = full[1..];
@@ -65,10 +65,10 @@ public static class MountPointPath
         return resolved;
     }
 
-    /// <summary>The part of a path below a mount point, "/" between its names.</summary>
-    /// <param name="mountPoint">Resolved.</param>
-    /// <param name="path">Resolved.</param>
-    /// <returns>Empty for the mount point itself; null: the path lies elsewhere.</returns>
+    /// <summary>Returns a path relative to a mount point, separated by "/".</summary>
+    /// <param name="mountPoint">A resolved mount point.</param>
+    /// <param name="path">A resolved path.</param>
+    /// <returns>Empty for the mount point itself; null if the path is outside it.</returns>
     public static string? Below(string mountPoint, string path)
     {
         var comparison = OperatingSystem.IsWindows() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;

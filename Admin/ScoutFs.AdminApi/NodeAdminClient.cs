@@ -8,8 +8,8 @@ using ScoutFs.AdminApi.Admin;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>Talks to one node of this machine over its socket; any thread.</summary>
-/// <remarks>Failures are <see cref="NodeAdminException"/> with a sentence for the user; a cancelled call throws
+/// <summary>Client of the admin API of one node on this host. Thread-safe.</summary>
+/// <remarks>A failed call throws <see cref="NodeAdminException"/> with an error message; a canceled call throws
 /// <see cref="OperationCanceledException"/>.</remarks>
 public sealed class NodeAdminClient : IDisposable
 {
@@ -26,29 +26,29 @@ public sealed class NodeAdminClient : IDisposable
     /// <summary>Socket or pipe of the node.</summary>
     public string SocketPath => _channel.SocketPath;
 
-    /// <summary>What archive agents do with the node's volume; over the same connection.</summary>
+    /// <summary>The archive API of the node's volume, over the same connection.</summary>
     public ArchiveClient Archive { get; }
 
-    /// <summary>All calls by their names, over the same connection.</summary>
+    /// <summary>Invokes any call by name, over the same connection.</summary>
     public JsonAdminClient Calls => new(_channel);
 
-    /// <summary>A client of the node at a socket; connects with the first call.</summary>
+    /// <summary>Creates a client for the node at a socket; the first call connects.</summary>
     /// <param name="socketPath">Its socket or pipe.</param>
     /// <param name="fsid">Calls of <see cref="Archive"/> fail unless the node has this volume; null: any.</param>
-    /// <param name="rid">They fail unless it is this mount; null: any.</param>
+    /// <param name="rid">They fail unless the node has this mount ID; null: any.</param>
     public static NodeAdminClient Connect(string socketPath, ulong? fsid = null, ulong? rid = null) =>
         new(socketPath, fsid, rid);
 
-    /// <summary>Asks all nodes of this machine that this user may ask for their status.</summary>
-    /// <returns>Sockets and statuses, by socket; the status is null, and the failure says why, where a node does not
-    /// answer.</returns>
+    /// <summary>Requests the status of all nodes on this host that this user can access.</summary>
+    /// <returns>The nodes, ordered by socket. A node that does not respond has a null status and an error
+    /// message.</returns>
     public static async Task<IReadOnlyList<FoundNode>> FindAllAsync(CancellationToken cancellationToken) =>
         await Task.WhenAll(NodeSockets.List().Select(path => AskAsync(path, cancellationToken)));
 
     /// <summary>Finds the node that serves a mount point.</summary>
     /// <param name="mountPoint">As typed: relative paths and symbolic links are resolved.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>A client of it, the caller's; null when no node that answers serves it.</returns>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>A client that the caller disposes of; null if no responding node serves the mount point.</returns>
     public static async Task<NodeAdminClient?> FindAsync(string mountPoint, CancellationToken cancellationToken)
     {
         string resolved = MountPointPath.Resolve(mountPoint);
@@ -57,11 +57,11 @@ public sealed class NodeAdminClient : IDisposable
         return node is null ? null : new NodeAdminClient(node.SocketPath);
     }
 
-    /// <summary>Finds the node in whose mount a file or directory lies.</summary>
-    /// <param name="path">As typed.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>A client of it, the caller's, and the path from the root of its volume, with "/" between names; null
-    /// when it lies in no mount of a node that answers.</returns>
+    /// <summary>Finds the node whose mount contains a file or directory.</summary>
+    /// <param name="path">As typed: relative paths and symbolic links are resolved.</param>
+    /// <param name="cancellationToken">Cancels the search.</param>
+    /// <returns>A client that the caller disposes of, and the "/"-separated path relative to the volume root; null if
+    /// no responding node's mount contains the path.</returns>
     public static async Task<(NodeAdminClient Node, string Path)?> FindOfFileAsync(
         string path, CancellationToken cancellationToken)
     {
@@ -71,11 +71,11 @@ public sealed class NodeAdminClient : IDisposable
             : null;
     }
 
-    /// <summary>The node as it is now.</summary>
+    /// <summary>Returns the node's current status.</summary>
     public Task<NodeStatus> GetStatusAsync(CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.GetStatusAsync(new StatusRequest(), options), AdminChannel.WaitTimeout, cancellationToken);
 
-    /// <summary>The node now, and again each interval; ends when the node has ended.</summary>
+    /// <summary>Streams the node's status, immediately and then at each interval, until the node exits.</summary>
     /// <param name="interval">100 ms..60 s.</param>
     /// <param name="cancellationToken">Stops watching.</param>
     public IAsyncEnumerable<NodeStatus> WatchStatusAsync(TimeSpan interval, CancellationToken cancellationToken)
@@ -84,18 +84,17 @@ public sealed class NodeAdminClient : IDisposable
         return _channel.ListAsync(options => _calls.WatchStatus(request, options), cancellationToken);
     }
 
-    /// <summary>Takes the volume off its mount point and leaves it cleanly; returns when everything is
-    /// durable.</summary>
-    /// <param name="isForced">Also while files are open: their users get errors.</param>
-    /// <param name="cancellationToken">Stops waiting, not unmounting.</param>
-    /// <exception cref="NodeAdminException">FailedPrecondition when the mount point is busy, with who uses
-    /// it.</exception>
+    /// <summary>Unmounts the volume cleanly; returns when all changes are durable.</summary>
+    /// <param name="isForced">Unmounts even if files are open; the processes that use them get errors.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the unmount.</param>
+    /// <exception cref="NodeAdminException">FailedPrecondition if the mount point is busy; the message names the
+    /// processes that use it.</exception>
     public Task UnmountAsync(bool isForced, CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.UnmountAsync(new UnmountRequest { IsForced = isForced }, options),
         timeout: null,
         cancellationToken);
 
-    /// <summary>Counters by their names.</summary>
+    /// <summary>Returns the counters by name.</summary>
     public async Task<IReadOnlyDictionary<string, ulong>> ListCountersAsync(CancellationToken cancellationToken)
     {
         var reply = await _channel.CallAsync(
@@ -106,7 +105,7 @@ public sealed class NodeAdminClient : IDisposable
     }
 
     /// <summary>Changes a mount option while mounted.</summary>
-    /// <exception cref="NodeAdminException">InvalidArgument, with what is possible.</exception>
+    /// <exception cref="NodeAdminException">InvalidArgument; the message gives the valid values.</exception>
     public Task SetOptionAsync(string name, string value, CancellationToken cancellationToken) => _channel.CallAsync(
         options => _calls.SetOptionAsync(new OptionRequest { Name = name, Value = value }, options),
         AdminChannel.WaitTimeout,
@@ -119,9 +118,9 @@ public sealed class NodeAdminClient : IDisposable
         AdminChannel.WaitTimeout,
         cancellationToken);
 
-    /// <summary>Changes which nodes with the Linux module may take part.</summary>
-    /// <returns>IPv4 addresses that may then.</returns>
-    /// <exception cref="NodeAdminException">That is not possible, with the reason.</exception>
+    /// <summary>Changes which kernel-module nodes may join the cluster.</summary>
+    /// <returns>The IPv4 addresses that are allowed after the change.</returns>
+    /// <exception cref="NodeAdminException">The change failed; the message gives the reason.</exception>
     public async Task<IReadOnlyList<string>> SetLinuxNodesAsync(
         LinuxNodesChange change, CancellationToken cancellationToken)
     {
@@ -130,7 +129,7 @@ public sealed class NodeAdminClient : IDisposable
         return reply.Allowed;
     }
 
-    /// <summary>All mounts of the volume, on whatever machine.</summary>
+    /// <summary>Lists the mounts of the volume on all hosts.</summary>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken) =>
         (await _channel.CallAsync(
@@ -138,9 +137,9 @@ public sealed class NodeAdminClient : IDisposable
             AdminChannel.WaitTimeout,
             cancellationToken)).Sessions;
 
-    /// <summary>Has another node lead in place of this one, and returns when it does.</summary>
-    /// <param name="slot">Its quorum slot; null: any other.</param>
-    /// <param name="cancellationToken">Stops waiting; what has begun goes on.</param>
+    /// <summary>Transfers leadership from this node to another and waits for the new leader.</summary>
+    /// <param name="slot">Quorum slot of the successor; null: any other node.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not a transfer that has begun.</param>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public Task<LeaderReply> MoveLeaderAsync(uint? slot, CancellationToken cancellationToken)
     {
@@ -162,7 +161,8 @@ public sealed class NodeAdminClient : IDisposable
             var status = await client.GetStatusAsync(cancellationToken);
             return NodeSockets.MayServe(path, status.MountPoint)
                 ? new FoundNode(path, status, "")
-                : new FoundNode(path, null, $"Ignoring the node at {path}: its user has no mount where it claims one.");
+                : new FoundNode(
+                    path, null, $"Ignoring the node at {path}: its user has no mount at the reported mount point.");
         }
         catch (NodeAdminException exception)
         {

@@ -3,17 +3,17 @@ using Grpc.Core;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>A node did not do what it was asked; the message is a full sentence for the user.</summary>
+/// <summary>A call to a node failed. The message is a complete sentence for the user.</summary>
 public sealed class NodeAdminException : Exception
 {
-    /// <summary>Made by <see cref="NodeAdminClient"/>.</summary>
+    /// <summary>Called by <see cref="NodeAdminClient"/>.</summary>
     public NodeAdminException(StatusCode code, string message, Exception? inner = null)
         : base(message, inner) => Code = code;
 
-    /// <summary>The kind of failure, as admin.proto names it for each call; <see cref="StatusCode.Unavailable"/> when
-    /// no node answers.</summary>
+    /// <summary>The gRPC status code, as documented for each call in admin.proto; <see cref="StatusCode.Unavailable"/>
+    /// if no node responds.</summary>
     public StatusCode Code { get; }
 
-    /// <summary>Number of the error on Linux, where archive.proto tells one; else 0.</summary>
+    /// <summary>The Linux errno for calls of archive.proto that report one; otherwise 0.</summary>
     public int Errno { get; init; }
 }

@@ -11,9 +11,9 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>Named pipes of the nodes on Windows: which there are, who may use them, and whom to trust.</summary>
-/// <remarks>Each node has a file with the name of its pipe, which the system removes when the node ends, however it
-/// does: one's own nodes and the machine's are found without asking pipes of others.</remarks>
+/// <summary>The admin pipes of nodes on Windows: discovery, access control and owner checks.</summary>
+/// <remarks>Each node creates a file named after its pipe, which Windows deletes when the process exits or crashes.
+/// Clients thus find the user's own nodes and the privileged ones without probing other users' pipes.</remarks>
 public static class NodePipes
 {
     private const string Root = @"\\.\pipe\";
@@ -39,28 +39,28 @@ public static class NodePipes
     public static string? AliasOf(string path) =>
         path.StartsWith(ProtectedPrefix, StringComparison.Ordinal) ? Prefix + path[ProtectedPrefix.Length..] : null;
 
-    /// <summary>Name of a pipe without the path that all have.</summary>
+    /// <summary>The name of a pipe without the pipe namespace prefix.</summary>
     public static string NameOf(string path) => path.StartsWith(Root, StringComparison.OrdinalIgnoreCase)
         ? path[Root.Length..]
         : path[(path.LastIndexOf('\\') + 1)..];
 
-    /// <summary>Pipes of the nodes that run on this machine and that this user may ask.</summary>
+    /// <summary>Lists the pipes of the running nodes on this host that this user can access.</summary>
     public static string[] List() => List([StateDirectory.Path, StateDirectory.OfMachine("state")]);
 
     /// <summary>Whether the folder of privileged nodes exists, but this process may not list it.</summary>
     public static bool IsElevationNeeded() =>
         !Environment.IsPrivilegedProcess && NamesIn(StateDirectory.OfMachine("state"), NodesFolder) is null;
 
-    /// <summary>Lets others find a node that listens, until the result is disposed or the process ends.</summary>
+    /// <summary>Makes a listening node discoverable until the result is disposed of or the process exits.</summary>
     /// <param name="path">Its pipe.</param>
     public static IDisposable? Publish(string path) => Publish(StateDirectory.Path, path);
 
-    /// <summary>Rights of a node's pipe: SYSTEM, Administrators, and the user of an unprivileged node.</summary>
+    /// <summary>The ACL of a node's pipe: SYSTEM, Administrators, and the user of an unprivileged node.</summary>
     [SupportedOSPlatform("windows")]
     public static PipeSecurity Security() => PrivateAcl.Create<PipeSecurity>();
 
     /// <summary>Connects to a node.</summary>
-    /// <exception cref="UnauthorizedAccessException">Somebody else has made the pipe: anybody can, while no node
+    /// <exception cref="UnauthorizedAccessException">Another user owns the pipe; any user can create it while no node
     /// has.</exception>
     [SupportedOSPlatform("windows")]
     public static async Task<Stream> ConnectAsync(string path, TimeSpan timeout, CancellationToken cancellationToken)
@@ -96,7 +96,7 @@ public static class NodePipes
     {
         string? alias = AliasOf(path);
 
-        // One that was asked to listen elsewhere is known to who asked.
+        // A node with a custom pipe name is not published; the caller that chose the name knows it.
         if (alias is null && !path.StartsWith(Prefix, StringComparison.Ordinal))
             return null;
         string name = (alias ?? path)[Prefix.Length..];

@@ -12,13 +12,13 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.AdminApi;
 
-/// <summary>Where the nodes of this machine listen for whoever administers them.</summary>
+/// <summary>Locates the admin sockets of the nodes on this host.</summary>
 /// <remarks>
-/// <para>One socket a node, in a directory that only its user may enter: <c>/run/scoutfs</c> for root,
-/// <c>$XDG_RUNTIME_DIR/scoutfs</c> for others, <c>scoutfs-UID</c> below the temporary one where there is none. On
-/// Windows it is a named pipe (<see cref="NodePipes"/>).</para>
-/// <para>A socket appears under its name only when somebody listens. One that refuses connections is therefore left
-/// over from a killed node; it is removed under the lock of its directory, so that no new one is hit.</para>
+/// <para>Each node has one socket, in a directory that only its user can enter: <c>/run/scoutfs</c> for root, otherwise
+/// <c>$XDG_RUNTIME_DIR/scoutfs</c>, or failing that <c>scoutfs-UID</c> in the temporary directory. On Windows it is a
+/// named pipe (<see cref="NodePipes"/>).</para>
+/// <para>A socket gets its final name only once it is listening, so one that refuses connections was left by a killed
+/// node. It is removed under the directory lock, so that a new socket is never removed by mistake.</para>
 /// </remarks>
 public static class NodeSockets
 {
@@ -26,21 +26,20 @@ public static class NodeSockets
     private const string Suffix = ".sock";
     private const string LockName = ".lock";
 
-    // Enough to recognise a mount point.
+    // Enough to recognize a mount point.
     private const int MaxNameLetters = 40;
 
-    // SOL_SOCKET and SO_PEERCRED: process, user and group.
+    // SOL_SOCKET and SO_PEERCRED, which returns PID, UID and GID.
     private const int SocketLevel = 1;
     private const int PeerCredentials = 17;
 
-    // sun_path of Linux, less its end.
+    // Size of sun_path on Linux, without the terminating NUL.
     private const int MaxPathBytes = 107;
 
     private const UnixFileMode PrivateDirectory =
         UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    /// <summary>Name of the node of a mount point, when it has none from the configuration:
-    /// "mnt-archive-1f3a22b0".</summary>
+    /// <summary>The default node name for a mount point, such as "mnt-archive-1f3a22b0".</summary>
     /// <param name="mountPoint">From <see cref="MountPointPath.Resolve"/>.</param>
     public static string NameOf(string mountPoint)
     {
@@ -58,8 +57,8 @@ public static class NodeSockets
     public static string PathOf(string name) =>
         OperatingSystem.IsWindows() ? NodePipes.PathOf(name) : Path.Combine(OwnDirectories().First(), name + Suffix);
 
-    /// <summary>Sockets of the nodes that run on this machine and that this user may ask; root may ask all.</summary>
-    /// <remarks>Removes what this user's killed nodes have left. Root changes nothing in the directories of other
+    /// <summary>Lists the sockets of the running nodes on this host that this user can access; all for root.</summary>
+    /// <remarks>Removes the stale sockets of this user's killed nodes. Root changes nothing in the directories of other
     /// users, who could redirect it with symbolic links.</remarks>
     public static IReadOnlyList<string> List()
     {
@@ -80,7 +79,7 @@ public static class NodeSockets
         return found;
     }
 
-    /// <summary>A sentence for users who cannot see the nodes of root or of administrators; otherwise null.</summary>
+    /// <summary>A hint for users who cannot see the nodes of root or of administrators; otherwise null.</summary>
     public static string? FindPrivilegeHint()
     {
         if (OperatingSystem.IsWindows())
@@ -96,18 +95,19 @@ public static class NodeSockets
                 : null;
     }
 
-    /// <summary>Makes the directory of a socket, for its user only, if it does not exist.</summary>
-    /// <exception cref="IOException">It cannot be made, belongs to somebody else, or the path is too long.</exception>
+    /// <summary>Creates the private directory of a socket if it does not exist.</summary>
+    /// <exception cref="IOException">It cannot be created or belongs to another user, or the path is too
+    /// long.</exception>
     public static void MakeDirectory(string socketPath)
     {
         if (OperatingSystem.IsWindows())
             return;
         if (Encoding.UTF8.GetByteCount(socketPath) > MaxPathBytes)
-            throw new IOException($"{socketPath} is too long for a socket: {MaxPathBytes} bytes are possible.");
+            throw new IOException($"{socketPath} is too long for a socket: the limit is {MaxPathBytes} bytes.");
         string directory = Path.GetDirectoryName(Path.GetFullPath(socketPath))!;
         if (!OwnDirectories().Contains(directory))
         {
-            // Somebody's choice; the socket itself is private.
+            // A custom directory keeps its mode; the socket itself is private.
             if (!Directory.Exists(directory))
                 throw new DirectoryNotFoundException($"There is no directory {directory} for the socket.");
             TrustedPaths.RequireExistingPart(Path.Combine(directory, LockName), "socket lock file");
@@ -121,7 +121,7 @@ public static class NodeSockets
         {
             if (made.LinkTarget is not null)
                 throw new IOException($"{directory} is a symbolic link; remove it.");
-            // Only its owner may do that, so it also proves who made it.
+            // Only the owner may call chmod(2), so this also verifies ownership.
             File.SetUnixFileMode(directory, PrivateDirectory);
         }
         catch (UnauthorizedAccessException exception)
@@ -130,10 +130,10 @@ public static class NodeSockets
         }
     }
 
-    /// <summary>Gives a socket that listens already its name, unless another node listens there.</summary>
-    /// <param name="boundPath">Where it was bound, in the same directory.</param>
-    /// <param name="path">Its name.</param>
-    /// <returns>False when another node has that name.</returns>
+    /// <summary>Renames a listening socket to its final name, unless another node is listening there.</summary>
+    /// <param name="boundPath">The path to which it was bound, in the same directory.</param>
+    /// <param name="path">The final path.</param>
+    /// <returns>False if another node has that name.</returns>
     public static bool TryPublish(string boundPath, string path)
     {
         using var directoryLock = LockDirectory(path, isWaiting: true);
@@ -143,7 +143,7 @@ public static class NodeSockets
         return true;
     }
 
-    /// <summary>Whether somebody accepts connections there.</summary>
+    /// <summary>Whether a process is listening on a socket.</summary>
     public static bool IsListening(string path)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
@@ -157,14 +157,14 @@ public static class NodeSockets
         }
         catch (SocketException exception)
         {
-            // All else (no right to connect, a full queue) means that there is somebody.
+            // Any other error, such as EACCES or a full backlog, means that there is a listener.
             return exception.SocketErrorCode is not (SocketError.ConnectionRefused or SocketError.AddressNotAvailable);
         }
     }
 
-    /// <summary>Whether the process at the other end runs for this user or for root. Root also trusts the user
-    /// whose directory the socket is in, and any process behind a socket elsewhere.</summary>
-    /// <remarks>Anybody may make a directory below the temporary one first.</remarks>
+    /// <summary>Whether the peer process runs as this user or as root. Root also trusts the user whose directory
+    /// contains the socket, and any process behind a socket elsewhere.</summary>
+    /// <remarks>Any user could have created the directory first, if it is in the temporary directory.</remarks>
     internal static bool IsTrusted(Socket socket, string path)
     {
         uint? expected = !OperatingSystem.IsLinux() ? null
@@ -178,8 +178,8 @@ public static class NodeSockets
         return user == 0 || user == expected;
     }
 
-    /// <summary>Whether a node may be believed about its mount point. Any user can run a program that answers like a
-    /// node, so root believes another user's node only if the kernel lists that user's mount there.</summary>
+    /// <summary>Whether to trust the mount point that a node reports. Any user can impersonate a node, so root trusts
+    /// another user's node only if the kernel lists that user's mount there.</summary>
     internal static bool MayServe(string path, string mountPoint)
     {
         if (!IsOfAnotherUser(path))
@@ -230,11 +230,11 @@ public static class NodeSockets
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // It is in nobody's way: whoever starts a node of that name replaces it.
+            // A stale socket is harmless: the next node of that name replaces it.
         }
     }
 
-    // The lock lasts as long as the stream is open, however its process ends.
+    // The lock is released when the stream is closed, even if the process is killed.
     private static FileStream? LockDirectory(string path, bool isWaiting)
     {
         string file = Path.Combine(Path.GetDirectoryName(path)!, LockName);
@@ -267,7 +267,7 @@ public static class NodeSockets
         }
     }
 
-    // The first is where this user's nodes listen; the others are where they do with another environment.
+    // This user's nodes listen in the first directory; those started with another environment may use the others.
     private static IEnumerable<string> OwnDirectories()
     {
         if (Environment.IsPrivilegedProcess)

@@ -131,7 +131,7 @@ internal sealed class MountCommandTests
         string directory = _directory = images.InDirectory("mnt");
         _ = Directory.CreateDirectory(directory);
         var run = (await CliRun.RunAsync("mount", images.Meta, images.Data, directory)).Expect(1);
-        Assert.That(run.Error, Does.Contain("is in use, or was not unmounted").And.Contains("--take-over"));
+        Assert.That(run.Error, Does.Contain("is in use or was not cleanly unmounted").And.Contains("--take-over"));
         _ = (await CliRun.RunAsync("mount", "--take-over", images.Meta, images.Data, directory)).Expect(0);
         _ = (await CliRun.RunAsync("umount", directory)).Expect(0);
     }

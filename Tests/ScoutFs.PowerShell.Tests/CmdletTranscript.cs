@@ -128,7 +128,7 @@ internal static partial class CmdletTranscript
     private static partial Regex Seq();
 
     // Whichever node does not lead.
-    [GeneratedRegex(@"(?<=could lead have slot )\d+")]
+    [GeneratedRegex(@"(?<=can become the leader: )\d+")]
     private static partial Regex Slot();
 
     [GeneratedRegex("-{3,}")]

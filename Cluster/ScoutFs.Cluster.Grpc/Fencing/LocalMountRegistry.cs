@@ -10,17 +10,17 @@ using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Cluster.Grpc.Fencing;
 
-/// <summary>Knows which mounts this machine had and which of those are certainly dead, so that a volume recovers by
-/// itself after a node was killed.</summary>
+/// <summary>Records the mounts of this host and proves which of them are dead, so that a volume recovers automatically
+/// after a node was killed.</summary>
 /// <remarks>
-/// <para>Each mount has a file that its process keeps locked as long as it lives; the system gives the lock back only
-/// when the process can no longer write anything. The file names the boot of the system. A mount is dead for certain
-/// when its file is there, nobody has it locked, and either it is of this boot, or the volume is in image files of a
-/// local filesystem: of a shared disk a copy of this machine could otherwise take what the original uses.</para>
-/// <para>A second file holds the <see cref="HostIdentity"/>, which tells such a copy from the original. With it,
-/// <see cref="DeadMountProof"/> can prove a mount of an earlier boot dead on shared disks too.</para>
-/// <para>All other holders (other machines, kernels, virtual machines) have no file here and are the
-/// administrator's to judge.</para>
+/// <para>Each mount has a file that contains the boot ID and that its process keeps locked. The OS releases the lock
+/// only when the process can no longer write. A mount is provably dead if its file exists and is unlocked, and either
+/// it is from this boot or the volume is in image files on a local filesystem. Without that last condition, a clone of
+/// this host could take over a shared disk that the original is using.</para>
+/// <para>A second file holds the <see cref="HostIdentity"/>, which distinguishes such a clone from the original. With
+/// it, <see cref="DeadMountProof"/> can prove a mount of an earlier boot dead on shared disks too.</para>
+/// <para>All other holders (other hosts, kernel mounts, virtual machines) have no file here and need an administrator's
+/// confirmation.</para>
 /// </remarks>
 public sealed class LocalMountRegistry
 {
@@ -37,9 +37,9 @@ public sealed class LocalMountRegistry
     private readonly string _bootId;
     private readonly HostIdentity _host;
 
-    /// <summary>Looks in a directory, made when the first mount is recorded.</summary>
-    /// <param name="directory">Of this machine and user.</param>
-    /// <param name="bootId">Names this run of the system; empty: unknown, nothing is recorded or proven.</param>
+    /// <summary>Uses a directory, which is created when the first mount is recorded.</summary>
+    /// <param name="directory">A directory specific to this host and user.</param>
+    /// <param name="bootId">The boot ID; if it is empty, nothing is recorded or proven.</param>
     /// <param name="host">Identity of this host; null: unknown.</param>
     public LocalMountRegistry(string directory, string bootId, HostIdentity? host = null)
     {
@@ -48,13 +48,12 @@ public sealed class LocalMountRegistry
         _bootId = bootId;
     }
 
-    /// <summary>Records of this user.</summary>
+    /// <summary>The registry of this user on this host.</summary>
     public static LocalMountRegistry OfMachine() => new(
         StateDirectory.Prepare("mounts"), BootId.Read(), HostIdentity.Read());
 
-    /// <summary>Records a mount of this process durably, before it takes its volume.</summary>
-    /// <returns>To be disposed when the volume was left cleanly, or the process ends; null where locks do not
-    /// work.</returns>
+    /// <summary>Durably records a mount of this process, before it mounts its volume.</summary>
+    /// <returns>The lock, to be held until a clean unmount or process exit; null if file locks do not work.</returns>
     public IDisposable? Record(ulong rid)
     {
         if (_bootId.Length == 0)
@@ -70,7 +69,7 @@ public sealed class LocalMountRegistry
                 return file;
             }
 
-            // Locks that do not lock would prove the living dead.
+            // If locks are not enforced, a running mount would appear dead.
             second.Dispose();
             file.Dispose();
             File.Delete(path);
@@ -82,7 +81,7 @@ public sealed class LocalMountRegistry
         }
     }
 
-    /// <summary>True when a mount was this machine's and can never write again.</summary>
+    /// <summary>True if a mount belonged to this host and can never write again.</summary>
     /// <param name="rid">The mount.</param>
     /// <param name="areLocalImages">Both devices of its volume are image files of a local filesystem.</param>
     public bool IsDead(ulong rid, bool areLocalImages)
@@ -96,8 +95,8 @@ public sealed class LocalMountRegistry
         return bootId == _bootId && !IsOfAnotherHost(rid);
     }
 
-    /// <summary>Checks that a mount was made by this very host, not by a clone of it, and that its process is gone.
-    /// </summary>
+    /// <summary>Checks that a mount was made by this host, not by a clone of it, and that its process has
+    /// exited.</summary>
     /// <returns>Null if that is certain; otherwise a clause that says why it is not.</returns>
     public string? FindDoubtOfReboot(ulong rid)
     {
@@ -119,8 +118,8 @@ public sealed class LocalMountRegistry
             : "a host with another identity recorded it, so this system was cloned, restored or moved";
     }
 
-    /// <summary>True when a mount is one of this machine since it was started, alive or dead: then
-    /// <see cref="EndProcess"/> and <see cref="IsDead"/> are enough.</summary>
+    /// <summary>True if a mount, running or dead, is from the current boot of this host. <see cref="EndProcess"/> and
+    /// <see cref="IsDead"/> then suffice to fence it.</summary>
     public bool IsHere(ulong rid) =>
         File.Exists(PathOf(rid)) && (ReadUnlocked(rid) is not { } bootId || bootId == _bootId)
         && !IsOfAnotherHost(rid);
@@ -132,8 +131,8 @@ public sealed class LocalMountRegistry
         return process is not null;
     }
 
-    /// <summary>Ends the process that has a mount of this machine, if it lives; then <see cref="IsDead"/> soon holds.
-    /// </summary>
+    /// <summary>Kills the process of a local mount if it is running; <see cref="IsDead"/> becomes true soon
+    /// after.</summary>
     /// <param name="rid">The mount.</param>
     /// <param name="mayKill">Receives the PID first; false spares the process.</param>
     public void EndProcess(ulong rid, Func<int, bool> mayKill)
@@ -146,7 +145,7 @@ public sealed class LocalMountRegistry
         }
         catch (Exception exception) when (IsProcessFailure(exception))
         {
-            // It has just ended, or belongs to somebody else.
+            // It has just exited, or belongs to another user.
         }
     }
 
@@ -174,7 +173,7 @@ public sealed class LocalMountRegistry
         }
     }
 
-    /// <summary>Forgets a mount that has left no trace on its volume any more.</summary>
+    /// <summary>Deletes the records of a mount that its volume no longer lists.</summary>
     public void Forget(ulong rid)
     {
         try
@@ -186,16 +185,16 @@ public sealed class LocalMountRegistry
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            // A file of a mount that no volume knows proves nothing and costs nothing.
+            // A leftover file is harmless, because no volume lists its mount.
         }
     }
 
-    /// <summary>Whether a device is an image file that no other machine can reach.</summary>
+    /// <summary>Whether a device is an image file that no other host can reach.</summary>
     public static bool IsLocalImage(string path)
     {
         try
         {
-            // A device has no length here.
+            // A block device reports a length of 0.
             return new FileInfo(path) is { Exists: true, Length: > 0 }
                 && new DriveInfo(path) is { DriveType: not DriveType.Network } drive
                 && LocalFormats.Contains(drive.DriveFormat);
@@ -284,7 +283,7 @@ public sealed class LocalMountRegistry
         }
     }
 
-    // Null when its process lives, or there is no record.
+    // Returns the recorded boot ID; null if the process is running or there is no record.
     private string? ReadUnlocked(ulong rid)
     {
         lock (Probing)

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.KernelPeers;
 
-/// <summary>Keeps an invalidation from reaching a Linux mount together with the grant of the same lock.</summary>
+/// <summary>Delays an invalidation that would reach a Linux mount together with the grant of the same lock.</summary>
 /// <remarks>The kernel module only wakes the task that waits for a grant. An invalidation that arrives before the task
 /// runs takes the lock away unused, and under contention the mount starves. Not thread-safe.</remarks>
 /// <param name="time">Clock.</param>

@@ -11,15 +11,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.KernelPeers;
 
-/// <summary>Takes the connections of nodes that run the Linux module out of those that come to a slot's port.</summary>
+/// <summary>Separates the connections of kernel-module nodes from the others on a slot's port.</summary>
 /// <remarks>
-/// Nothing here fences anybody or keeps anybody waiting: who does not greet in time, or greets wrongly, is gone again
-/// (DEV-5, DEV-6).
+/// A connection whose greeting is late or invalid is simply closed. It never causes fencing or blocks other nodes.
 /// </remarks>
 internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, NetworkErrorLog journal)
 {
-    /// <summary>Serves a connection, or hands it on as it came.</summary>
-    /// <param name="next">Speaks TLS or HTTP/2.</param>
+    /// <summary>Serves a kernel-module connection, or passes any other on unread.</summary>
+    /// <param name="next">The handler for TLS or HTTP/2.</param>
     /// <param name="connection">The connection.</param>
     public async Task OpenAsync(ConnectionDelegate next, ConnectionContext connection)
     {
@@ -37,7 +36,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         }
     }
 
-    // Null: it said next to nothing, in all the time it had or before it ended.
+    // Returns null if the peer sent too few bytes before the timeout or before it disconnected.
     private static async ValueTask<bool?> IsLinuxAsync(ConnectionContext connection)
     {
         using var timeout = new CancellationTokenSource(NetworkTiming.Connect);
@@ -107,19 +106,19 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         {
             journal.Refuse(
                 link.Peer,
-                "It began like a node with the Linux module, and did not greet.",
+                "It used the kernel module's protocol but did not start with a greeting.",
                 Counter.NetRecvInvalidMessage);
             return;
         }
 
         if (Disk.Ref<WireGreeting>(first.AsSpan(ReliableSession.HeaderBytes)).Fsid != fsid)
         {
-            journal.Refuse(link.Peer, "A node with the Linux module greeted the leader of another volume.");
+            journal.Refuse(link.Peer, "A kernel-module node sent a greeting for another volume.");
             await RefuseAsync(link, header.Id);
             return;
         }
 
-        // It looks for the leader on the disk, and may come a moment too early or late.
+        // The peer finds the leader in the quorum blocks, so it may connect just before or after the term.
         if (network.Accept(peer) is not { } endpoint)
             return;
         string obstacle = await network.FindLinuxObstacleAsync(peer.Addr);

@@ -10,21 +10,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.KernelPeers;
 
-/// <summary>A connection with a node that runs the Linux module: frames one behind the other.</summary>
+/// <summary>A connection to a kernel-module node: consecutive frames on a TCP stream.</summary>
 internal sealed class LinuxFrameLink : FrameLink
 {
     private readonly IDuplexPipe _pipe;
 
-    /// <summary>Creates a link that carries nothing yet.</summary>
-    /// <param name="peer">Address of the other end, for people.</param>
-    /// <param name="pipe">The connection; stays the caller's.</param>
-    /// <param name="journal">Told what goes wrong.</param>
+    /// <summary>Creates an idle link.</summary>
+    /// <param name="peer">The peer's address, for messages.</param>
+    /// <param name="pipe">The connection; the caller keeps ownership.</param>
+    /// <param name="journal">Receives errors.</param>
     public LinuxFrameLink(string peer, IDuplexPipe pipe, NetworkErrorLog journal)
         : base(peer, journal, Timeout.InfiniteTimeSpan) => _pipe = pipe;
 
-    /// <summary>Waits for the first frame, and leaves it where it is.</summary>
-    /// <param name="timeout">How long it may take.</param>
-    /// <returns>Its bytes; null: it did not come, and why not has been told.</returns>
+    /// <summary>Waits for the first frame without consuming it.</summary>
+    /// <param name="timeout">Maximum wait.</param>
+    /// <returns>The frame; null if none arrived, in which case the reason has been recorded.</returns>
     public async ValueTask<byte[]?> PeekAsync(TimeSpan timeout)
     {
         Stop.CancelAfter(timeout);
@@ -48,11 +48,11 @@ internal sealed class LinuxFrameLink : FrameLink
                     break;
             }
 
-            Refuse("It began like a node with the Linux module, and sent no whole frame.");
+            Refuse("It used the kernel module's protocol but sent no complete frame.");
         }
         catch (OperationCanceledException)
         {
-            Refuse("It connected like a node with the Linux module, and then said nothing more.");
+            Refuse("It used the kernel module's protocol but timed out before its first frame was complete.");
         }
         catch (Exception exception)
         {
@@ -62,7 +62,7 @@ internal sealed class LinuxFrameLink : FrameLink
         return null;
     }
 
-    /// <summary>Sends one frame, where there is no session.</summary>
+    /// <summary>Sends one frame outside a session.</summary>
     public async ValueTask SendAsync(ReadOnlyMemory<byte> frame)
     {
         try
@@ -75,16 +75,16 @@ internal sealed class LinuxFrameLink : FrameLink
         }
     }
 
-    /// <summary>Carries frames until either end closes, and tells the endpoint then.</summary>
-    /// <param name="endpoint">The end of the session on this node.</param>
-    /// <returns>Why it has ended, as a sentence.</returns>
+    /// <summary>Transfers frames until either end closes, then notifies the endpoint.</summary>
+    /// <param name="endpoint">This node's end of the session.</param>
+    /// <returns>A message that says why the connection closed.</returns>
     public Task<string> RunAsync(IFrameEndpoint endpoint) =>
         RunAsync(endpoint, () => SendAsync(endpoint), () => ReceiveAsync(endpoint));
 
-    /// <summary>Takes the first frame out of what has come.</summary>
-    /// <param name="bytes">What has come; the frame is cut off.</param>
+    /// <summary>Extracts the first frame from the received bytes.</summary>
+    /// <param name="bytes">The received bytes; advanced past the frame.</param>
     /// <param name="into">At least <see cref="ReliableSession.MaxFrameBytes"/>.</param>
-    /// <returns>Its length in bytes; 0: it is not there as a whole yet; -1: it will never be one.</returns>
+    /// <returns>The frame's length in bytes; 0 if it is incomplete; -1 if it is invalid.</returns>
     internal static int CutFrame(ref ReadOnlySequence<byte> bytes, Span<byte> into)
     {
         if (bytes.Length < ReliableSession.HeaderBytes)
@@ -146,18 +146,18 @@ internal sealed class LinuxFrameLink : FrameLink
             if (result.IsCompleted)
             {
                 if (isHalf)
-                    Refuse("It ended in the middle of a frame.");
+                    Refuse("It disconnected in the middle of a frame.");
                 End(GrpcErrorMap.ClosedThere);
                 return;
             }
 
-            // What has begun must end; between frames it may be silent for ever.
+            // A partial frame has a timeout; between frames the peer may be idle indefinitely.
             if (isHalf != wasHalf)
                 Stop.CancelAfter(isHalf ? NetworkTiming.LinuxSilence : Timeout.InfiniteTimeSpan);
         }
     }
 
-    /// <returns>Null: the connection has ended.</returns>
+    /// <returns>Null if the connection has closed.</returns>
     private async ValueTask<ReadResult?> TryReadAsync(bool isHalf)
     {
         if (IsClosed)
@@ -168,7 +168,7 @@ internal sealed class LinuxFrameLink : FrameLink
         }
         catch (OperationCanceledException) when (isHalf)
         {
-            Refuse("It sent half a frame, and then nothing.");
+            Refuse("It timed out in the middle of a frame.");
         }
         catch (Exception exception)
         {
@@ -200,7 +200,7 @@ internal sealed class LinuxFrameLink : FrameLink
                 return !IsClosed;
             if (lengthBytes < 0)
             {
-                Refuse("It sent something that is no frame.");
+                Refuse("It sent an invalid frame.");
                 return false;
             }
 

@@ -5,7 +5,7 @@ using ScoutFs.Cluster.Grpc.Transport;
 
 namespace ScoutFs.Cluster.Grpc.KernelPeers;
 
-/// <summary>Sets connections with nodes that run the Linux module up as these do (cluster §3.4).</summary>
+/// <summary>Configures connections to kernel-module nodes with the same socket options as those nodes use.</summary>
 internal static class LinuxSockets
 {
     // TCP_USER_TIMEOUT in milliseconds, and TCP_MAXRT in seconds: .NET has no names for them.
@@ -16,8 +16,8 @@ internal static class LinuxSockets
     // Windows before version 1703, and so Server 2016, always sends this many and refuses TCP_KEEPCNT.
     private const int FixedWindowsProbes = 10;
 
-    /// <summary>Silence for <see cref="NetworkTiming.LinuxSilence"/> ends the connection, whether something is under
-    /// way or not.</summary>
+    /// <summary>Makes the connection fail when the peer is unresponsive for <see cref="NetworkTiming.LinuxSilence"/>,
+    /// whether or not data is in flight.</summary>
     public static void Prepare(Socket socket)
     {
         int silenceSeconds = (int)NetworkTiming.LinuxSilence.TotalSeconds;
@@ -31,8 +31,8 @@ internal static class LinuxSockets
             (int)SocketOptionLevel.Tcp, isWindows ? WindowsMaxRetransmission : LinuxUserTimeout, value);
     }
 
-    /// <summary>Times the keep-alive probes so that the last one fails when the silence is over.</summary>
-    /// <param name="silenceSeconds">How long the peer may be silent.</param>
+    /// <summary>Schedules the keepalive probes so that the last one fails when the timeout expires.</summary>
+    /// <param name="silenceSeconds">How long the peer may be unresponsive.</param>
     /// <param name="setOption">Sets an option of the TCP level.</param>
     public static void SetKeepAlive(int silenceSeconds, Action<SocketOptionName, int> setOption)
     {

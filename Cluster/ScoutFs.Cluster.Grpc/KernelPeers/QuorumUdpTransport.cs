@@ -10,14 +10,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.KernelPeers;
 
-/// <summary>Speaks with voters in the words of the Linux module: datagrams of 32 bytes (cluster §2.3).</summary>
-/// <remarks>Who does not get one gets the next. Neither way needs the thread pool. Any thread.</remarks>
+/// <summary>Sends and receives quorum messages in the kernel module's format: UDP datagrams of 32 bytes.</summary>
+/// <remarks>Lost datagrams are not resent. Neither direction uses the thread pool. Thread-safe.</remarks>
 public sealed class QuorumUdpTransport : IDisposable
 {
-    // A socket that gives an error each time must not keep a processor busy.
+    // A socket that fails persistently must not keep a CPU busy.
     private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(100);
 
-    // Closing a socket does not wake whoever waits for it on every system.
+    // On some operating systems, closing a socket does not wake a thread that is polling it.
     private static readonly TimeSpan ClosePollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly ILogger _log;
@@ -28,21 +28,21 @@ public sealed class QuorumUdpTransport : IDisposable
     private Socket? _socket;
     private bool _isClosed;
 
-    /// <summary>Prepares it; nothing is opened before the first message.</summary>
-    /// <param name="log">Told when this machine cannot speak so.</param>
+    /// <summary>Creates the transport; the socket is opened on first use.</summary>
+    /// <param name="log">Receives a warning if this host cannot use UDP.</param>
     public QuorumUdpTransport(ILogger log)
         : this(log, static () => new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp))
     {
     }
 
-    /// <summary>The same with another way to get a socket.</summary>
+    /// <summary>Creates the transport with a custom socket factory.</summary>
     internal QuorumUdpTransport(ILogger log, Func<Socket> open)
     {
         _log = log;
         _open = open;
     }
 
-    /// <summary>Sends a message, at once or not at all.</summary>
+    /// <summary>Sends a message without blocking; drops it if that fails.</summary>
     public void Send(in QuorumSlot to, in QuorumMessage message, ulong fsid, ulong token = 0)
     {
         if (Find() is not { } socket)
@@ -55,15 +55,15 @@ public sealed class QuorumUdpTransport : IDisposable
         }
         catch (Exception exception) when (exception is SocketException or ObjectDisposedException)
         {
-            // As good as lost on its way.
+            // Treat it as a lost datagram.
         }
     }
 
-    /// <summary>Takes the address of a slot, and hears what comes there. If another program has the port, messages can
-    /// still be sent.</summary>
+    /// <summary>Binds to a slot's address and starts receiving. If another process has the port, sending still
+    /// works.</summary>
     /// <param name="slot">The slot of this node.</param>
-    /// <param name="hear">Told of each datagram and the IPv4 address that it came from; one at a time.</param>
-    /// <returns>False: nothing will be heard, and why not has been logged.</returns>
+    /// <param name="hear">Receives each datagram and its IPv4 source address, one at a time.</param>
+    /// <returns>False if nothing can be received; the reason has been logged.</returns>
     internal bool TryListen(in QuorumSlot slot, DatagramReceiver hear)
     {
         if (Find() is not { } socket)
@@ -92,7 +92,7 @@ public sealed class QuorumUdpTransport : IDisposable
         }
     }
 
-    // A machine without IPv4 cannot have one: it is asked for once.
+    // Opening fails on a host without IPv4, so it is attempted only once.
     private Socket? Find()
     {
         lock (_latch)
@@ -116,7 +116,7 @@ public sealed class QuorumUdpTransport : IDisposable
 
     private static void Receive(Socket socket, DatagramReceiver hear)
     {
-        // One byte more, so that a datagram that is too long does not look like a good one.
+        // One extra byte, so that an oversized datagram is not truncated to a valid length.
         byte[] buffer = new byte[QuorumMessage.WireBytes + 1];
         EndPoint from = new IPEndPoint(IPAddress.Any, 0);
         while (true)
@@ -130,12 +130,12 @@ public sealed class QuorumUdpTransport : IDisposable
             }
             catch (SocketException exception) when (exception.SocketErrorCode == SocketError.MessageSize)
             {
-                // Windows says so of a datagram that is longer than the buffer.
+                // Windows reports this for a datagram that is longer than the buffer.
                 hear(buffer, IPAddress.None);
             }
             catch (SocketException exception) when (exception.SocketErrorCode == SocketError.ConnectionReset)
             {
-                // Windows says so here when nobody was there for what was sent last.
+                // Windows reports this when an earlier datagram was sent to a closed port.
             }
             catch (SocketException)
             {
@@ -149,5 +149,5 @@ public sealed class QuorumUdpTransport : IDisposable
     }
 }
 
-/// <summary>Takes a datagram.</summary>
+/// <summary>Receives a datagram.</summary>
 internal delegate void DatagramReceiver(ReadOnlySpan<byte> datagram, IPAddress from);

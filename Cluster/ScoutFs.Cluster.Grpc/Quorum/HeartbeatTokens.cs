@@ -5,28 +5,28 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Quorum;
 
-/// <summary>Lets heartbeats that come by UDP stand in for protected ones, which need the thread pools of both nodes.
-/// </summary>
-/// <remarks>A leader puts a secret number into its protected heartbeats, and the same into its datagrams. One with that
-/// number says nothing but what the last protected message of the slot said. Any thread.</remarks>
+/// <summary>Lets UDP heartbeats substitute for authenticated ones, which depend on the thread pools of both
+/// nodes.</summary>
+/// <remarks>A leader puts the same secret token into its authenticated heartbeats and its datagrams. A datagram with
+/// that token can only repeat the slot's last authenticated message. Thread-safe.</remarks>
 /// <param name="time">Clock.</param>
-/// <param name="hear">Told of each message that counts, in order; must not wait.</param>
+/// <param name="hear">Receives each accepted message, in order; must not block.</param>
 internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> hear)
 {
-    /// <summary>After so long without a protected heartbeat datagrams count.</summary>
+    /// <summary>Datagrams are accepted once the last authenticated heartbeat is this old.</summary>
     public static readonly TimeSpan Overdue = 3 * QuorumMember.HeartbeatInterval;
 
-    /// <summary>After so long they count no more: a leader that does nothing else must be replaced.</summary>
+    /// <summary>At this age they are ignored again: a leader that can only send datagrams must be replaced.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(20);
 
-    // Guarded by _latch: the last protected message of each slot.
+    // Guarded by _latch: the last authenticated message of each slot.
     private readonly Lock _latch = new();
     private readonly (QuorumMessage Message, ulong Token, long At)[] _last =
         new (QuorumMessage, ulong, long)[FormatConstants.QuorumSlots];
 
-    /// <summary>A protected message has come.</summary>
+    /// <summary>Handles an authenticated message.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="token">Its secret number; 0: it has none.</param>
+    /// <param name="token">Its token; 0: none.</param>
     public void Receive(in QuorumMessage message, ulong token)
     {
         lock (_latch)
@@ -36,8 +36,8 @@ internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> h
         }
     }
 
-    /// <summary>A datagram has come.</summary>
-    /// <returns>False: it has not the number of its slot, and anybody can have sent it.</returns>
+    /// <summary>Handles a datagram.</summary>
+    /// <returns>False if it lacks its slot's token and is therefore unauthenticated.</returns>
     public bool TryHearDatagram(in QuorumMessage message, ulong token)
     {
         lock (_latch)

@@ -13,8 +13,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Quorum;
 
-/// <summary>Sends messages to the voter of one slot: one at a time, the newest only, none that is old.</summary>
-/// <remarks>Nothing is ever sent twice or told to have failed: voters live with losses. Any thread.</remarks>
+/// <summary>Sends messages to the voter of one slot, one at a time. Drops superseded and expired messages.</summary>
+/// <remarks>Never retries or reports failures, because the election protocol tolerates loss. Thread-safe.</remarks>
 internal sealed class QuorumPeerSender : IDisposable
 {
     private readonly GrpcChannel _channel;
@@ -30,10 +30,10 @@ internal sealed class QuorumPeerSender : IDisposable
     private TaskCompletionSource? _sending;
     private bool _isClosed;
 
-    // Written by whoever sends.
+    // Written only by the send loop.
     private volatile bool _hasAnswered;
 
-    /// <summary>Creates the line; it connects with the first message.</summary>
+    /// <summary>Creates the sender; the first message connects.</summary>
     public QuorumPeerSender(GrpcChannel channel, ulong fsid, NetworkErrorLog journal)
     {
         _channel = channel;
@@ -42,10 +42,10 @@ internal sealed class QuorumPeerSender : IDisposable
         _journal = journal;
     }
 
-    /// <summary>Number by which the voter knows datagrams of this node; 0: it has not been told.</summary>
+    /// <summary>The token that authenticates this node's datagrams; 0 until the voter has received it.</summary>
     public ulong Token => _hasAnswered ? _token : 0;
 
-    /// <summary>Sends a message as soon as the last one has arrived, in place of any that still waits.</summary>
+    /// <summary>Queues a message behind the one in flight, replacing any that is still waiting.</summary>
     public void Send(in QuorumMessage message)
     {
         lock (_latch)
@@ -60,18 +60,18 @@ internal sealed class QuorumPeerSender : IDisposable
             _sending = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
-        // Not on the thread of the voter.
+        // Keep gRPC off the voter's thread.
         _ = Task.Run(SendAllAsync);
     }
 
-    /// <summary>Completes when all messages so far have arrived, or are too old.</summary>
+    /// <summary>Completes when all queued messages have been delivered or have expired.</summary>
     public Task DrainAsync()
     {
         lock (_latch)
             return _sending?.Task ?? Task.CompletedTask;
     }
 
-    /// <summary>Sends nothing from now on.</summary>
+    /// <summary>Stops sending.</summary>
     public void Dispose()
     {
         lock (_latch)
@@ -90,7 +90,7 @@ internal sealed class QuorumPeerSender : IDisposable
             using var timeout = new CancellationTokenSource(life);
             try
             {
-                // While there is no connection the message waits for one, and dies waiting.
+                // Without a connection, the message waits for one until it expires.
                 using var call = _calls.DeliverAsync(
                     ToWire(message), new CallOptions(cancellationToken: timeout.Token));
                 _ = await call;
@@ -98,7 +98,7 @@ internal sealed class QuorumPeerSender : IDisposable
             }
             catch (Exception)
             {
-                // Whatever it was: the next message must find the line free.
+                // No failure may block the next message.
                 CountDrop(message);
             }
         }
@@ -115,7 +115,7 @@ internal sealed class QuorumPeerSender : IDisposable
     {
         lock (_latch)
         {
-            // Where nobody has been so far, the next heartbeat is as good.
+            // If the slot has never responded, a heartbeat expires as soon as the next one is due.
             bool isProbe = !_hasAnswered && _next?.Kind == QuorumMessageKind.Heartbeat;
             life = (isProbe ? QuorumMember.HeartbeatInterval : NetworkTiming.MessageLife)
                 - Stopwatch.GetElapsedTime(_since);

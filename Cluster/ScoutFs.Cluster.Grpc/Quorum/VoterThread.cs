@@ -9,17 +9,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Quorum;
 
-/// <summary>The thread of a voter, with timers of its own: neither needs the thread pool.</summary>
-/// <remarks>It lives as long as its loop. What comes for it afterwards runs on the pool. Any thread.</remarks>
+/// <summary>A dedicated thread with its own timers, so that a voter does not depend on the thread pool.</summary>
+/// <remarks>The thread exits with the voter's loop; work posted later runs on the pool. Thread-safe.</remarks>
 internal sealed class VoterThread : SynchronizationContext, IVoterThread
 {
-    // Guarded by _latch, on which the thread waits. A voter has two timers at the most.
+    // Guarded by _latch, on which the thread waits. A voter has at most two timers.
     private readonly object _latch = new();
     private readonly Queue<(SendOrPostCallback Work, object? State)> _ready = new();
     private readonly List<Alarm> _alarms = [];
     private bool _isOver;
 
-    /// <summary>Prepares it; the thread begins with its loop.</summary>
+    /// <summary>Creates the context; <c>RunAsync</c> starts the thread.</summary>
     public VoterThread() => Time = new Clock(this);
 
     /// <inheritdoc/>
@@ -89,7 +89,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
         next.Work(next.State);
     }
 
-    // Returns the milliseconds until the next one is due.
+    // Queues the expired timers and returns the milliseconds until the next one is due.
     private int RingAlarms()
     {
         _alarms.Sort(static (left, right) => left.Due.CompareTo(right.Due));
@@ -136,7 +136,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
         }
     }
 
-    // Rings once each time that it is set.
+    // A one-shot timer.
     private sealed class Alarm(VoterThread thread, (SendOrPostCallback Work, object? State) ring) : ITimer
     {
         public (SendOrPostCallback Work, object? State) Ring => ring;

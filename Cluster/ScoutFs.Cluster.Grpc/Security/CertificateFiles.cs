@@ -12,20 +12,20 @@ namespace ScoutFs.Cluster.Grpc.Security;
 /// <summary>What a private key is loaded for.</summary>
 internal enum KeyUse
 {
-    /// <summary>Signing certificates, or nothing at all.</summary>
+    /// <summary>Signing certificates, or no use of the key.</summary>
     Signing,
 
     /// <summary>TLS connections.</summary>
     Tls,
 }
 
-/// <summary>Reads certificates and keys as people save them: PEM in any encoding and line ends, DER, PFX.</summary>
-/// <remarks>Whatever cannot be used is a <see cref="VolumeException"/> that names the file and says why.</remarks>
+/// <summary>Reads certificates and keys from PEM (in any encoding and line ending), DER and PFX files.</summary>
+/// <remarks>An unusable file causes a <see cref="VolumeException"/> that names the file and the reason.</remarks>
 internal static class CertificateFiles
 {
     private const string PemBegin = "-----BEGIN ";
 
-    // Certificates have a few KiB; whoever names a disk image by mistake must not wait for it.
+    // Certificates are a few KiB. Fail fast if the user names a disk image by mistake.
     private const int MaxBytes = 1024 * 1024;
 
     /// <summary>Reads a certificate without its key.</summary>
@@ -54,7 +54,7 @@ internal static class CertificateFiles
     /// <summary>Reads a certificate together with its key.</summary>
     /// <param name="path">PEM, DER or PFX.</param>
     /// <param name="keyPath">PEM or DER; null: the key is in the same file.</param>
-    /// <param name="password">Of the key or the PFX; null: none.</param>
+    /// <param name="password">Password of the key or the PFX file; null: none.</param>
     /// <param name="use">Decides where Windows keeps the key.</param>
     public static X509Certificate2 ReadWithKey(string path, string? keyPath, string? password, KeyUse use)
     {
@@ -66,7 +66,7 @@ internal static class CertificateFiles
             return pfx.HasPrivateKey
                 ? pfx
                 : throw new VolumeException(
-                    FsError.Invalid, $"{path} has a certificate without its key. Name the key's file.");
+                    FsError.Invalid, $"{path} has a certificate without its key. Specify the key file.");
         }
 
         using var certificate = ReadCertificate(path);
@@ -122,7 +122,7 @@ internal static class CertificateFiles
             {
                 ECDsa curve => certificate.CopyWithPrivateKey(curve),
                 RSA rsa => certificate.CopyWithPrivateKey(rsa),
-                _ => throw new CryptographicException("Its kind is not known here."),
+                _ => throw new CryptographicException("The key type is not supported."),
             };
             return MakeUsable(joined, use);
         }
@@ -154,7 +154,7 @@ internal static class CertificateFiles
                 FsError.Invalid,
                 isEncrypted
                     ? $"The key in {path} cannot be decrypted: the password is wrong."
-                    : $"The key in {path} cannot be used: it is damaged, or neither RSA nor of an elliptic curve."));
+                    : $"The key in {path} cannot be used: it is corrupt, or neither an RSA nor an ECDSA key."));
 
         AsymmetricAlgorithm? Import(Func<AsymmetricAlgorithm> create)
         {
@@ -187,7 +187,7 @@ internal static class CertificateFiles
         catch (CryptographicException) when (X509Certificate2.GetCertContentType(bytes) == X509ContentType.Pkcs12)
         {
             string problem = password is null ? "it needs a password" : "the password is wrong";
-            throw new VolumeException(FsError.Invalid, $"{path} cannot be opened: {problem}, or it is damaged.");
+            throw new VolumeException(FsError.Invalid, $"{path} cannot be opened: {problem}, or it is corrupt.");
         }
     }
 
@@ -213,14 +213,14 @@ internal static class CertificateFiles
             string cause = exception switch
             {
                 FileNotFoundException or DirectoryNotFoundException => "there is no such file",
-                UnauthorizedAccessException => "this user may not read it, or it is a directory",
+                UnauthorizedAccessException => "permission denied, or it is a directory",
                 _ => exception.Message.TrimEnd('.'),
             };
             throw new VolumeException(FsError.Io, $"{path} cannot be read: {cause}.");
         }
     }
 
-    // Null: no PEM. Editors and shells of Windows write UTF-16, or a mark before UTF-8.
+    // Returns null unless the file is PEM. Windows editors and shells write UTF-16, or UTF-8 with a BOM.
     private static string? TextOf(byte[] bytes)
     {
         using var reader = new StreamReader(
@@ -235,11 +235,11 @@ internal static class CertificateFiles
     private static string ExplainLabels(string path, string pem, string wanted)
     {
         var labels = pem.Split(PemBegin).Skip(1).Select(part => part.Split("-----")[0].ToLowerInvariant());
-        return $"{path} has no {wanted}, but: {string.Join(", ", labels)}.";
+        return $"{path} has no {wanted}; it contains: {string.Join(", ", labels)}.";
     }
 
     private static string NotReadable(string path, string what, string reason) =>
-        $"{path} is no {what} that can be read ({reason}); PEM, DER and PFX files can.";
+        $"{path} is not a readable {what} ({reason}). Supported formats are PEM, DER and PFX.";
 
     private static T Guard<T>(string path, string what, Func<T> read)
     {

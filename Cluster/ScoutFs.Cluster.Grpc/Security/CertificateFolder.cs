@@ -10,10 +10,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
 
-/// <summary>A folder with the certificates of one volume, as <c>scoutfs cert</c> makes them.</summary>
+/// <summary>A folder with the certificates of one volume, as created by <c>scoutfs cert</c>.</summary>
 /// <remarks>
-/// <c>authority.crt</c> is for all nodes, <c>authority.key</c> for none: whoever has it can let anybody in. Each node
-/// has <c>NAME.crt</c> and <c>NAME.key</c>. Only their owner may read the files; all are PEM.
+/// Every node needs <c>authority.crt</c>, the certificate of the certificate authority (CA). No node needs
+/// <c>authority.key</c>, whose holder can admit any host. Each node has <c>NAME.crt</c> and <c>NAME.key</c>. All files
+/// are PEM and readable only by their owner.
 /// </remarks>
 public sealed class CertificateFolder
 {
@@ -23,13 +24,13 @@ public sealed class CertificateFolder
 
     private readonly string _path;
 
-    /// <summary>Names a folder, which is made with its first file.</summary>
+    /// <summary>Refers to a folder, which is created with its first file.</summary>
     public CertificateFolder(string path) => _path = path;
 
-    /// <summary>Certificate of the authority.</summary>
+    /// <summary>Path of the CA certificate.</summary>
     public string AuthorityPath => CertificatePathOf(AuthorityName);
 
-    /// <summary>Key of the authority.</summary>
+    /// <summary>Path of the CA key.</summary>
     public string AuthorityKeyPath => KeyPathOf(AuthorityName);
 
     /// <summary>The files of this host's node, in a folder from <see cref="OfVolume"/>.</summary>
@@ -47,17 +48,17 @@ public sealed class CertificateFolder
     /// <summary>Key of a node.</summary>
     public string KeyPathOf(string name) => Path.Combine(_path, name + ".key");
 
-    /// <summary>Makes the authority of a volume.</summary>
-    /// <returns>Its certificate, without the key; the caller's to dispose.</returns>
-    /// <exception cref="VolumeException">There is one already, or the files cannot be written.</exception>
+    /// <summary>Creates the CA of a volume.</summary>
+    /// <returns>Its certificate, without the key; the caller disposes of it.</returns>
+    /// <exception cref="VolumeException">A CA already exists, or the files cannot be written.</exception>
     public X509Certificate2 CreateAuthority(ulong fsid, DateTimeOffset now, TimeSpan life)
     {
         if (File.Exists(AuthorityPath) || File.Exists(AuthorityKeyPath))
         {
             throw new VolumeException(
                 FsError.Exists,
-                $"{_path} has an authority already. Nodes trust that one, so it is not replaced; name another folder "
-                + "for a new one.");
+                $"{_path} already has a certificate authority. It is not replaced, because nodes trust it. Specify "
+                + "another folder for a new one.");
         }
 
         using var authority = ClusterCertificates.CreateAuthority(fsid, now, life);
@@ -65,14 +66,14 @@ public sealed class CertificateFolder
         return X509CertificateLoader.LoadCertificate(authority.RawData);
     }
 
-    /// <summary>Makes the certificate of a node; its authority must be in this folder.</summary>
+    /// <summary>Creates a node certificate; the CA must be in this folder.</summary>
     /// <param name="name">Name of the node and of its files.</param>
-    /// <param name="addresses">Addresses that others reach it at.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="life">How long it is valid.</param>
+    /// <param name="addresses">Addresses at which other nodes reach it.</param>
+    /// <param name="now">Current time.</param>
+    /// <param name="life">Validity period.</param>
     /// <param name="replaces">Replaces files of that name.</param>
-    /// <returns>The certificate, without the key; the caller's to dispose.</returns>
-    /// <exception cref="VolumeException">There is no authority, or the files exist or cannot be written.</exception>
+    /// <returns>The certificate, without the key; the caller disposes of it.</returns>
+    /// <exception cref="VolumeException">There is no CA, or the files exist or cannot be written.</exception>
     public X509Certificate2 CreateNode(
         string name, IReadOnlyCollection<IPAddress> addresses, DateTimeOffset now, TimeSpan life, bool replaces)
     {
@@ -82,13 +83,14 @@ public sealed class CertificateFolder
         {
             throw new VolumeException(
                 FsError.NotFound,
-                $"{_path} has no authority. Make it first, once for the volume: scoutfs cert authority {_path} META");
+                $"{_path} has no certificate authority. Create one first, once per volume: "
+                + $"scoutfs cert authority {_path} META");
         }
 
         if (!replaces && (File.Exists(CertificatePathOf(name)) || File.Exists(KeyPathOf(name))))
         {
             throw new VolumeException(
-                FsError.Exists, $"{_path} has a certificate for {name} already; --force replaces it.");
+                FsError.Exists, $"{_path} already has a certificate for {name}. Use --force to replace it.");
         }
 
         CertificateFiles.RequireTrusted(() =>
@@ -126,9 +128,9 @@ public sealed class CertificateFolder
 
     /// <summary>Creates or replaces <see cref="HostFiles"/>. The CA's key is not written.</summary>
     /// <param name="authority">The CA, with its key.</param>
-    /// <param name="name">The host's name, for people.</param>
+    /// <param name="name">The host's name, for the certificate's subject.</param>
     /// <param name="addresses">The addresses of its slots.</param>
-    /// <param name="now">The time.</param>
+    /// <param name="now">Current time.</param>
     /// <param name="life">How long the certificate is valid.</param>
     /// <exception cref="VolumeException">The CA has expired, or the files cannot be written.</exception>
     public void InstallHostFiles(
@@ -156,16 +158,16 @@ public sealed class CertificateFolder
     private static string? FaultOfName(string name)
     {
         if (name.Equals(AuthorityName, StringComparison.OrdinalIgnoreCase))
-            return "A node cannot be called \"authority\": those files are the authority's.";
+            return "A node cannot be called \"authority\": the certificate authority's files have that name.";
         foreach (char letter in name)
         {
             if (!char.IsAsciiLetterOrDigit(letter) && letter is not ('-' or '_' or '.'))
-                return $"\"{name}\" cannot be the name of a node: letters, digits, '-', '_' and '.' can be used.";
+                return $"\"{name}\" is not a valid node name: use only letters, digits, '-', '_' and '.'.";
         }
 
         return name.Length is > 0 and <= 64 && name[0] is not ('.' or '-')
             ? null
-            : $"\"{name}\" cannot be the name of a node: it needs 1 to 64 letters and begins with none of '.' and '-'.";
+            : $"\"{name}\" is not a valid node name: it must have 1 to 64 characters and not start with '.' or '-'.";
     }
 
     private void CreateFolder() =>
@@ -178,7 +180,7 @@ public sealed class CertificateFolder
         {
             CreateFolder();
 
-            // The key first: a certificate is never there without it.
+            // Write the key first, so that a certificate never exists without it.
             WriteFile(KeyPathOf(name), key.ExportPkcs8PrivateKeyPem(), replaces);
             WriteFile(CertificatePathOf(name), certificate.ExportCertificatePem(), replaces);
         }
@@ -191,7 +193,7 @@ public sealed class CertificateFolder
 
     private static void WriteFile(string path, string pem, bool replaces)
     {
-        // What was readable for others stays so when it is overwritten.
+        // Overwriting would keep the old file's permissions, which may let other users read it.
         if (replaces)
             File.Delete(path);
         using var file = OperatingSystem.IsWindows()

@@ -7,21 +7,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
 
-/// <summary>Makes the certificates of a volume's nodes, and the authority that signs them.</summary>
-/// <remarks>Keys are of the curve P-256. Each certificate comes with its key and is the caller's to dispose.</remarks>
+/// <summary>Creates a volume's certificate authority (CA) and the node certificates that it signs.</summary>
+/// <remarks>Keys use the curve P-256. Each certificate includes its key; the caller disposes of it.</remarks>
 public static class ClusterCertificates
 {
     private const string ServerPurpose = "1.3.6.1.5.5.7.3.1";
     private const string ClientPurpose = "1.3.6.1.5.5.7.3.2";
     private const int SerialBytes = 16;
 
-    // Clocks of machines differ, and a new certificate should work on all of them at once.
+    // Certificates are backdated by this much, so that they are valid immediately despite clock skew.
     private static readonly TimeSpan ClockDifference = TimeSpan.FromDays(1);
 
-    /// <summary>Makes the authority of a volume.</summary>
+    /// <summary>Creates the CA of a volume.</summary>
     /// <param name="fsid">Volume.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="life">How long it is valid; nothing that it signs is valid for longer.</param>
+    /// <param name="now">Current time.</param>
+    /// <param name="life">Validity period, which also limits the certificates that it signs.</param>
     public static X509Certificate2 CreateAuthority(ulong fsid, DateTimeOffset now, TimeSpan life)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -33,13 +33,13 @@ public static class ClusterCertificates
         return request.CreateSelfSigned(now - ClockDifference, now + life);
     }
 
-    /// <summary>Makes the certificate of a node.</summary>
+    /// <summary>Creates a node certificate.</summary>
     /// <param name="authority">From <see cref="CreateAuthority"/>, with its key.</param>
-    /// <param name="name">Name of the node, for people.</param>
-    /// <param name="addresses">Addresses that others reach it at; none for a node without a quorum slot.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="life">How long it is valid, unless the authority ends before.</param>
-    /// <exception cref="VolumeException">The authority has ended, has no key or is none.</exception>
+    /// <param name="name">Name of the node, for the certificate's subject.</param>
+    /// <param name="addresses">Addresses at which other nodes reach it; none for a node without a quorum slot.</param>
+    /// <param name="now">Current time.</param>
+    /// <param name="life">Validity period, unless the CA expires earlier.</param>
+    /// <exception cref="VolumeException">The CA has expired, has no key or is not a volume's CA.</exception>
     public static X509Certificate2 CreateNode(
         X509Certificate2 authority,
         string name,
@@ -50,7 +50,7 @@ public static class ClusterCertificates
         if (VolumeName.Find(authority) is not { } fsid || !authority.HasPrivateKey)
         {
             throw new VolumeException(
-                FsError.Invalid, $"{authority.Subject} is no authority of a volume, or has no key.");
+                FsError.Invalid, $"{authority.Subject} is not the certificate authority of a volume, or has no key.");
         }
 
         DateTimeOffset authorityEnd = authority.NotAfter;
@@ -58,8 +58,8 @@ public static class ClusterCertificates
         {
             throw new VolumeException(
                 FsError.Invalid,
-                $"The {authority.Subject[3..]} has ended on {authorityEnd:yyyy-MM-dd}. Make a new one with \"scoutfs "
-                + "cert authority\", and new certificates for all nodes.");
+                $"The {authority.Subject[3..]} expired on {authorityEnd:yyyy-MM-dd}. Create a new one with \"scoutfs "
+                + "cert authority\", then new certificates for all nodes.");
         }
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -9,9 +9,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;
 
-/// <summary>What a node proves itself with, and by what it knows the others: its certificate with the key, and the
-/// authority of the volume.</summary>
-/// <remarks>Another node is one whose certificate the same authority signed for the same volume. Any thread.</remarks>
+/// <summary>A node's TLS credentials: its certificate and key, and the volume's CA certificate.</summary>
+/// <remarks>A peer is accepted if the same CA signed its certificate for the same volume. Thread-safe.</remarks>
 public sealed class ClusterCredentials : IDisposable
 {
     private static readonly TimeSpan WarnBefore = TimeSpan.FromDays(30);
@@ -33,24 +32,24 @@ public sealed class ClusterCredentials : IDisposable
     /// <summary>The volume they are for.</summary>
     public ulong Fsid { get; }
 
-    /// <summary>A sentence when the certificate ends soon; empty otherwise.</summary>
+    /// <summary>A warning if the certificate expires soon; otherwise empty.</summary>
     public string Warning => Certificate.NotAfter - DateTime.Now < WarnBefore
-        ? $"The certificate of this node, {Certificate.Subject}, ends on {DateOf(Certificate.NotAfter)}: make a new "
-            + "one with \"scoutfs cert node\", and mount again."
+        ? $"The certificate of this node, {Certificate.Subject}, expires on {DateOf(Certificate.NotAfter)}: create a "
+            + "new one with \"scoutfs cert node\", and mount again."
         : "";
 
     /// <summary>The node's certificate with its key.</summary>
     internal X509Certificate2 Certificate { get; }
 
-    /// <summary>The same for both ends of TLS connections; built without network lookups.</summary>
+    /// <summary>The certificate context for both ends of TLS connections; built without network lookups.</summary>
     internal SslStreamCertificateContext Context { get; }
 
-    /// <summary>Reads a node's files, and makes sure that others will accept them.</summary>
+    /// <summary>Reads a node's files and verifies that other nodes will accept them.</summary>
     /// <param name="fsid">Volume that they must be for.</param>
-    /// <param name="authorityPath">Certificate of the volume's authority: PEM, DER or PFX.</param>
+    /// <param name="authorityPath">The volume's CA certificate: PEM, DER or PFX.</param>
     /// <param name="certificatePath">Certificate of the node: PEM, DER, or PFX with its key.</param>
     /// <param name="keyPath">Key of the node: PEM or DER; null: it is in the certificate's file.</param>
-    /// <param name="password">Of the key or the PFX; null: none.</param>
+    /// <param name="password">Password of the key or the PFX file; null: none.</param>
     /// <exception cref="VolumeException">They cannot be used; the message says which file, why and what to do.
     /// </exception>
     public static ClusterCredentials Load(
@@ -81,14 +80,14 @@ public sealed class ClusterCredentials : IDisposable
         }
     }
 
-    /// <summary>Checks the certificate that the other end of a connection shows.</summary>
-    /// <param name="shown">Null: none.</param>
-    /// <param name="address">Address that this node has connected to; null: the other one has connected.</param>
-    /// <returns>Null, or what is wrong, as sentences.</returns>
+    /// <summary>Validates the certificate that a peer presents.</summary>
+    /// <param name="shown">The certificate; null if it presented none.</param>
+    /// <param name="address">The address that this node connected to; null for an incoming connection.</param>
+    /// <returns>Null if it is valid; otherwise an error message.</returns>
     internal string? FaultOf(X509Certificate? shown, string? address)
     {
         if (shown is null)
-            return "It shows no certificate; each node needs one from this volume's authority (\"scoutfs cert node\").";
+            return "It presented no certificate; each node needs one from this volume's CA (\"scoutfs cert node\").";
         using var certificate = X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
         string name = $"The certificate {certificate.Subject}";
         if (FaultOfChain(certificate) is { } fault)
@@ -98,7 +97,7 @@ public sealed class ClusterCredentials : IDisposable
         if (fsid != Fsid)
             return $"{name} is for volume {fsid:x16}, not for {Fsid:x16}.";
         if (address is not null && !certificate.MatchesHostname(address, allowWildcards: false, allowCommonName: false))
-            return $"{name} is not for address {address}; make one that is with \"scoutfs cert node\".";
+            return $"{name} is not for address {address}; create one for that address with \"scoutfs cert node\".";
         return null;
     }
 
@@ -154,11 +153,11 @@ public sealed class ClusterCredentials : IDisposable
         var faults = chain.ChainStatus.Aggregate(
             X509ChainStatusFlags.NoError, (flags, status) => flags | status.Status);
         if (faults != X509ChainStatusFlags.NotTimeValid)
-            return "was not signed by this volume's authority; all nodes need certificates from the same one.";
+            return "was not signed by this volume's CA; all nodes need certificates from the same CA.";
         var ended = certificate.NotAfter < _authority.NotAfter ? certificate : _authority;
         return DateTime.Now < certificate.NotBefore
-            ? $"is valid from {DateOf(certificate.NotBefore)} only; is the clock of this machine right?"
-            : $"has ended on {DateOf(ended.NotAfter)}; make a new one with \"scoutfs cert\".";
+            ? $"is not valid before {DateOf(certificate.NotBefore)}; check the clock of this host."
+            : $"expired on {DateOf(ended.NotAfter)}; create a new one with \"scoutfs cert\".";
     }
 
     private static string DateOf(DateTime time) => time.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

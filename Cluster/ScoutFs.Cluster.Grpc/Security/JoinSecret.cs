@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Grpc.Security;
 
 /// <summary>What a host needs to join a cluster. The volume stores it encrypted with the join token, so disk snapshots,
-/// backups and archives do not reveal the CA key, and nobody without the token can replace the fence script.</summary>
+/// backups and archives do not reveal the CA key, and replacing the fence script requires the token.</summary>
 /// <remarks>Layout: version (1 byte), fsid (8), nonce (12), tag (16), then the AES-256-GCM ciphertext. Version and fsid
 /// are the associated data, and the HKDF salt of the key.</remarks>
 /// <param name="Certificate">The CA certificate, PEM.</param>

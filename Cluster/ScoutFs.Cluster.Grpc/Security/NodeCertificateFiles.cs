@@ -33,6 +33,6 @@ public sealed record NodeCertificateFiles(string? Authority, string? Certificate
             ? null
             : throw new VolumeException(
                 FsError.Invalid,
-                "A node of several machines needs both, -o cluster_authority=FILE and -o cluster_certificate=FILE.");
+                "TLS needs both -o cluster_authority=FILE and -o cluster_certificate=FILE.");
     }
 }

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace ScoutFs.Cluster.Grpc.Security;
 
 /// <summary>How a certificate names its volume: as a DNS name, <c>0123456789abcdef.scoutfs</c>.</summary>
-/// <remarks>Any tool can write such a name, so that certificates may come from elsewhere.</remarks>
+/// <remarks>Any tool can write such a name, so certificates need not come from <c>scoutfs cert</c>.</remarks>
 internal static class VolumeName
 {
     private const string Suffix = ".scoutfs";

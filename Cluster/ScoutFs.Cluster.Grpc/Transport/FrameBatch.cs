@@ -5,10 +5,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>Frames one behind the other, as one message carries them.</summary>
+/// <summary>A batch of consecutive frames in one message.</summary>
 internal static class FrameBatch
 {
-    /// <summary>Greatest batch that is sent in bytes; more than that may come (docs/internals/protocol.md).</summary>
+    /// <summary>Maximum bytes sent in one batch; received ones may be larger (docs/internals/protocol.md).</summary>
     public const int MaxBytes = 32 * 1024;
 
     /// <summary>Length in bytes of the first frame.</summary>
@@ -21,7 +21,7 @@ internal static class FrameBatch
         return lengthBytes <= Math.Min(batch.Length, ReliableSession.MaxFrameBytes) ? lengthBytes : 0;
     }
 
-    /// <summary>Takes frames for as long as there are some and the greatest would fit.</summary>
+    /// <summary>Takes frames while there are any and a frame of maximum size would fit.</summary>
     /// <returns>Their length in bytes; 0: there are none.</returns>
     public static int Fill(IFrameEndpoint from, IFrameLink link, Span<byte> into)
     {

@@ -8,26 +8,26 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>A connection as the end of a session on this node sees it, in either language.</summary>
-/// <remarks>One loop sends, one receives. <see cref="NotifyFrames"/> only wakes the first; what has been notified while
-/// it sends goes out together.</remarks>
+/// <summary>Base class of a session's network connection, for both transports.</summary>
+/// <remarks>One loop sends and one receives. <see cref="NotifyFrames"/> only wakes the send loop; frames that are
+/// queued while it is sending go out in one batch.</remarks>
 [SuppressMessage(
     "Design",
     "CA1001:Types that own disposable fields should be disposable",
-    Justification = "Sessions may close a link long after its end, and it holds nothing of the system.")]
+    Justification = "Sessions may close a link long after it has ended, and it holds no OS resources.")]
 internal abstract class FrameLink : IFrameLink
 {
-    // One wish is as good as many.
+    // Capacity 1: repeated wakeups coalesce.
     private readonly Channel<bool> _ready = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
     private string _end = "";
     private volatile bool _isClosed;
 
-    /// <summary>Creates a link that carries nothing yet.</summary>
-    /// <param name="peer">Address of the other end, for people.</param>
-    /// <param name="journal">Told what goes wrong.</param>
-    /// <param name="timeout">Time until <see cref="Stop"/> ends by itself; infinite: never.</param>
+    /// <summary>Creates an idle link.</summary>
+    /// <param name="peer">The peer's address, for messages.</param>
+    /// <param name="journal">Receives errors.</param>
+    /// <param name="timeout">Time until <see cref="Stop"/> is canceled automatically; may be infinite.</param>
     protected FrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
     {
         Peer = peer;
@@ -35,19 +35,19 @@ internal abstract class FrameLink : IFrameLink
         Stop = new CancellationTokenSource(timeout);
     }
 
-    /// <summary>Address of the other end, for people.</summary>
+    /// <summary>The peer's address, for messages.</summary>
     public string Peer { get; }
 
-    /// <summary>What both hellos have, set before the first frame; none with the Linux module.</summary>
+    /// <summary>Features common to both hellos, set before the first frame; none with the kernel module.</summary>
     public LinkFeatures Features { get; set; }
 
-    /// <summary>Cancelled when the link is closed, from a thread of the pool.</summary>
+    /// <summary>Canceled, on a thread pool thread, when the link is closed.</summary>
     protected CancellationTokenSource Stop { get; }
 
-    /// <summary>Told what goes wrong.</summary>
+    /// <summary>Receives errors.</summary>
     protected NetworkErrorLog Journal { get; }
 
-    /// <summary>Nothing more goes out or comes in.</summary>
+    /// <summary>Whether the link has stopped sending and receiving.</summary>
     protected bool IsClosed => _isClosed;
 
     /// <inheritdoc/>
@@ -59,12 +59,12 @@ internal abstract class FrameLink : IFrameLink
         _isClosed = true;
         NotifyFrames();
 
-        // Whoever waits for the connection wakes on a thread of the pool, not here.
+        // CancelAsync resumes the waiters on the thread pool, not on the caller's stack.
         _ = Stop.CancelAsync();
     }
 
-    /// <summary>Runs both loops until either has ended, and tells the endpoint then.</summary>
-    /// <returns>Why the connection has ended, as a sentence.</returns>
+    /// <summary>Runs both loops until either exits, then notifies the endpoint.</summary>
+    /// <returns>A message that says why the connection closed.</returns>
     protected async Task<string> RunAsync(IFrameEndpoint endpoint, Func<Task> send, Func<Task> receive)
     {
         try
@@ -74,7 +74,7 @@ internal abstract class FrameLink : IFrameLink
         catch (Exception exception)
         {
             Journal.Log.ConnectionFault(exception, Peer);
-            End("An end met a fault of this program.");
+            End("An internal error occurred.");
         }
 
         endpoint.OnDisconnected(this);
@@ -84,8 +84,8 @@ internal abstract class FrameLink : IFrameLink
     /// <summary>Waits until there are frames to send, or the link is closed.</summary>
     protected ValueTask<bool> WaitForFramesAsync() => _ready.Reader.ReadAsync();
 
-    /// <summary>Hands a frame to the session.</summary>
-    /// <returns>False: the connection is over.</returns>
+    /// <summary>Delivers a frame to the session.</summary>
+    /// <returns>False if the connection must close.</returns>
     protected bool TryDeliver(IFrameEndpoint endpoint, ReadOnlySpan<byte> frame)
     {
         if (_isClosed)
@@ -93,13 +93,13 @@ internal abstract class FrameLink : IFrameLink
         if (endpoint.OnFrame(this, frame))
             return true;
 
-        // A session that another connection has taken over ends here as well.
+        // This also happens when another connection has taken over the session.
         Journal.Counters.Add(Counter.NetRecvError);
-        End("What it sent last was not accepted.");
+        End("Its last frame was rejected.");
         return false;
     }
 
-    /// <summary>The other end breaks the rules.</summary>
+    /// <summary>Records a protocol violation by the peer.</summary>
     protected void Refuse(string reason)
     {
         if (_isClosed)
@@ -108,7 +108,7 @@ internal abstract class FrameLink : IFrameLink
         End(reason);
     }
 
-    /// <summary>Notes why the connection ends. The first reason is the one that explains the others.</summary>
+    /// <summary>Records why the connection is closing. Only the first reason, the root cause, is kept.</summary>
     protected void End(string reason)
     {
         if (!_isClosed)
@@ -123,7 +123,7 @@ internal abstract class FrameLink : IFrameLink
         }
         finally
         {
-            // Also when the endpoint threw: the other loop must not wait on.
+            // Wake the other loop, even if the endpoint threw.
             Close();
         }
     }

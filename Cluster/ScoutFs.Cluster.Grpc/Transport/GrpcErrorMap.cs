@@ -7,34 +7,34 @@ using Grpc.Core;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>What the exceptions of gRPC mean between nodes.</summary>
+/// <summary>Interprets gRPC exceptions on connections between nodes.</summary>
 internal static class GrpcErrorMap
 {
-    /// <summary>Why most connections end.</summary>
-    public const string ClosedThere = "The other end has closed it.";
+    /// <summary>The message for a normal close by the peer.</summary>
+    public const string ClosedThere = "The peer closed it.";
 
-    // Codes of HTTP/2 (RFC 9113, 7) that a stream ends with when nothing is wrong.
+    // HTTP/2 error codes (RFC 9113, section 7) with which a stream ends normally.
     private const long NoError = 0;
     private const long InternalError = 2;
     private const long Cancel = 8;
 
-    /// <summary>The other end sent what no node sends.</summary>
+    /// <summary>Whether the peer sent a malformed or oversized message.</summary>
     public static bool IsMalformed(Exception exception) =>
         exception is InvalidProtocolBufferException or RpcException { StatusCode: StatusCode.ResourceExhausted };
 
-    /// <summary>Why a call or stream has ended, as a sentence.</summary>
+    /// <summary>Returns a message that says why a call or stream ended.</summary>
     public static string TextOf(Exception exception)
     {
         var cause = exception is RpcException { Status.DebugException: { } inner } ? inner : exception;
         return cause.GetBaseException() switch
         {
-            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "Nobody listens there.",
+            SocketException { SocketErrorCode: SocketError.ConnectionRefused } => "Connection refused.",
             SocketException { SocketErrorCode: SocketError.AddressNotAvailable } =>
-                "This machine does not have the address of its own quorum slot.",
+                "This host does not have the address of its own quorum slot.",
             SocketException socket => EndSentence(socket.Message),
             HttpProtocolException { ErrorCode: NoError or InternalError or Cancel } => ClosedThere,
             AuthenticationException refusal => EndSentence(refusal.Message),
-            OperationCanceledException or TimeoutException => "It did not answer in time.",
+            OperationCanceledException or TimeoutException => "It timed out.",
             RpcException call => EndSentence(call.Status.Detail),
             var other => EndSentence(other.Message),
         };

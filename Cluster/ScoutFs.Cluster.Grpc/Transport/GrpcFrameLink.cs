@@ -8,33 +8,33 @@ using ScoutFs.Cluster.Sessions;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>A stream of the network.</summary>
-/// <remarks>Whoever cancels <see cref="Stopping"/> must end the stream with it: that is what wakes a loop which waits
-/// for the other end.</remarks>
+/// <summary>A session's connection over a bidirectional gRPC stream.</summary>
+/// <remarks>The owner must abort the stream when <see cref="Stopping"/> is canceled; only that wakes a loop that is
+/// waiting for the peer.</remarks>
 internal sealed class GrpcFrameLink : FrameLink
 {
     private IFrameEndpoint? _endpoint;
     private IAsyncStreamReader<SessionMessage>? _reader;
     private IAsyncStreamWriter<SessionMessage>? _writer;
 
-    /// <summary>Creates a link that carries nothing yet.</summary>
-    /// <param name="peer">Address of the other end, for people.</param>
-    /// <param name="journal">Told what goes wrong.</param>
-    /// <param name="timeout">How long the first frame may take to come; infinite: for ever.</param>
+    /// <summary>Creates an idle link.</summary>
+    /// <param name="peer">The peer's address, for messages.</param>
+    /// <param name="journal">Receives errors.</param>
+    /// <param name="timeout">Timeout for the first frame; may be infinite.</param>
     public GrpcFrameLink(string peer, NetworkErrorLog journal, TimeSpan timeout)
         : base(peer, journal, timeout)
     {
     }
 
-    /// <summary>Cancelled when the link is closed, from a thread of the pool.</summary>
+    /// <summary>Canceled, on a thread pool thread, when the link is closed.</summary>
     public CancellationToken Stopping => Stop.Token;
 
-    /// <summary>Carries frames until either end closes, and tells the endpoint then.</summary>
-    /// <param name="endpoint">The end of the session on this node.</param>
-    /// <param name="reader">What comes in.</param>
-    /// <param name="writer">What goes out.</param>
-    /// <param name="first">Goes out before all frames; null: nothing.</param>
-    /// <returns>Why it has ended, as a sentence.</returns>
+    /// <summary>Transfers frames until either end closes, then notifies the endpoint.</summary>
+    /// <param name="endpoint">This node's end of the session.</param>
+    /// <param name="reader">The incoming stream.</param>
+    /// <param name="writer">The outgoing stream.</param>
+    /// <param name="first">A message to send before any frame; null: none.</param>
+    /// <returns>A message that says why the connection closed.</returns>
     public Task<string> RunAsync(
         IFrameEndpoint endpoint,
         IAsyncStreamReader<SessionMessage> reader,
@@ -50,7 +50,7 @@ internal sealed class GrpcFrameLink : FrameLink
         if (first is not null && !await TryWriteAsync(first))
             return;
 
-        // Both are used again as soon as a message has been written.
+        // Both are reused as soon as a message has been written.
         byte[] batch = new byte[FrameBatch.MaxBytes];
         var message = new SessionMessage();
         while (!IsClosed)
@@ -91,7 +91,7 @@ internal sealed class GrpcFrameLink : FrameLink
             int lengthBytes = FrameBatch.LengthOfFirst(frames);
             if (lengthBytes == 0)
             {
-                Refuse("It sent something that is no frame.");
+                Refuse("It sent an invalid frame.");
                 return false;
             }
 
@@ -116,11 +116,11 @@ internal sealed class GrpcFrameLink : FrameLink
         }
         catch (Exception exception) when (GrpcErrorMap.IsMalformed(exception))
         {
-            Refuse("It sent a message that is too long or cannot be read.");
+            Refuse("It sent an oversized or malformed message.");
         }
         catch (Exception) when (Stop.IsCancellationRequested && !IsClosed)
         {
-            Refuse("It connected and then said nothing.");
+            Refuse("It connected but timed out before its first frame.");
         }
         catch (Exception exception)
         {

@@ -22,10 +22,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>The network between the nodes of a volume: gRPC over HTTP/2, protected by TLS (docs/internals/protocol.md).</summary>
+/// <summary>The network between the nodes of a volume: gRPC over HTTP/2 with TLS
+/// (docs/internals/protocol.md).</summary>
 /// <remarks>
-/// Order: constructor, <see cref="ListenAsync"/>, then it is handed to a <see cref="ClusterNode"/>, which opens and
-/// ends it. Whoever does not get that far disposes of it. Both free the address of the slot.
+/// Construct it, call <see cref="ListenAsync"/>, then pass it to a <see cref="ClusterNode"/>, which opens and disposes
+/// of it. If that step is not reached, the caller disposes of it. Disposal frees the slot's address.
 /// </remarks>
 public sealed class GrpcNodeNetwork : INodeNetwork
 {
@@ -50,21 +51,21 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private volatile bool _hasHadSession;
     private int _overheardSlots;
 
-    /// <summary>Creates a network that does nothing yet.</summary>
-    /// <param name="own">Quorum slot that this node runs; null: it has none, and only connects.</param>
+    /// <summary>Creates an idle network.</summary>
+    /// <param name="own">This node's quorum slot; null if it has none and only makes outgoing connections.</param>
     /// <param name="fsid">Volume.</param>
-    /// <param name="credentials">Certificates for this volume, which stay the caller's; null: plain text, for nodes
-    /// that are all on this machine.</param>
-    /// <param name="log">Told of connections and of whoever was refused.</param>
-    /// <exception cref="VolumeException">The slot needs credentials, or has those of another volume.</exception>
+    /// <param name="credentials">Certificates for this volume; the caller keeps ownership. Null disables TLS, which is
+    /// allowed only on loopback.</param>
+    /// <param name="log">Receives connections and refusals.</param>
+    /// <exception cref="VolumeException">The slot needs credentials, or they are for another volume.</exception>
     public GrpcNodeNetwork(QuorumSlot? own, ulong fsid, ClusterCredentials? credentials, ILogger log)
     {
         if (credentials is null && own is { } slot && !PeerAddresses.IsLoopback(slot))
         {
             throw new VolumeException(
                 FsError.Invalid,
-                $"Quorum slot {slot.Nr} has address {slot.AddressText}, which other machines reach: this node needs a "
-                + "certificate. Make one with \"scoutfs cert\".");
+                $"Quorum slot {slot.Nr} has address {slot.AddressText}, which other hosts can reach, so this node "
+                + "needs a certificate. Create one with \"scoutfs cert\".");
         }
 
         if (credentials is not null && credentials.Fsid != fsid)
@@ -84,14 +85,14 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
     }
 
-    /// <summary>What is wrong with messages between voters that are not valid.</summary>
+    /// <summary>The log message for an invalid quorum message.</summary>
     internal const string DamagedMessage =
-        "A message to the voter was damaged, for another volume or from a quorum slot that is not configured.";
+        "A quorum message was corrupt, for another volume, or from a quorum slot that is not configured.";
 
-    /// <summary>What this node says first in a session.</summary>
+    /// <summary>This node's first message in a session.</summary>
     internal SessionMessage Hello => new() { Hello = new Hello { Version = 1, Features = (ulong)Features } };
 
-    /// <summary>What this node offers to others; with less than all it speaks as an earlier release does.</summary>
+    /// <summary>The features that this node offers; a subset emulates an earlier release.</summary>
     public LinkFeatures Features { get; init; } = LinkFeatures.All;
 
     /// <summary>The mount option <c>fence</c>, which all nodes must share; empty: not announced or checked.</summary>
@@ -115,9 +116,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <inheritdoc/>
     public IVoterThread VoterThread { get; } = new VoterThread();
 
-    /// <summary>Listens at the address of the slot; without one there is nothing to do.</summary>
-    /// <remarks>Other nodes are refused until there is a node that has opened the network.</remarks>
-    /// <exception cref="VolumeException">That is not possible; the message says why and what to do.</exception>
+    /// <summary>Listens at the slot's address; does nothing if the node has no slot.</summary>
+    /// <remarks>Other nodes are refused until the network has been opened.</remarks>
+    /// <exception cref="VolumeException">Listening failed; the message gives the cause and the next step.</exception>
     public async Task ListenAsync(CancellationToken cancellationToken)
     {
         if (_own is not { } slot)
@@ -131,7 +132,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             cancellationToken);
         HearsLinux = _datagrams.TryListen(slot, HearDatagram);
         _journal.Log.ListeningForNodes(
-            $"{slot.AddressText}:{slot.Port}", _credentials is null ? "in plain text" : "protected by TLS");
+            $"{slot.AddressText}:{slot.Port}", _credentials is null ? "without TLS" : "with TLS");
         if (_credentials?.Warning is { Length: > 0 } warning)
             _journal.Log.CertificateEnds(warning);
     }
@@ -182,11 +183,11 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         {
             _journal.MissLeader(
                 address,
-                "It is on another machine, and this node has no certificate. Make one with \"scoutfs cert\".");
+                "It is on another host, and this node has no certificate. Create one with \"scoutfs cert\".");
             return FsError.Io;
         }
 
-        // Known from the start, so that closing the network ends the attempt, too.
+        // Register the link first, so that closing the network also aborts the attempt.
         var link = new GrpcFrameLink(address, _journal, Timeout.InfiniteTimeSpan);
         if (!TryAdd(link))
             return FsError.Io;
@@ -224,7 +225,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
-            // Where nobody leads any more nobody listens.
+            // A refused connection is expected from a former leader and is not logged.
             if (exception is not SocketException { SocketErrorCode: SocketError.ConnectionRefused })
                 _journal.MissLeader(address, GrpcErrorMap.TextOf(exception));
             return exception is OperationCanceledException ? FsError.Cancelled : FsError.Io;
@@ -297,7 +298,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         await _ending;
     }
 
-    /// <summary>The leader's end for a connection that is known already; null: this node does not lead.</summary>
+    /// <summary>The leader's endpoint for a registered connection; null if this node is not the leader.</summary>
     internal IFrameEndpoint? Accept(InetAddress peer) => _isClosed ? null : _receiver?.Accept(peer);
 
     /// <summary>Checks the <c>fence</c> option that another node announces, and logs a mismatch.</summary>
@@ -309,11 +310,12 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         return false;
     }
 
-    /// <summary>Why a node that runs the Linux module may not have a session; empty: it may.</summary>
+    /// <summary>Returns why a kernel-module node may not have a session; empty if it may.</summary>
     internal ValueTask<string> FindLinuxObstacleAsync(uint address) =>
         _receiver?.FindLinuxObstacleAsync(address, CancellationToken.None) ?? new("");
 
-    /// <summary>The leader's end for a connection; null: this node does not lead.</summary>
+    /// <summary>Registers a connection and returns the leader's endpoint; null if this node is not the
+    /// leader.</summary>
     internal IFrameEndpoint? Accept(InetAddress peer, GrpcFrameLink link)
     {
         if (Accept(peer) is not { } endpoint)
@@ -324,7 +326,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         return null;
     }
 
-    /// <summary>Carries a connection until it has ended.</summary>
+    /// <summary>Serves a connection until it closes.</summary>
     internal async Task CarryAsync(
         GrpcFrameLink link,
         IFrameEndpoint endpoint,
@@ -337,8 +339,8 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _journal.Log.ConnectionEnded(link.Peer, reason);
     }
 
-    /// <summary>Hands a message to this node's voter.</summary>
-    /// <returns>False: it is not valid.</returns>
+    /// <summary>Delivers a message to this node's voter.</summary>
+    /// <returns>False if it is invalid.</returns>
     internal bool TryHear(ReadOnlySpan<byte> datagram)
     {
         if (_isClosed || _receiver is not { } receiver)
@@ -349,14 +351,14 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         return true;
     }
 
-    /// <summary>Closing the network closes this connection from now on; false: it is closed already.</summary>
+    /// <summary>Registers a connection to be closed with the network; false if the network is already closed.</summary>
     internal bool TryAdd(IFrameLink link)
     {
         lock (_latch)
             return !_isClosed && _links.Add(link);
     }
 
-    /// <summary>A connection has ended.</summary>
+    /// <summary>Unregisters a closed connection.</summary>
     internal void Remove(IFrameLink link)
     {
         lock (_latch)
@@ -405,13 +407,13 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         }
     }
 
-    // A node that was elected a moment ago, or leads no longer: nothing that anybody should look into.
+    // The node was just elected or has just stepped down, which is not worth logging.
     private static bool IsRefusal(Exception exception) =>
         exception is RpcException { StatusCode: StatusCode.Unavailable, Status.Detail: PeersService.NotLeading };
 
     private async Task CarryAsync(LinuxFrameLink link, LeaderChannel mount, Stream stream)
     {
-        // Whoever connects has nothing to do with what arrives.
+        // Do not process incoming frames on the connecting caller's stack.
         await Task.Yield();
         string reason = await link.RunAsync(mount);
         Remove(link);
@@ -425,7 +427,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         AsyncDuplexStreamingCall<SessionMessage, SessionMessage> call,
         GrpcChannel channel)
     {
-        // Whoever connects has nothing to do with what arrives.
+        // Do not process incoming frames on the connecting caller's stack.
         await Task.Yield();
         await CarryAsync(link, mount, call.ResponseStream, call.RequestStream, first: null);
         call.Dispose();

@@ -9,18 +9,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>IPv4 addresses of this machine.</summary>
+/// <summary>IPv4 addresses of this host.</summary>
 public static class MachineAddresses
 {
-    /// <summary>All.</summary>
+    /// <summary>All addresses.</summary>
     public static IReadOnlySet<string> All() => Find(static _ => true);
 
-    /// <summary>Those by which others reach it.</summary>
+    /// <summary>All addresses except loopback.</summary>
     public static IReadOnlySet<string> Others() => Find(static address => !IPAddress.IsLoopback(address));
 
-    /// <summary>The one by which leaders know a mount of the Linux module, which lets the system choose where its
-    /// connections come from (DEV-27). Nothing is sent.</summary>
-    /// <exception cref="VolumeException">There is none, or it depends on who leads.</exception>
+    /// <summary>The address under which leaders record a kernel-module mount on this host. The module lets routing
+    /// choose its source address. Sends no packets.</summary>
+    /// <exception cref="VolumeException">There is no route, or the address depends on which slot is the
+    /// leader.</exception>
     public static uint KnownTo(IReadOnlyList<QuorumSlot> slots)
     {
         var own = All();
@@ -28,8 +29,8 @@ public static class MachineAddresses
             .Union(slots.Select(SourceFor))];
         return known.Length == 1 ? known[0] : throw new VolumeException(
             FsError.Invalid,
-            $"Leaders would know this machine as {string.Join(" or ", known.Select(QuorumSlot.TextOf))}, and might not "
-            + "cut it off. Give its routes to all quorum slots one source address, that of its slot if it has one.");
+            $"Leaders would know this host as {string.Join(" or ", known.Select(QuorumSlot.TextOf))} and might fail to "
+            + "fence it. Give its routes to all quorum slots one source address, that of its slot if it has one.");
     }
 
     private static uint SourceFor(QuorumSlot slot)
@@ -43,7 +44,7 @@ public static class MachineAddresses
         catch (SocketException exception)
         {
             throw new VolumeException(
-                FsError.Io, $"This machine has no way to quorum slot {slot} ({exception.Message}). See to its routes.");
+                FsError.Io, $"This host has no route to quorum slot {slot} ({exception.Message}). Check its routes.");
         }
     }
 

@@ -6,9 +6,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>Counts and logs what goes wrong between nodes; any thread.</summary>
-/// <remarks>Whoever keeps trying fills no log: the same sentence about the same address is written once a minute.
-/// </remarks>
+/// <summary>Counts and logs errors between nodes. Thread-safe.</summary>
+/// <remarks>Rate-limited: the same message about the same address is logged once per minute.</remarks>
 internal sealed class NetworkErrorLog(ILogger log)
 {
     private const int MaxRemembered = 256;
@@ -16,19 +15,19 @@ internal sealed class NetworkErrorLog(ILogger log)
 
     private readonly Lock _latch = new();
 
-    // Guarded by _latch: when what was written.
+    // Guarded by _latch: when each message was last logged.
     private readonly Dictionary<(string Address, string Reason), long> _written = [];
 
-    /// <summary>The log, for what is no failure.</summary>
+    /// <summary>The underlying log, for messages that are not errors.</summary>
     public ILogger Log => log;
 
-    /// <summary>Where it counts: the node's own counters, once there is a node.</summary>
+    /// <summary>The counters to update; the node's own once the network is open.</summary>
     public Counters Counters { get; set; } = new();
 
-    /// <summary>Something came in that no node sends, or from somebody who is none.</summary>
+    /// <summary>Records an invalid message or an unauthorized peer.</summary>
     /// <param name="address">Sender, without its port.</param>
-    /// <param name="reason">A sentence: what was wrong, and what can be done.</param>
-    /// <param name="counter">What it was.</param>
+    /// <param name="reason">A message with the cause and the next step.</param>
+    /// <param name="counter">The counter to increment.</param>
     public void Refuse(string address, string reason, Counter counter = Counter.NetRecvError)
     {
         Counters.Add(counter);

@@ -2,27 +2,26 @@ using System;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>How long nodes wait for each other's network, and how much they take at once (docs/internals/protocol.md).</summary>
+/// <summary>Timeouts and size limits of the network between nodes (docs/internals/protocol.md).</summary>
 internal static class NetworkTiming
 {
-    /// <summary>Silence after which the other end is asked whether it is still there.</summary>
+    /// <summary>Idle time after which a keepalive ping is sent.</summary>
     public static readonly TimeSpan PingDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long it may take to answer; the connection ends then.</summary>
+    /// <summary>Timeout of a keepalive ping, after which the connection is closed.</summary>
     public static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>How long it may take until a connection is there, protected and greeted.</summary>
+    /// <summary>Timeout for connecting, the TLS handshake and the greeting.</summary>
     public static readonly TimeSpan Connect = TimeSpan.FromSeconds(5);
 
-    /// <summary>Age at which a message between voters is worth nothing any more (cluster §13).</summary>
-    /// <remarks>Not as short as heartbeats are apart: a busy machine would lose all of them, and the first request for
-    /// a vote would not outlive the making of its connection.</remarks>
+    /// <summary>Age at which an undelivered quorum message is dropped.</summary>
+    /// <remarks>Longer than the heartbeat interval. Otherwise a busy host would lose all heartbeats, and the first vote
+    /// request would expire while its connection is being established.</remarks>
     public static readonly TimeSpan MessageLife = TimeSpan.FromSeconds(1);
 
-    /// <summary>Silence after which a node with the Linux module counts as gone, as it does itself (cluster §3.4).
-    /// </summary>
+    /// <summary>Timeout for an unresponsive kernel-module node; the same as the module's own.</summary>
     public static readonly TimeSpan LinuxSilence = TimeSpan.FromSeconds(24);
 
-    /// <summary>Greatest message that is taken in bytes; nodes send much less.</summary>
+    /// <summary>Maximum size of a received message in bytes; nodes send much less.</summary>
     public const int MaxMessageBytes = 1024 * 1024;
 }

@@ -13,14 +13,15 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Cluster.Grpc.Transport;
 
 /// <summary>Opens connections to the addresses of quorum slots.</summary>
-/// <param name="own">Slot of this node, whose address all its connections come from; null: the system chooses.</param>
-/// <param name="credentials">Null: plain text, on this machine only.</param>
+/// <param name="own">This node's slot, whose address is the source of all connections; null: the OS chooses.</param>
+/// <param name="credentials">Null disables TLS and allows only loopback.</param>
 internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credentials)
 {
-    /// <summary>False: the slot is on another machine, and there are no credentials to protect the way.</summary>
+    /// <summary>False if the slot is on another host and there are no TLS credentials.</summary>
     public bool MayReach(in QuorumSlot slot) => credentials is not null || PeerAddresses.IsLoopback(slot);
 
-    /// <summary>A channel with a connection of its own, made with the first call and again when it has ended.</summary>
+    /// <summary>Creates a channel with its own connection, which opens on the first call and reopens as
+    /// needed.</summary>
     public GrpcChannel Open(in QuorumSlot to)
     {
         var handler = new SocketsHttpHandler
@@ -66,7 +67,7 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            // Leaders remember where a mount comes from, and whoever fences it goes by that (cluster §3.4).
+            // Leaders record a mount's source address, and fencing relies on it.
             if (own is { } slot)
                 socket.Bind(new IPEndPoint(PeerAddresses.AddressOf(slot), 0));
             await socket.ConnectAsync(to, cancellationToken);

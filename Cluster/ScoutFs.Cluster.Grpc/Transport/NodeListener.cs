@@ -19,24 +19,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>Takes the connections of other nodes at the address of a quorum slot.</summary>
+/// <summary>Accepts the connections of other nodes at the address of a quorum slot.</summary>
 internal sealed class NodeListener : IAsyncDisposable
 {
-    // Marks connections whose end needs no explanation any more.
+    // Marks connections whose close needs no log message.
     private static readonly object Explained = new();
 
     private readonly WebApplication _app;
 
     private NodeListener(WebApplication app) => _app = app;
 
-    /// <summary>Listens.</summary>
-    /// <param name="slot">Where.</param>
-    /// <param name="credentials">Null: plain text, on this machine only.</param>
-    /// <param name="service">Answers.</param>
-    /// <param name="door">Takes nodes that run the Linux module.</param>
-    /// <param name="journal">Told who was refused, and why.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="VolumeException">That is not possible.</exception>
+    /// <summary>Starts listening.</summary>
+    /// <param name="slot">The slot whose address to bind.</param>
+    /// <param name="credentials">Null disables TLS and allows only loopback.</param>
+    /// <param name="service">Serves gRPC calls.</param>
+    /// <param name="door">Serves kernel-module nodes.</param>
+    /// <param name="journal">Receives refusals.</param>
+    /// <param name="cancellationToken">Cancels the start.</param>
+    /// <exception cref="VolumeException">The address cannot be bound.</exception>
     public static async Task<NodeListener> StartAsync(
         QuorumSlot slot,
         ClusterCredentials? credentials,
@@ -60,8 +60,8 @@ internal sealed class NodeListener : IAsyncDisposable
         }
     }
 
-    /// <summary>A call came over this connection, so that whoever made it is a node.</summary>
-    /// <returns>Its address, for people.</returns>
+    /// <summary>Marks a connection as a node's, because a call has arrived on it.</summary>
+    /// <returns>The peer's address, for messages.</returns>
     public static string Greet(HttpContext context)
     {
         if (context.Features.Get<IConnectionItemsFeature>() is { } connection)
@@ -69,10 +69,10 @@ internal sealed class NodeListener : IAsyncDisposable
         return context.Connection.RemoteIpAddress?.ToString() ?? "an unknown address";
     }
 
-    /// <summary>Whatever is wrong with a connection has been told already.</summary>
+    /// <summary>Suppresses the generic log message when a connection closes.</summary>
     public static void Explain(ConnectionContext connection) => connection.Items[Explained] = true;
 
-    /// <summary>Ends all connections at once.</summary>
+    /// <summary>Closes all connections immediately.</summary>
     public async ValueTask DisposeAsync()
     {
         await _app.StopAsync(new CancellationToken(canceled: true));
@@ -134,10 +134,10 @@ internal sealed class NodeListener : IAsyncDisposable
         await next(connection);
         if (connection.Items.ContainsKey(Explained))
             return;
-        string expected = isProtected ? "begin with TLS" : "speak HTTP/2";
+        string expected = isProtected ? "TLS" : "HTTP/2";
         journal.Refuse(
             AddressOf(connection),
-            $"A peer connected and did not speak as nodes do, which {expected} and call this one. A node that timed "
+            $"A peer connected but made no call over {expected}, so it may not be a node. A node that timed "
             + "out while connecting, and the port check of \"scoutfs cluster\", also cause this.");
     }
 
@@ -150,15 +150,15 @@ internal sealed class NodeListener : IAsyncDisposable
         return (exception.GetBaseException() as SocketException)?.SocketErrorCode switch
         {
             SocketError.AddressAlreadyInUse =>
-                $"Quorum slot {slot.Nr} cannot listen at {where}: another program does, perhaps a node of this volume. "
-                + "Stop it, or start this node for another slot.",
+                $"Quorum slot {slot.Nr} cannot listen at {where}: the address is in use, perhaps by a node of this "
+                + "volume. Stop that process, or start this node in another slot.",
             SocketError.AddressNotAvailable =>
-                $"Quorum slot {slot.Nr} cannot listen at {where}: this machine does not have that address. Start this "
-                + "node for the slot that has an address of this machine, or correct the slots with "
+                $"Quorum slot {slot.Nr} cannot listen at {where}: this host does not have that address. Start this "
+                + "node in the slot that has an address of this host, or correct the slots with "
                 + "\"scoutfs change-quorum-config\".",
             SocketError.AccessDenied =>
-                $"Quorum slot {slot.Nr} cannot listen at {where}: this user may not use that port. Ports below 1024 "
-                + "are often kept for administrators.",
+                $"Quorum slot {slot.Nr} cannot listen at {where}: permission denied. Ports below 1024 "
+                + "are often reserved for administrators.",
             _ => $"Quorum slot {slot.Nr} cannot listen at {where}: {exception.GetBaseException().Message}",
         };
     }

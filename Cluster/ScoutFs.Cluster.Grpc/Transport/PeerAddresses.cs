@@ -4,7 +4,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>Addresses of volumes as those of the system, and back.</summary>
+/// <summary>Converts between on-disk addresses and .NET addresses.</summary>
 public static class PeerAddresses
 {
     /// <summary>Where a slot listens.</summary>
@@ -18,10 +18,10 @@ public static class PeerAddresses
         return new IPAddress(bytes);
     }
 
-    /// <summary>True for 127.0.0.0/8, which no other machine reaches.</summary>
+    /// <summary>True for 127.0.0.0/8, which no other host can reach.</summary>
     public static bool IsLoopback(in QuorumSlot slot) => slot.Address >> 24 == 127;
 
-    /// <summary>The other end of a connection, as volumes keep it.</summary>
+    /// <summary>Converts a peer's address to its on-disk form.</summary>
     public static InetAddress ToVolume(IPAddress? address, int port)
     {
         if (address?.MapToIPv4().GetAddressBytes() is not { } bytes)

@@ -9,10 +9,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>What other nodes call.</summary>
+/// <summary>The gRPC service that other nodes call.</summary>
 internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog journal) : Peers.PeersBase
 {
-    /// <summary>Status detail of a node that was asked for a leader and is none.</summary>
+    /// <summary>Status detail with which a node that is not the leader refuses a session. Peers of all releases compare
+    /// this text, so it must not change.</summary>
     public const string NotLeading = "This node does not lead.";
 
     /// <inheritdoc/>
@@ -25,7 +26,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         string address = NodeListener.Greet(http);
         var link = new GrpcFrameLink(address, journal, NetworkTiming.Connect);
 
-        // Before the answer ends: the context is used again for others then.
+        // Unregister before the response ends, because Kestrel then reuses the context.
         using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
         if (!await TryHearHelloAsync(requestStream, link))
             throw new RpcException(new Status(StatusCode.InvalidArgument, "A session begins with a hello."));
@@ -75,10 +76,10 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)
         {
-            // Gone again, silent for too long, or no node at all.
+            // The peer disconnected, timed out or is not a node.
         }
 
-        journal.Refuse(link.Peer, "It opened a session and did not say hello.", Counter.NetRecvInvalidMessage);
+        journal.Refuse(link.Peer, "It opened a session but sent no hello.", Counter.NetRecvInvalidMessage);
         return false;
     }
 }

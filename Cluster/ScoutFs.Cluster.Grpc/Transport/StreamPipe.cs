@@ -3,8 +3,8 @@ using System.IO.Pipelines;
 
 namespace ScoutFs.Cluster.Grpc.Transport;
 
-/// <summary>A connection that this node has made, in the form of those that come in.</summary>
-/// <param name="stream">The connection; stays the caller's.</param>
+/// <summary>Wraps an outgoing connection in the same interface as incoming ones.</summary>
+/// <param name="stream">The connection; the caller keeps ownership.</param>
 internal sealed class StreamPipe(Stream stream) : IDuplexPipe
 {
     /// <inheritdoc/>

@@ -94,7 +94,7 @@ internal sealed class LeaderConnector : IDisposable
     {
         var (error, snapshot, _) = await _parts.Heard.ReadAsync(_records, cancellationToken);
         if (error == FsError.Isolated)
-            Fenced("The metadata device refuses this node: it was fenced.");
+            Fenced("This mount was fenced: the metadata device refuses this node.");
         string obstacle = error != FsError.None
             ? $"The quorum blocks cannot be read: {FsErrorTable.TextOf(error)}."
             : await FindObstacleAsync(snapshot, cancellationToken);

@@ -208,8 +208,8 @@ public sealed class StandaloneNode : IMountedNode
         if (error != FsError.VolumeInUse || use is null)
             return $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}.";
         string holders = string.Join("; ", use.Holders.Select(holder => holder.ToString()));
-        return $"The volume on {name} is in use or was not cleanly unmounted. Held by: {holders}. Unmount it there, "
-            + "or take it over if every holder is down.";
+        return $"The volume on {name} is in use or was not cleanly unmounted. Held by: {holders}. Unmount it there. "
+            + "If every holder is down, take it over.";
     }
 
     private async ValueTask<(FsError Error, string Message)> StartPartsAsync(

@@ -4,16 +4,16 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Platform.Hosts;
 
-/// <summary>Where the program keeps what must outlive it.</summary>
+/// <summary>Locations of persistent state, logs and configuration.</summary>
 public static class StateDirectory
 {
-    /// <summary>Facts: /var/lib/scoutfs, or the user's.</summary>
+    /// <summary>The state directory: /var/lib/scoutfs, or a per-user directory.</summary>
     public static string Path => Of("/var/lib/scoutfs", "state");
 
-    /// <summary>Logs: /var/log/scoutfs, or the user's.</summary>
+    /// <summary>The log directory: /var/log/scoutfs, or a per-user directory.</summary>
     public static string LogPath => Of("/var/log/scoutfs", "log");
 
-    /// <summary>The configuration of this machine.</summary>
+    /// <summary>The configuration file of this host.</summary>
     public static string ConfigurationFile => OperatingSystem.IsWindows()
         ? OfMachine("scoutfs.json")
         : "/etc/scoutfs/scoutfs.json";
@@ -27,7 +27,7 @@ public static class StateDirectory
     /// subdirectory or have left files in it.</exception>
     public static string Prepare(string name) => Prepare(Path, name);
 
-    /// <summary>The same below any directory.</summary>
+    /// <summary>Overload for any state directory.</summary>
     public static string Prepare(string state, string name)
     {
         const string Role = "state directory";
@@ -47,7 +47,7 @@ public static class StateDirectory
         return path;
     }
 
-    /// <summary>On Windows: where administrators and the service keep such things.</summary>
+    /// <summary>On Windows, a path in the host-wide folder that administrators and the service use.</summary>
     public static string OfMachine(string name) => In(Environment.SpecialFolder.CommonApplicationData, name);
 
     private static string In(Environment.SpecialFolder folder, string name) =>
@@ -57,7 +57,7 @@ public static class StateDirectory
     {
         if (OperatingSystem.IsWindows())
         {
-            // The machine's is the administrators' alone.
+            // Only administrators can access the host-wide folder.
             return Environment.IsPrivilegedProcess
                 ? OfMachine(name)
                 : In(Environment.SpecialFolder.LocalApplicationData, name);

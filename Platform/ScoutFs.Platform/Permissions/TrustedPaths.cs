@@ -7,8 +7,8 @@ using System.Security.AccessControl;
 
 namespace ScoutFs.Platform.Permissions;
 
-/// <summary>Keeps a privileged process (root, SYSTEM, elevated) from using paths that other accounts control
-/// (PERMISSIONS.md). An unprivileged process is not restricted. Thread-safe.</summary>
+/// <summary>Prevents a privileged process (root, SYSTEM, elevated) from using paths that other accounts control; see
+/// docs/reference/permissions.md. An unprivileged process is not restricted. Thread-safe.</summary>
 /// <remarks>The parameter <c>role</c> says in error messages what the path is for: "configuration file".</remarks>
 public static class TrustedPaths
 {

@@ -4,19 +4,19 @@ using System.Threading;
 
 namespace ScoutFs.Platform.Processes;
 
-/// <summary>Starts threads that do little, and must do it in time on a busy machine.</summary>
+/// <summary>Starts threads that do little work but must meet deadlines on a busy host.</summary>
 public static class HighPriorityThreads
 {
-    // About ten times the share of an ordinary thread.
+    // About ten times the CPU share of an ordinary thread.
     private const int Niceness = -10;
 
-    // SCHED_OTHER with SCHED_RESET_ON_FORK: threads that this one starts are ordinary ones.
+    // SCHED_OTHER with SCHED_RESET_ON_FORK, so that child threads do not inherit the priority.
     private const int NotInherited = 0x40000000;
 
-    /// <summary>Starts one; where the system refuses it the priority, it has the usual one.</summary>
+    /// <summary>Starts a thread. It runs at normal priority if the OS refuses to raise it.</summary>
     public static void Start(string name, Action work) => new Thread(() =>
     {
-        // .NET gives threads no priorities on Linux.
+        // .NET ignores Thread.Priority on Linux.
         int none = 0;
         if (OperatingSystem.IsLinux() && SetScheduler(0, NotInherited, ref none) == 0)
             _ = SetPriority(0, 0, Niceness);

@@ -12,21 +12,21 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Platform.Processes;
 
-/// <summary>A node program that this process has started.</summary>
+/// <summary>A <c>scoutfsd</c> process that this process has started.</summary>
 /// <remarks>
-/// Once mounted it leaves the terminal's session, so that Ctrl-C and a closed terminal reach this program only, which
-/// then asks the node to leave the volume cleanly. A node that is bound to this process unmounts by itself when this
-/// process is gone, however that came about.
+/// Once mounted, the node leaves the terminal's session. Ctrl-C and a closed terminal therefore reach only this
+/// process, which then asks the node to unmount cleanly. A node that is bound to this process unmounts automatically
+/// when this process exits or is killed.
 /// </remarks>
 public sealed class NodeProcess : IDisposable
 {
     /// <summary>On the standard input of a bound node, this byte (ASCII CAN) requests a forced unmount.</summary>
     public const byte ForceUnmount = 0x18;
 
-    // More than this by the number of the signal.
+    // A process that a signal killed has this exit code plus the signal number.
     private const int ExitKilled = 128;
 
-    // Ask it to end, as service managers do.
+    // SIGTERM.
     private const int SignalTerminate = 15;
 
     private const int KeptLines = 12;
@@ -47,27 +47,27 @@ public sealed class NodeProcess : IDisposable
         _printing = OnThreadAsync(KeepPrinted);
     }
 
-    /// <summary>Name of the node program's file.</summary>
+    /// <summary>File name of the daemon.</summary>
     public static string FileName => OperatingSystem.IsWindows() ? "scoutfsd.exe" : "scoutfsd";
 
-    /// <summary>Its number.</summary>
+    /// <summary>Its PID.</summary>
     public int ProcessId { get; }
 
     /// <summary>On Windows: this daemon could not leave the caller's job object, and may be killed with it.</summary>
     public bool IsInCallersJob { get; private init; }
 
-    /// <summary>What it reports when it has mounted the volume, or has given up; null when it ended without.</summary>
+    /// <summary>Its report that the mount succeeded or failed; null if it exited without one.</summary>
     public Task<NodeStartReport?> Report { get; }
 
-    /// <summary>Says how a node ended: "was killed by signal 9", "ended with code 1".</summary>
+    /// <summary>Describes how a node exited: "was killed by signal 9", "exited with status 1".</summary>
     public static string TextOfEnd(int exitCode) => exitCode > ExitKilled
         ? string.Create(CultureInfo.InvariantCulture, $"was killed by signal {exitCode - ExitKilled}")
-        : string.Create(CultureInfo.InvariantCulture, $"ended with code {exitCode}");
+        : string.Create(CultureInfo.InvariantCulture, $"exited with status {exitCode}");
 
-    /// <summary>Starts a node program.</summary>
+    /// <summary>Starts <c>scoutfsd</c>.</summary>
     /// <param name="program">Its path.</param>
-    /// <param name="arguments">Which volume, where, and how.</param>
-    /// <param name="isBound">It ends with this process; else it is a daemon.</param>
+    /// <param name="arguments">Its command line: devices, mount point and options.</param>
+    /// <param name="isBound">True: it exits with this process. False: it runs as a daemon.</param>
     /// <param name="directory">Working directory of a bound node; null: that of this process.</param>
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
     public static NodeProcess Start(
@@ -93,7 +93,7 @@ public sealed class NodeProcess : IDisposable
             StandardOutputEncoding = Encoding.UTF8,
             StandardErrorEncoding = Encoding.UTF8,
 
-            // On Windows the node then has a console of its own, and does not end with this one's.
+            // On Windows this gives the node its own console, so it does not exit with ours.
             CreateNoWindow = true,
         };
         var process = Process.Start(start)!;
@@ -102,12 +102,12 @@ public sealed class NodeProcess : IDisposable
         return new NodeProcess(process, process.StandardOutput, process.StandardError, isBound);
     }
 
-    /// <summary>Waits for the end of a process that has left its volume and has little else to do.</summary>
-    /// <param name="processId">Its number; 0: it is not known.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Waits for a node to exit after it has unmounted.</summary>
+    /// <param name="processId">Its PID; 0: unknown.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     public static async Task WaitForEndAsync(int processId, CancellationToken cancellationToken)
     {
-        // Of one in a container the number may be another's here.
+        // Limit the wait: the PID of a node in a container may belong to another process here.
         var timeout = TimeSpan.FromSeconds(5);
         if (processId == 0)
             return;
@@ -118,19 +118,19 @@ public sealed class NodeProcess : IDisposable
         }
         catch (Exception exception) when (exception is ArgumentException or TimeoutException or Win32Exception)
         {
-            // It has ended, or is none of ours.
+            // It has exited, or the PID is not the node's.
         }
     }
 
-    /// <summary>Ends with the process.</summary>
-    /// <returns>Its exit code; 128 and the signal's number when a signal ended it.</returns>
+    /// <summary>Waits for the process to exit.</summary>
+    /// <returns>Its exit code; 128 plus the signal number if a signal killed it.</returns>
     public async Task<int> WaitForExitAsync(CancellationToken cancellationToken)
     {
         await _process.WaitForExitAsync(cancellationToken);
         return _process.ExitCode;
     }
 
-    /// <summary>Asks it to leave the volume cleanly and to end.</summary>
+    /// <summary>Asks the node to unmount cleanly and exit.</summary>
     public void Terminate()
     {
         if (_process.HasExited)
@@ -157,7 +157,7 @@ public sealed class NodeProcess : IDisposable
         }
     }
 
-    /// <summary>Ends it at once, as a crash would.</summary>
+    /// <summary>Kills the node immediately, like a crash.</summary>
     public void Kill()
     {
         try
@@ -166,34 +166,34 @@ public sealed class NodeProcess : IDisposable
         }
         catch (InvalidOperationException)
         {
-            // It has ended.
+            // It has already exited.
         }
     }
 
-    /// <summary>The last lines that it printed as errors, for a node that has ended without a report.</summary>
+    /// <summary>Returns the last lines of standard error, for a node that exited without a report.</summary>
     public async Task<string> GetLastWordsAsync()
     {
-        // What it has started may have the pipe still open.
+        // Its child processes may still have the pipe open.
         _ = await Task.WhenAny(_printing, Task.Delay(TimeSpan.FromSeconds(1)));
         lock (_printed)
             return string.Join('\n', _printed);
     }
 
-    /// <summary>Lets go of it; a bound node then leaves its volume and ends.</summary>
+    /// <summary>Releases the process handle; a bound node then unmounts and exits.</summary>
     public void Dispose() => _process.Dispose();
 
-    // A read of a pipe holds its thread until something comes, and those of the pool are few.
+    // A pipe read blocks its thread, so it must not use one of the few pool threads.
     private static Task<T> OnThreadAsync<T>(Func<T> work) => Task.Factory.StartNew(
         work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    // A lock that the caller's script holds, say, would be held as long as the node lives.
+    // An inherited descriptor, such as a lock that the calling script holds, would stay open until the node exits.
     private static void KeepInheritedFilesOut()
     {
         const uint AfterStandardError = 3;
         const uint CloseInChildren = 4;
         if (OperatingSystem.IsWindows())
         {
-            // Whoever reads what this program prints would wait for the node's end.
+            // Otherwise a reader of this process's output would not see EOF until the node exits.
             foreach (int standard in (ReadOnlySpan<int>)[-10, -11, -12])
                 _ = SetHandleInformation(GetStandardHandle(standard), 1, 0);
             return;
@@ -207,7 +207,7 @@ public sealed class NodeProcess : IDisposable
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library from before 2021. What .NET has opened stays here anyway.
+            // A C library from before 2021 lacks close_range. Files that .NET opened are close-on-exec anyway.
         }
     }
 

@@ -3,11 +3,12 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Platform.Processes;
 
-/// <summary>The line that <c>scoutfsd --ready-fd N</c> writes to whoever started it: mounted, or why not.</summary>
-/// <remarks>A node that ends without such a line has crashed; its standard error and log say why.</remarks>
+/// <summary>The line that <c>scoutfsd --ready-fd N</c> writes to its parent to report the result of the
+/// mount.</summary>
+/// <remarks>A node that exits without this line has crashed; its standard error and log give the cause.</remarks>
 public sealed record NodeStartReport
 {
-    /// <summary>Why the volume is not mounted, a full sentence; null when it is. The node then ends.</summary>
+    /// <summary>The error message, after which the node exits; null if the volume is mounted.</summary>
     [JsonPropertyName("error")]
     public string? Error { get; init; }
 
@@ -19,14 +20,14 @@ public sealed record NodeStartReport
     [JsonPropertyName("mountPoint")]
     public string? MountPoint { get; init; }
 
-    /// <summary>The node's process.</summary>
+    /// <summary>The node's PID.</summary>
     [JsonPropertyName("processId")]
     public int ProcessId { get; init; }
 
-    /// <summary>The line, without its end.</summary>
+    /// <summary>Formats the line, without a newline.</summary>
     public string ToLine() => JsonSerializer.Serialize(this, NodeStartJson.Default.NodeStartReport);
 
-    /// <summary>Reads the line; null when it is none.</summary>
+    /// <summary>Parses the line; null if it is not a report.</summary>
     public static NodeStartReport? Parse(string? line)
     {
         if (string.IsNullOrWhiteSpace(line))
@@ -42,7 +43,7 @@ public sealed record NodeStartReport
     }
 }
 
-/// <summary>Serialisation without reflection.</summary>
+/// <summary>Serialization without reflection.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(NodeStartReport))]
 internal sealed partial class NodeStartJson : JsonSerializerContext;

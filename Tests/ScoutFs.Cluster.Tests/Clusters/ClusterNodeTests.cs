@@ -84,7 +84,7 @@ internal sealed class ClusterNodeTests
             cluster.Network.CutOff(absent.Network);
             await Task.Delay(TimeSpan.FromMinutes(1), cluster.Time, None);
             Assert.That(cluster.Fences.Select(fence => fence.Rid), Is.EqualTo(new[] { absent.Node.Rid }));
-            Assert.That(absent.Node.IsolationReason, Does.Contain("it was fenced"));
+            Assert.That(absent.Node.IsolationReason, Does.Contain("This mount was fenced"));
             cluster.Network.Heal();
             await Task.Delay(TimeSpan.FromSeconds(5), cluster.Time, None);
             Assert.That(leader.Events.Select(change => change.Kind), Has.No.Member(ClusterEventKind.SteppedDown));
@@ -432,7 +432,7 @@ internal sealed class ClusterNodeTests
             var alone = await cluster.MountAloneAsync();
             var (error, message) = await cluster.TryMountAsync(1);
             Assert.That(error, Is.EqualTo(FsError.VolumeInUse));
-            Assert.That(message, Does.Contain("alone").And.Contains("Unmount"));
+            Assert.That(message, Does.Contain("standalone mode").And.Contains("Unmount"));
             Assert.That(await alone.UnmountAsync(), Is.EqualTo(FsError.None));
             await alone.DisposeAsync();
             _ = await cluster.MountAsync(1);

@@ -10,7 +10,7 @@ namespace ScoutFs.Cluster.Tests.Clusters;
 internal sealed class LinuxRefusalTests
 {
     // Slot 1 leads, slot 2 follows, the Linux node of slot 3 has unmounted, and slot 4 was never used.
-    [TestCase("10.0.0.9", "A node of Linux scoutfs leads")]
+    [TestCase("10.0.0.9", "The leader is a Linux scoutfs node")]
     [TestCase("10.0.0.2 10.0.0.9", "would fence this node")]
     public void Mount_WhileALinuxMemberIsNotAllowed_IsRefusedWithTheCompleteList(string allowed, string reason)
     {

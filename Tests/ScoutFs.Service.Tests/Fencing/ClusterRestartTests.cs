@@ -136,7 +136,8 @@ internal sealed class ClusterRestartTests
     {
         await FormatAsync(1);
         var waiting = MountAsync(1);
-        await UntilAsync(() => _nodes[0].Condition.Message.StartsWith("No node leads", StringComparison.Ordinal));
+        await UntilAsync(
+            () => _nodes[0].Condition.Message.StartsWith("The volume has no leader", StringComparison.Ordinal));
 
         // Without reports, only the hello of the session shows the difference.
         await using var leader = await StartWithoutReportsAsync("scsi");

@@ -77,7 +77,7 @@ internal sealed class LinuxMemberTests
         server.Start();
         var (error, _, message) = await cluster.TryMountAsync(0, 0);
         Assert.That(error, Is.EqualTo(FsError.VolumeInUse));
-        Assert.That(message, Does.Contain("A node of Linux scoutfs leads").And.Contain("Unmount"));
+        Assert.That(message, Does.Contain("The leader is a Linux scoutfs node").And.Contain("Unmount"));
         Assert.That(server.Pending(), Is.False);
         Assert.That(cluster.Slots.ReceiveAll(1), Is.Empty);
     }
