@@ -47,18 +47,18 @@ internal sealed class CertCommandTests
         using var images = await CliImages.FormattedAsync();
         string folder = images.InDirectory("certs");
         (await CliRun.RunAsync("cert", "node", folder, "n1", "10.0.0.1")).ExpectFailure(
-            "node failed: No such file or directory (2)", "Make it first");
+            "node failed: No such file or directory (2)", "Create one first");
         _ = (await CliRun.RunAsync("cert", "authority", folder, images.Meta)).Expect(0);
         (await CliRun.RunAsync("cert", "authority", folder, images.Meta)).ExpectFailure(
-            "authority failed: File exists (17)", "has an authority already");
+            "authority failed: File exists (17)", "already has a certificate authority");
         _ = (await CliRun.RunAsync("cert", "node", folder, "n1")).Expect(0);
         (await CliRun.RunAsync("cert", "node", folder, "n1")).ExpectFailure(
-            "node failed: File exists (17)", "--force replaces it");
+            "node failed: File exists (17)", "Use --force to replace it");
         _ = (await CliRun.RunAsync("cert", "node", "--force", folder, "n1")).Expect(0);
         foreach (string name in new[] { "authority", "a/b", "..", ".x" })
         {
             (await CliRun.RunAsync("cert", "node", folder, name)).ExpectFailure(
-                "node failed: Invalid argument (22)", "cannot be");
+                "node failed: Invalid argument (22)", "is not a valid node name");
         }
 
         (await CliRun.RunAsync("cert", "node", folder, "n2", "host")).ExpectUsageError(

@@ -142,7 +142,8 @@ internal sealed class ClusterMountTests
     {
         string directory = _images.InDirectory("another");
         var run = (await MountAsync(0, directory)).Expect(1);
-        Assert.That(run.Error, Does.Contain("Quorum slot 0 cannot listen at 127.0.0.1").And.Contains("Stop it, or"));
+        Assert.That(
+            run.Error, Does.Contain("Quorum slot 0 cannot listen at 127.0.0.1").And.Contains("Stop that process, or"));
         CliSession.DeleteLog(directory);
     }
 

@@ -158,7 +158,7 @@ public sealed class CertificateFolder
     private static string? FaultOfName(string name)
     {
         if (name.Equals(AuthorityName, StringComparison.OrdinalIgnoreCase))
-            return "A node cannot be called \"authority\": the certificate authority's files have that name.";
+            return $"\"{name}\" is not a valid node name: the certificate authority's files have that name.";
         foreach (char letter in name)
         {
             if (!char.IsAsciiLetterOrDigit(letter) && letter is not ('-' or '_' or '.'))

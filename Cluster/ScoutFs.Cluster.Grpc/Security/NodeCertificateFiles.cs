@@ -33,6 +33,6 @@ public sealed record NodeCertificateFiles(string? Authority, string? Certificate
             ? null
             : throw new VolumeException(
                 FsError.Invalid,
-                "TLS needs both -o cluster_authority=FILE and -o cluster_certificate=FILE.");
+                "TLS needs both -o cluster_ca=FILE and -o cluster_certificate=FILE.");
     }
 }

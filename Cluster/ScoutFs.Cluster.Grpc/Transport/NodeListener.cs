@@ -33,7 +33,7 @@ internal sealed class NodeListener : IAsyncDisposable
     /// <param name="slot">The slot whose address to bind.</param>
     /// <param name="credentials">Null disables TLS and allows only loopback.</param>
     /// <param name="service">Serves gRPC calls.</param>
-    /// <param name="door">Serves kernel-module nodes.</param>
+    /// <param name="acceptor">Serves kernel-module nodes.</param>
     /// <param name="journal">Receives refusals.</param>
     /// <param name="cancellationToken">Cancels the start.</param>
     /// <exception cref="VolumeException">The address cannot be bound.</exception>
@@ -41,11 +41,11 @@ internal sealed class NodeListener : IAsyncDisposable
         QuorumSlot slot,
         ClusterCredentials? credentials,
         PeersService service,
-        KernelPeerAcceptor door,
+        KernelPeerAcceptor acceptor,
         NetworkErrorLog journal,
         CancellationToken cancellationToken)
     {
-        var listener = new NodeListener(Build(slot, credentials, service, door, journal));
+        var listener = new NodeListener(Build(slot, credentials, service, acceptor, journal));
         try
         {
             await listener._app.StartAsync(cancellationToken);
@@ -83,7 +83,7 @@ internal sealed class NodeListener : IAsyncDisposable
         QuorumSlot slot,
         ClusterCredentials? credentials,
         PeersService service,
-        KernelPeerAcceptor door,
+        KernelPeerAcceptor acceptor,
         NetworkErrorLog journal)
     {
         var builder = WebApplication.CreateEmptyBuilder(
@@ -101,7 +101,7 @@ internal sealed class NodeListener : IAsyncDisposable
             {
                 listen.Protocols = HttpProtocols.Http2;
                 listen.Use(next => connection => WatchAsync(next, connection, credentials is not null, journal));
-                listen.Use(next => connection => door.OpenAsync(next, connection));
+                listen.Use(next => connection => acceptor.OpenAsync(next, connection));
                 if (credentials is not null)
                     listen.UseHttps(OptionsFor(credentials, journal));
             });

@@ -26,8 +26,8 @@ internal sealed class Discarder
     private const long MinBytes = 65536;
 
     // After this many discards, or this much time, yield to requests that are waiting to commit.
-    private const int DiscardsPerTurn = 16;
-    private static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
+    private const int DiscardsPerBatch = 16;
+    private static readonly TimeSpan BatchTime = TimeSpan.FromMilliseconds(50);
 
     // Maximum size of one discard. Large extents are split at multiples of it.
     private const long MaxBytes = 256 << 20;
@@ -200,14 +200,14 @@ internal sealed class Discarder
 
     private async ValueTask<(FsError Error, ulong Next)> DiscardSomeAsync(ulong from, ulong end)
     {
-        ulong most = (ulong)(MaxBytes / _blockBytes);
+        ulong maxBlocks = (ulong)(MaxBytes / _blockBytes);
         long start = _time.GetTimestamp();
-        for (int i = 0; i < DiscardsPerTurn && from < end && _time.GetElapsedTime(start) < TurnTime; i++)
+        for (int i = 0; i < DiscardsPerBatch && from < end && _time.GetElapsedTime(start) < BatchTime; i++)
         {
             var (error, extent) = await FindAsync(_trees, from, end);
             if (error != FsError.None || extent.Count == 0)
                 return (error, end);
-            from = Math.Min(extent.End, ((extent.Start / most) + 1) * most);
+            from = Math.Min(extent.End, ((extent.Start / maxBlocks) + 1) * maxBlocks);
             extent = extent with { Count = from - extent.Start };
             error = IsWorthIt(extent) ? await DiscardAsync(extent) : FsError.None;
             if (error != FsError.None)

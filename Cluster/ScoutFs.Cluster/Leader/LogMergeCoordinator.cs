@@ -79,7 +79,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             var (error, request) = await FindRequestAsync(transaction, rid);
             if (error != FsError.None)
                 return error == FsError.NotFound ? FsError.None : error;
-            error = await TakeBackAsync(transaction, request);
+            error = await UndoRequestAsync(transaction, request);
             if (error != FsError.None)
                 return error;
         }
@@ -213,7 +213,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error != FsError.None)
             return error;
         if ((complete.Flags.Value & LogMergeComplete.FlagError) != 0)
-            return await TakeBackAsync(transaction, request);
+            return await UndoRequestAsync(transaction, request);
         bool hasRemain = (complete.Flags.Value & LogMergeComplete.FlagRemain) != 0;
         bool isPart = (request.Flags.Value & LogMergeRequest.FlagSubtree) != 0;
         bool fits = complete.Rid == rid
@@ -237,7 +237,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     }
 
     // Undoes a request: requeues its range and frees its blocks.
-    private static async ValueTask<FsError> TakeBackAsync(LeaderTransaction transaction, LogMergeRequest request)
+    private static async ValueTask<FsError> UndoRequestAsync(LeaderTransaction transaction, LogMergeRequest request)
     {
         var (error, status) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
         if (error == FsError.None)
@@ -427,7 +427,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
     private static async ValueTask<(FsError Error, bool IsFound, ItemKey Key)> FindItemAsync(
         LeaderTransaction transaction, ulong inputSeq, LogMergeRange range)
     {
-        var least = range.End;
+        var minKey = range.End;
         bool isFound = false;
         using var cursor = new BtreeCursor(transaction.Cache);
         foreach (var log in Inputs(transaction, inputSeq))
@@ -436,14 +436,14 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
             var status = await cursor.SeekAsync(range.Start, CancellationToken.None);
             if (status == BtreeStatus.Corrupt)
                 return (transaction.ErrorOf(cursor, status), false, default);
-            if (status == BtreeStatus.Found && cursor.Key <= least)
+            if (status == BtreeStatus.Found && cursor.Key <= minKey)
             {
-                least = cursor.Key;
+                minKey = cursor.Key;
                 isFound = true;
             }
         }
 
-        return (FsError.None, isFound, least);
+        return (FsError.None, isFound, minKey);
     }
 
     // Ranges whose starts differ only in the zone have the same item key. On a collision, the start advances to the

@@ -190,13 +190,14 @@ internal sealed class LogMergeStart
             return true;
         }
 
-        return IsWorthMerging(log) || HidesRoom(transaction, log);
+        return IsWorthMerging(log) || HoldsDeletedSpace(transaction, log);
     }
 
     // Users see a full volume before its blocks are low. Space from files that they then delete is freed only by a
     // merge.
-    private static bool HidesRoom(LeaderTransaction transaction, in LogTrees log) => log.InodeCountDelta.Value < 0
-        && !log.ItemRoot.IsEmpty && transaction.FreeBlocks <= MetaReserve.UnusableOf(transaction.Super.TotalMetaBlocks);
+    private static bool HoldsDeletedSpace(LeaderTransaction transaction, in LogTrees log) =>
+        log.InodeCountDelta.Value < 0 && !log.ItemRoot.IsEmpty
+        && transaction.FreeBlocks <= MetaReserve.UnusableOf(transaction.Super.TotalMetaBlocks);
 
     // Merging an empty tree would free nothing.
     private static bool IsWorthMerging(in LogTrees log)

@@ -148,7 +148,7 @@ internal sealed class LogTreesService
     {
         while (true)
         {
-            var (error, log, isDone) = await OpenPartAsync(transaction, rid, leastGiven: 0);
+            var (error, log, isDone) = await OpenPartAsync(transaction, rid, minGivenBlocks: 0);
             if (isDone || error != FsError.None)
                 return (error, log);
             error = await transaction.RestartAsync();
@@ -159,12 +159,12 @@ internal sealed class LogTreesService
 
     // Reclaims the mount's freed blocks and refills its allocators. Many data extents take several commits.
     private async ValueTask<(FsError Error, LogTrees LogTrees, bool IsDone)> OpenPartAsync(
-        LeaderTransaction transaction, ulong rid, ulong leastGiven)
+        LeaderTransaction transaction, ulong rid, ulong minGivenBlocks)
     {
         var error = LastOrNew(transaction, rid, out var log);
         if (error == FsError.None)
             error = await transaction.OpenAsync();
-        if (log.MetaFreed.TotalNr >= leastGiven)
+        if (log.MetaFreed.TotalNr >= minGivenBlocks)
         {
             if (error == FsError.None)
                 error = await transaction.GiveListAsync(log.MetaFreed);

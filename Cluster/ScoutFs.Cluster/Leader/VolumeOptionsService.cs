@@ -48,8 +48,8 @@ internal static class VolumeOptionsService
         if ((options.SetBits & KnownBits) == 0)
             return true;
         ulong zone = options.Values[VolumeOptions.DataAllocZoneBlocks];
-        ulong least = (totalDataBlocks + FormatConstants.DataZones - 1) / FormatConstants.DataZones;
-        return zone >= Math.Max(least, DataPlacement.Target) && zone <= totalDataBlocks;
+        ulong minZone = (totalDataBlocks + FormatConstants.DataZones - 1) / FormatConstants.DataZones;
+        return zone >= Math.Max(minZone, DataPlacement.Target) && zone <= totalDataBlocks;
     }
 
     private static void Apply(ref VolumeOptions stored, in VolumeOptions options, bool isSet)

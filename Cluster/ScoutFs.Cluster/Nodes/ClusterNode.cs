@@ -32,15 +32,15 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     private readonly CancellationTokenSource _stop = new();
     private readonly NodeContext _parts;
-    private readonly IsolationSwitch _cut;
+    private readonly IsolationSwitch _isolation;
     private readonly IsolatableDevice _meta;
-    private readonly IBlockDevice _uncutMeta;
+    private readonly IBlockDevice _rawMeta;
     private readonly Leadership _leadership;
     private readonly QuorumSlot? _slot;
     private readonly Voter? _voter;
     private readonly LeaderChannel _channel;
     private readonly Mount _mount;
-    private readonly LeaderConnector _seeker;
+    private readonly LeaderConnector _connector;
     private Task _voting = Task.CompletedTask;
     private Task _seeking = Task.CompletedTask;
     private volatile Task _recording = Task.CompletedTask;
@@ -52,9 +52,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         NodeContext parts, IsolationSwitch cut, IBlockDevice meta, QuorumSlot? slot, MountOptions options)
     {
         _parts = parts;
-        _cut = cut;
+        _isolation = cut;
         _meta = new IsolatableDevice(meta, cut);
-        _uncutMeta = meta;
+        _rawMeta = meta;
         _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
@@ -62,7 +62,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voter = new Voter(parts, _leadership, own) { MayStand = MayStandAsync };
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
-        _seeker = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
+        _connector = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
         _mount = new Mount(
             new MountDependencies(
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
@@ -74,7 +74,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             parts.Super,
             options)
         {
-            Isolated = _ => CutOff(),
+            Isolated = _ => OnIsolated(),
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
         cut.Refused = Isolate;
@@ -95,7 +95,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     public bool HasShareModes => _channel.HasShareModes;
 
     /// <summary>Whether the most recently contacted leader is a kernel-module node.</summary>
-    public bool IsLedByLinux => _seeker.IsLinux;
+    public bool IsLedByLinux => _connector.IsLinux;
 
     /// <summary>Mount ID.</summary>
     public ulong Rid => _parts.Rid;
@@ -107,7 +107,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     public bool IsLeading => _leadership.Status == LeaderServerStatus.Up;
 
     /// <summary>Slot of the leader that the mount is connected to; null while disconnected.</summary>
-    public QuorumSlot? LeaderSlot => _seeker.Leader;
+    public QuorumSlot? LeaderSlot => _connector.Leader;
 
     /// <summary>Slot of the leader that the mount is connected to, if that is another node.</summary>
     public QuorumSlot? FollowedSlot => LeaderSlot is { } leader && leader.Nr != _slot?.Nr ? leader : null;
@@ -265,7 +265,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();
-        _seeker.Dispose();
+        _connector.Dispose();
         _stop.Dispose();
     }
 
@@ -389,7 +389,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _parts.Network.Open(this);
         if (_voter is not null)
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
-        _seeking = GuardAsync(_seeker.RunAsync(_stop.Token), "The leader connector");
+        _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
         var error = await _channel.GreetAsync(cancellationToken);
         return error == FsError.None ? await _mount.StartAsync(cancellationToken) : error;
     }
@@ -424,7 +424,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     {
         LeaderFault = _damage = damage;
         Isolate(damage);
-        _recording = IsolationRecord.WriteAsync(_parts, _cut, _uncutMeta, _slot!.Value.Nr);
+        _recording = IsolationRecord.WriteAsync(_parts, _isolation, _rawMeta, _slot!.Value.Nr);
     }
 
     private void OnConnected(QuorumLeader leader)
@@ -439,9 +439,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private void StopSeeking() => _stop.Cancel();
 
     // Stop device I/O first, so that requests in flight to the devices are never acknowledged.
-    private void CutOff()
+    private void OnIsolated()
     {
-        _cut.Make();
+        _isolation.Make();
         _parts.Network.Close();
         _voter?.Isolate();
         _channel.Isolate();

@@ -14,7 +14,7 @@ namespace ScoutFs.Cluster.Nodes;
 internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 {
     private readonly IBlockDevice _device;
-    private readonly IsolationSwitch _cut;
+    private readonly IsolationSwitch _isolation;
 
     /// <summary>Wraps a device; the caller keeps ownership.</summary>
     /// <param name="device">The device.</param>
@@ -22,7 +22,7 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
     public IsolatableDevice(IBlockDevice device, IsolationSwitch cut)
     {
         _device = device;
-        _cut = cut;
+        _isolation = cut;
         Blocking = ReferenceEquals(device.Blocking, device) ? this : new IsolatableDevice(device.Blocking, cut);
     }
 
@@ -48,30 +48,30 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
 
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(long offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffer, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> ReadAsync(
         long offsetBytes, IReadOnlyList<Memory<byte>> buffers, CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.ReadAsync(offsetBytes, buffers, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffer, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> WriteAsync(
         long offsetBytes, IReadOnlyList<ReadOnlyMemory<byte>> buffers, CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.WriteAsync(offsetBytes, buffers, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
-        _cut.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken)) : Refused;
+        _isolation.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
@@ -84,9 +84,9 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
     private async ValueTask<FsError> WatchAsync(ValueTask<FsError> transfer)
     {
         var error = await transfer;
-        _cut.Leave();
+        _isolation.Leave();
         if (error == FsError.Isolated)
-            _cut.OnRefusal(_device.Name);
+            _isolation.OnRefusal(_device.Name);
         return error;
     }
 }

@@ -9,23 +9,23 @@ namespace ScoutFs.Cluster.Nodes;
 internal sealed class IsolationSwitch
 {
     // Interlocked: a request either sees the switch tripped, or is counted before it trips.
-    private bool _isMade;
+    private bool _isTripped;
     private int _countInFlight;
 
     /// <summary>The switch has tripped, and all earlier I/O requests have completed.</summary>
-    public bool IsDrained => Volatile.Read(ref _isMade) && Volatile.Read(ref _countInFlight) == 0;
+    public bool IsDrained => Volatile.Read(ref _isTripped) && Volatile.Read(ref _countInFlight) == 0;
 
     /// <summary>Called once with an error message, soon after a device has rejected the node.</summary>
     public Action<string> Refused { get; set; } = static _ => { };
 
     /// <summary>Trips the switch, which isolates the node.</summary>
-    public void Make() => Interlocked.Exchange(ref _isMade, true);
+    public void Make() => Interlocked.Exchange(ref _isTripped, true);
 
     /// <summary>Admits an I/O request unless the switch has tripped. Call <see cref="Leave"/> on completion.</summary>
     public bool TryEnter()
     {
         _ = Interlocked.Increment(ref _countInFlight);
-        if (!Volatile.Read(ref _isMade))
+        if (!Volatile.Read(ref _isTripped))
             return true;
         Leave();
         return false;
@@ -37,12 +37,12 @@ internal sealed class IsolationSwitch
     /// <summary>Handles a device's rejection, which means that the node was fenced: isolates all its devices.</summary>
     public void OnRefusal(string device)
     {
-        if (!Interlocked.Exchange(ref _isMade, true))
-            _ = TellAsync(device);
+        if (!Interlocked.Exchange(ref _isTripped, true))
+            _ = NotifyAsync(device);
     }
 
     // Notifies asynchronously, because the caller of the I/O request may hold any lock.
-    private async Task TellAsync(string device)
+    private async Task NotifyAsync(string device)
     {
         await Task.Yield();
         Refused($"{device} refuses this node: it was fenced, or another node has reserved the disk. The last commit "

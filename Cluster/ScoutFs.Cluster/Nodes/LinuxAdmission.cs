@@ -43,16 +43,16 @@ internal sealed class LinuxAdmission
     private readonly IBlockDevice _meta;
     private readonly TimeProvider _time;
     private readonly string _mountPoint;
-    private readonly AsyncMutex _turn = new();
+    private readonly AsyncMutex _mutex = new();
     private readonly Lock _latch = new();
 
-    // Guarded by _turn.
+    // Guarded by _mutex.
     private LinuxNodes _nodes = LinuxNodes.None;
     private string _fault = "";
     private long? _readAt;
     private long? _checkedAt;
 
-    // Written under _turn, never reset: a Linux node stays mounted after its permission is withdrawn.
+    // Written under _mutex, never reset: a Linux node stays mounted after its permission is withdrawn.
     private volatile bool _hasAllowed;
     private volatile bool _hasRead;
 
@@ -88,7 +88,7 @@ internal sealed class LinuxAdmission
     /// <summary>Returns <see cref="MayHaveLinux"/> after rereading an outdated setting; true if that fails.</summary>
     public async ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken)
     {
-        if (_hasAllowed || await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (_hasAllowed || await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return true;
         try
         {
@@ -107,7 +107,7 @@ internal sealed class LinuxAdmission
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 
@@ -139,7 +139,7 @@ internal sealed class LinuxAdmission
 
     private async ValueTask<(LinuxNodes Nodes, string Fault)> ReadAsync(CancellationToken cancellationToken)
     {
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return (LinuxNodes.None, Leaving);
         try
         {
@@ -157,7 +157,7 @@ internal sealed class LinuxAdmission
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 

@@ -225,14 +225,14 @@ public sealed class StandaloneNode : IMountedNode
     {
         // Once the mount is isolated, another node may own the volume. The leader must then stop writing, and must not
         // discard blocks that the new owner may be using.
-        var leaderCut = new IsolationSwitch();
+        var leaderSwitch = new IsolationSwitch();
 
         // The mount's writes take effect with the leader's next commit, whose flush covers them too.
         var pair = meta.OpenPair();
         _host.SetLogMergeWait(options.Mount.LogMergeWaitTimeout);
         var error = await _host.StartAsync(
-            new IsolatableDevice(pair.Second, leaderCut),
-            new IsolatableDevice(data, leaderCut),
+            new IsolatableDevice(pair.Second, leaderSwitch),
+            new IsolatableDevice(data, leaderSwitch),
             options.Leader,
             prng.Fork("leader"),
             cancellationToken);
@@ -263,7 +263,7 @@ public sealed class StandaloneNode : IMountedNode
             Isolated = _ =>
             {
                 _heartbeat?.Dispose();
-                leaderCut.Make();
+                leaderSwitch.Make();
                 _channel.Isolate();
             },
         };

@@ -268,18 +268,18 @@ internal sealed class Voter : IDisposable
             left = TimeSpan.Zero;
         _ = _timer.Change(left, Timeout.InfiniteTimeSpan);
         await sleep;
-        bool wasKept = Now - _member.Deadline > StallThreshold;
+        bool hasStalled = Now - _member.Deadline > StallThreshold;
         lock (_latch)
         {
             _isWoken = false;
 
             // Messages sent during the stall may still be in flight.
-            if (wasKept)
+            if (hasStalled)
                 Array.Fill(_heard, _parts.Time.GetTimestamp());
         }
 
         // Never yield twice in a row: a host that is always late must still start an election eventually.
-        _hasYielded = wasKept && !_hasYielded && _member.Role == QuorumRole.Follower;
+        _hasYielded = hasStalled && !_hasYielded && _member.Role == QuorumRole.Follower;
         if (_hasYielded)
             _member.Yield(Now);
     }

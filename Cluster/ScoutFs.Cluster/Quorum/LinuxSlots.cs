@@ -25,9 +25,9 @@ public sealed class LinuxSlots : IDisposable
     private readonly Lock _latch = new();
 
     // Guarded by _latch.
-    private readonly long?[] _looks = new long?[FormatConstants.QuorumSlots];
+    private readonly long?[] _polledAt = new long?[FormatConstants.QuorumSlots];
     private int _members;
-    private int _underWay;
+    private int _readsInFlight;
     private bool _isClosed;
 
     /// <summary>Creates a tracker that knows no members yet.</summary>
@@ -81,7 +81,7 @@ public sealed class LinuxSlots : IDisposable
         lock (_latch)
         {
             _isClosed = true;
-            if (_underWay > 0)
+            if (_readsInFlight > 0)
                 return;
         }
 
@@ -92,11 +92,11 @@ public sealed class LinuxSlots : IDisposable
     {
         lock (_latch)
         {
-            bool isKnown = _looks[slot] is { } last && _time.GetElapsedTime(last) < interval;
-            if (_isClosed || isKnown || _underWay >= FormatConstants.QuorumSlots)
+            bool isKnown = _polledAt[slot] is { } last && _time.GetElapsedTime(last) < interval;
+            if (_isClosed || isKnown || _readsInFlight >= FormatConstants.QuorumSlots)
                 return false;
-            _looks[slot] = _time.GetTimestamp();
-            _underWay++;
+            _polledAt[slot] = _time.GetTimestamp();
+            _readsInFlight++;
             return true;
         }
     }
@@ -108,8 +108,8 @@ public sealed class LinuxSlots : IDisposable
         {
             if (error == FsError.None)
                 Note(slot, block);
-            _underWay--;
-            if (!_isClosed || _underWay > 0)
+            _readsInFlight--;
+            if (!_isClosed || _readsInFlight > 0)
                 return;
         }
 
@@ -119,7 +119,7 @@ public sealed class LinuxSlots : IDisposable
     private void Note(int slot, in QuorumBlock block)
     {
         int bit = 1 << slot;
-        _looks[slot] = _time.GetTimestamp();
+        _polledAt[slot] = _time.GetTimestamp();
         _members = QuorumSnapshot.HasLinux(block) ? _members | bit : _members & ~bit;
     }
 }

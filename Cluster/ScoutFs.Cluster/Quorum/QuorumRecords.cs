@@ -19,7 +19,7 @@ public sealed class QuorumRecords : IDisposable
     private readonly IBlockDevice _meta;
     private readonly ulong _fsid;
     private readonly BlockPool _pool = new(1);
-    private readonly AsyncMutex _turn = new();
+    private readonly AsyncMutex _mutex = new();
 
     /// <summary>Creates an accessor for the quorum blocks of a volume.</summary>
     /// <param name="meta">Metadata device; the caller keeps ownership.</param>
@@ -42,7 +42,7 @@ public sealed class QuorumRecords : IDisposable
     /// <returns>None; Corrupt; or the device's error.</returns>
     public async ValueTask<(FsError Error, QuorumBlock Block)> ReadAsync(int slot, CancellationToken cancellationToken)
     {
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return (FsError.Cancelled, default);
         var block = _pool.TryRent()!;
         try
@@ -53,7 +53,7 @@ public sealed class QuorumRecords : IDisposable
         finally
         {
             _pool.Return(block);
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 
@@ -91,7 +91,7 @@ public sealed class QuorumRecords : IDisposable
     public async ValueTask<FsError> WriteAsync(
         int slot, ulong rid, QuorumEventKind kind, ulong term, TimeSpan time, ulong? writeNr = null)
     {
-        _ = await _turn.EnterAsync(CancellationToken.None);
+        _ = await _mutex.EnterAsync(CancellationToken.None);
         var block = _pool.TryRent()!;
         try
         {
@@ -108,7 +108,7 @@ public sealed class QuorumRecords : IDisposable
         finally
         {
             _pool.Return(block);
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 

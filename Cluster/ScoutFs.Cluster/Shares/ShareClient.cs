@@ -26,7 +26,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
 
     private readonly Dictionary<ShareKey, ClaimedFile> _files = [];
     private readonly LinkedList<ClaimedFile> _idle = [];
-    private readonly Dictionary<ulong, PendingRequest> _wishes = [];
+    private readonly Dictionary<ulong, PendingRequest> _pending = [];
     private readonly byte[] _report = new byte[WireShare.MaxRows * Disk.SizeOf<WireShare>()];
     private int _reportBytes;
     private bool _hasEnded;
@@ -38,7 +38,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     public ValueTask<FsError> AcquireAsync(ShareClaim claim, CancellationToken cancellationToken)
     {
         Invariant.Require(claim.Bits != ShareBits.None);
-        PendingRequest wish;
+        PendingRequest request;
         lock (latch)
         {
             if (_hasEnded)
@@ -50,11 +50,11 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
                 return new(FsError.None);
             }
 
-            wish = new PendingRequest(file, claim.Bits);
-            Ask(wish);
+            request = new PendingRequest(file, claim.Bits);
+            Ask(request);
         }
 
-        return WaitAsync(wish, cancellationToken);
+        return WaitAsync(request, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -87,8 +87,8 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     /// <summary>Handles the leader's response to a request.</summary>
     public void OnAnswer(ulong requestId, ShareBits granted)
     {
-        if (_wishes.Remove(requestId, out var wish))
-            Finish(wish, isGranted: granted == wish.Bits);
+        if (_pending.Remove(requestId, out var request))
+            Finish(request, isGranted: granted == request.Bits);
     }
 
     /// <summary>Releases the unused bits of a file and returns those in use.</summary>
@@ -118,14 +118,14 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
         }
 
         Flush();
-        PendingRequest[] wishes = [.. _wishes.Values];
-        _wishes.Clear();
-        foreach (var wish in wishes)
+        PendingRequest[] requests = [.. _pending.Values];
+        _pending.Clear();
+        foreach (var request in requests)
         {
             if (isServed)
-                Ask(wish);
+                Ask(request);
             else
-                Finish(wish, isGranted: true);
+                Finish(request, isGranted: true);
         }
     }
 
@@ -143,37 +143,37 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     {
         _hasEnded = true;
         _reportBytes = 0;
-        foreach (var wish in _wishes.Values)
-            _ = wish.TrySetResult(FsError.Isolated);
-        _wishes.Clear();
+        foreach (var request in _pending.Values)
+            _ = request.TrySetResult(FsError.Isolated);
+        _pending.Clear();
         _files.Clear();
         _idle.Clear();
     }
 
-    private static async ValueTask<FsError> WaitAsync(PendingRequest wish, CancellationToken cancellationToken)
+    private static async ValueTask<FsError> WaitAsync(PendingRequest request, CancellationToken cancellationToken)
     {
         await using var registration = cancellationToken.UnsafeRegister(
-            static state => ((PendingRequest)state!).TrySetResult(FsError.Cancelled), wish);
-        return await wish.Task;
+            static state => ((PendingRequest)state!).TrySetResult(FsError.Cancelled), request);
+        return await request.Task;
     }
 
-    private void Ask(PendingRequest wish)
+    private void Ask(PendingRequest request)
     {
         // A report that releases this file must not arrive after the grant.
         Flush();
-        var row = ShareRows.ToWire(new ShareClaim(wish.File.Key, wish.Bits));
-        _wishes.Add(send(WireCommand.Share, Disk.Bytes(in row)), wish);
+        var row = ShareRows.ToWire(new ShareClaim(request.File.Key, request.Bits));
+        _pending.Add(send(WireCommand.Share, Disk.Bytes(in row)), request);
     }
 
     // Count the use here, not when the caller resumes: a recall may immediately follow the grant.
-    private void Finish(PendingRequest wish, bool isGranted)
+    private void Finish(PendingRequest request, bool isGranted)
     {
         if (isGranted)
-            wish.File.Granted |= wish.Bits;
-        if (wish.TrySetResult(isGranted ? FsError.None : FsError.WouldBlock) && isGranted)
-            wish.File.Use(wish.Bits, 1);
+            request.File.Granted |= request.Bits;
+        if (request.TrySetResult(isGranted ? FsError.None : FsError.WouldBlock) && isGranted)
+            request.File.Use(request.Bits, 1);
         else
-            Leave(wish.File);
+            Leave(request.File);
     }
 
     private ClaimedFile Enter(ShareKey key)

@@ -105,12 +105,12 @@ internal sealed class ClusterCredentialsTests
         Refuse("no password was given", _certificate, encrypted);
         Refuse("the password is wrong", _certificate, encrypted, "other");
         Refuse("does not belong to", _certificate, _authority.Folder.AuthorityKeyPath);
-        Refuse("has no key, but: certificate", _certificate, _certificate);
-        Refuse("has no certificate, but: private key", _key, _key);
-        Refuse("has no key, but: certificate", _certificate, null);
+        Refuse("has no key; it contains: certificate", _certificate, _certificate);
+        Refuse("has no certificate; it contains: private key", _key, _key);
+        Refuse("has no key; it contains: certificate", _certificate, null);
         Refuse("there is no such file", _authority.PathOf("nothing"), _key);
         Refuse("is empty", empty, _key);
-        Refuse("is no certificate that can be read", noise, _key);
+        Refuse("is not a readable certificate", noise, _key);
         Refuse("for volume 0123456789abcdef, not for 0000000000000007", _certificate, _key, fsid: 7);
     }
 
@@ -124,10 +124,10 @@ internal sealed class ClusterCredentialsTests
         folder.CreateNode("node", [IPAddress.Loopback], start, life, replaces: false).Dispose();
         var refusal = Assert.Throws<VolumeException>(() => _ = ClusterCredentials.Load(
             Fsid, folder.AuthorityPath, folder.CertificatePathOf("node"), folder.KeyPathOf("node")));
-        Assert.That(refusal!.Message, Does.Contain("has ended on 2020-01-11"));
+        Assert.That(refusal!.Message, Does.Contain("expired on 2020-01-11"));
         refusal = Assert.Throws<VolumeException>(
             () => _ = folder.CreateNode("other", [], DateTimeOffset.UtcNow, life, replaces: false));
-        Assert.That(refusal!.Message, Does.Contain("has ended on 2020-01-11"));
+        Assert.That(refusal!.Message, Does.Contain("expired on 2020-01-11"));
     }
 
     private void Refuse(string expected, string path, string? keyPath, string? password = null, ulong fsid = Fsid)

@@ -107,13 +107,13 @@ internal sealed class GrpcNodeNetworkTests
             socket.Shutdown(SocketShutdown.Send);
         }
 
-        await node.UntilLoggedAsync("did not speak as nodes do");
+        await node.UntilLoggedAsync("connected but made no call");
         Assert.That(node.Counters[Counter.NetRecvError], Is.EqualTo(1));
     }
 
-    [TestCase(10, "no frame")]
-    [TestCase(2_000_000, "too long")]
-    [TestCase(0, "said nothing")]
+    [TestCase(10, "invalid frame")]
+    [TestCase(2_000_000, "oversized")]
+    [TestCase(0, "timed out before its first frame")]
     public async Task Session_OfGarbage_IsClosedCountedAndLogged(int lengthBytes, string expected)
     {
         using var slots = new LoopbackSlots(1);
@@ -150,7 +150,8 @@ internal sealed class GrpcNodeNetworkTests
             _ = await calls.DeliverAsync(new QuorumDatagram { Datagram = ByteString.CopyFrom(datagram, 0, length) });
         Assert.That(node.Messages, Is.Empty);
         Assert.That(node.Counters[Counter.QuorumRecvInvalid], Is.EqualTo(3));
-        Assert.That(node.Log.Lines.Count(line => line.Contains("voter", StringComparison.Ordinal)), Is.EqualTo(1));
+        Assert.That(
+            node.Log.Lines.Count(line => line.Contains("quorum message", StringComparison.Ordinal)), Is.EqualTo(1));
     }
 
     [Test]
@@ -159,7 +160,7 @@ internal sealed class GrpcNodeNetworkTests
         using var slots = new LoopbackSlots(1);
         await using var first = await TestPeer.StartAsync(slots.All[0]);
         var second = await Assert.ThrowsAsync<VolumeException>(async () => _ = await TestPeer.StartAsync(slots.All[0]));
-        Assert.That(second!.Message, Does.Contain("another program does"));
+        Assert.That(second!.Message, Does.Contain("the address is in use"));
         await first.DisposeAsync();
         await using var third = await TestPeer.StartAsync(slots.All[0]);
     }

@@ -75,16 +75,16 @@ internal sealed class KernelPeerAcceptorTests
         Assert.That(
             Convert.ToHexString(await ReadToEndAsync(mount)),
             Is.EqualTo("0100000000000000000000000000000001000000000000000000000105000000"));
-        await _leader.UntilLoggedAsync(isOtherVolume ? "the leader of another volume" : "It may not.");
+        await _leader.UntilLoggedAsync(isOtherVolume ? "greeting for another volume" : "It may not.");
         Assert.That(_leader.Accepted.Sum(static end => end.Frames.Count), Is.Zero);
     }
 
-    [TestCase(0, "", "speak as nodes do")]
-    [TestCase(3, "", "speak as nodes do")]
-    [TestCase(6, "", "no whole frame")]
-    [TestCase(71, "", "no whole frame")]
-    [TestCase(72, "19", "did not greet")]
-    [TestCase(72, "20", "no whole frame")]
+    [TestCase(0, "", "connected but made no call")]
+    [TestCase(3, "", "connected but made no call")]
+    [TestCase(6, "", "no complete frame")]
+    [TestCase(71, "", "no complete frame")]
+    [TestCase(72, "19", "did not start with a greeting")]
+    [TestCase(72, "20", "no complete frame")]
     public async Task Connection_ThatIsNone_ChangesNothing(int lengthBytes, string command, string expected)
     {
         byte[] greeting = Greeting(TestPeer.Fsid);
@@ -110,7 +110,7 @@ internal sealed class KernelPeerAcceptorTests
         // A header alone is enough to see that 65535 bytes will not be a payload.
         _ = await mount.SendAsync(Enumerable.Repeat((byte)0xff, ReliableSession.HeaderBytes).ToArray());
         Assert.That(await ReadToEndAsync(mount), Is.Empty);
-        await _leader.UntilLoggedAsync("no frame");
+        await _leader.UntilLoggedAsync("invalid frame");
         await TestPeer.UntilAsync(() => _leader.Accepted.Single().Disconnects == 1, "its end");
         Assert.That(_leader.Accepted.Single().Frames, Has.Count.EqualTo(1));
     }

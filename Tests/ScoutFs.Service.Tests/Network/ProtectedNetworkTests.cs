@@ -38,7 +38,7 @@ internal sealed class ProtectedNetworkTests
         leader.IsLeading = true;
         await using var stranger = await TestPeer.StartAsync(slot: null, foreign.Admit("stranger"));
         Assert.That(await stranger.Network.ConnectAsync(stranger.Mount, slots.All[0], None), Is.EqualTo(FsError.Io));
-        await stranger.UntilLoggedAsync("CN=leader was not signed by this volume's authority");
+        await stranger.UntilLoggedAsync("CN=leader was not signed by this volume's CA");
         Assert.That(leader.Accepted, Is.Empty);
 
         // One that trusts the leader, but cannot prove itself.
@@ -46,7 +46,7 @@ internal sealed class ProtectedNetworkTests
             TestPeer.Fsid, foreign.Folder.AuthorityPath, foreign.MakeFiles("half"), foreign.Folder.KeyPathOf("half"));
         using var client = TlsClient.Connect(slots.All[0], half.Certificate);
         Assert.That(await client.IsRefusedAsync(), Is.True);
-        await leader.UntilLoggedAsync("CN=half was not signed by this volume's authority");
+        await leader.UntilLoggedAsync("CN=half was not signed by this volume's CA");
         Assert.That(leader.Counters[Counter.NetRecvError], Is.GreaterThan(0));
     }
 
@@ -61,8 +61,8 @@ internal sealed class ProtectedNetworkTests
             await client.ShakeHandsAsync();
         using (var client = TlsClient.Connect(slots.All[0], certificate: null))
             Assert.That(await client.IsRefusedAsync(), Is.True);
-        await leader.UntilLoggedAsync("It shows no certificate");
-        Assert.That(leader.Log.Lines, Has.None.Contains("did not speak"));
+        await leader.UntilLoggedAsync("It presented no certificate");
+        Assert.That(leader.Log.Lines, Has.None.Contains("made no call"));
     }
 
     [Test]
@@ -74,10 +74,10 @@ internal sealed class ProtectedNetworkTests
         leader.IsLeading = true;
         using (var client = TlsClient.Connect(slots.All[0], certificate: null))
             Assert.That(await client.IsRefusedAsync(), Is.True);
-        await leader.UntilLoggedAsync("It shows no certificate");
+        await leader.UntilLoggedAsync("It presented no certificate");
         await using var plain = await TestPeer.StartAsync(slot: null);
         Assert.That(await plain.Network.ConnectAsync(plain.Mount, slots.All[0], None), Is.EqualTo(FsError.Io));
-        await leader.UntilLoggedAsync("did not speak as nodes do");
+        await leader.UntilLoggedAsync("connected but made no call");
         Assert.That(leader.Accepted, Is.Empty);
     }
 
