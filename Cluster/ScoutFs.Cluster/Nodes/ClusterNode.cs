@@ -441,7 +441,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     // Stop device I/O first, so that requests in flight to the devices are never acknowledged.
     private void OnIsolated()
     {
-        _isolation.Make();
+        _isolation.Trip();
         _parts.Network.Close();
         _voter?.Isolate();
         _channel.Isolate();

@@ -24,7 +24,7 @@ internal static class IsolationRecord
     /// <param name="slot">The node's quorum slot.</param>
     public static async Task WriteAsync(NodeContext parts, IsolationSwitch cut, IBlockDevice meta, int slot)
     {
-        cut.Make();
+        cut.Trip();
         long start = parts.Time.GetTimestamp();
         while (!cut.IsDrained)
         {

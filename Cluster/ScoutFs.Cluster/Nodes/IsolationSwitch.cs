@@ -19,7 +19,7 @@ internal sealed class IsolationSwitch
     public Action<string> Refused { get; set; } = static _ => { };
 
     /// <summary>Trips the switch, which isolates the node.</summary>
-    public void Make() => Interlocked.Exchange(ref _isTripped, true);
+    public void Trip() => Interlocked.Exchange(ref _isTripped, true);
 
     /// <summary>Admits an I/O request unless the switch has tripped. Call <see cref="Leave"/> on completion.</summary>
     public bool TryEnter()

@@ -263,7 +263,7 @@ public sealed class StandaloneNode : IMountedNode
             Isolated = _ =>
             {
                 _heartbeat?.Dispose();
-                leaderSwitch.Make();
+                leaderSwitch.Trip();
                 _channel.Isolate();
             },
         };

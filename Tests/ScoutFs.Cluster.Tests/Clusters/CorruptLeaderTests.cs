@@ -103,7 +103,7 @@ internal sealed class CorruptLeaderTests
     {
         var cut = new IsolationSwitch();
         Assert.That(cut.TryEnter(), Is.True);
-        cut.Make();
+        cut.Trip();
         Assert.That((cut.TryEnter(), cut.IsDrained), Is.EqualTo((false, false)));
         cut.Leave();
         Assert.That(cut.IsDrained, Is.True);
