@@ -8,6 +8,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.AdminApi;
@@ -169,7 +170,7 @@ public static class NodeSockets
     {
         uint? expected = !OperatingSystem.IsLinux() ? null
             : Environment.IsPrivilegedProcess ? UserOf(Path.GetDirectoryName(path))
-            : GetEffectiveUserId();
+            : Libc.EffectiveUser();
         if (expected is null)
             return true;
         Span<int> credentials = stackalloc int[3];
@@ -276,7 +277,7 @@ public static class NodeSockets
             yield break;
         }
 
-        string uid = GetEffectiveUserId().ToString(CultureInfo.InvariantCulture);
+        string uid = Libc.EffectiveUser().ToString(CultureInfo.InvariantCulture);
         if (Environment.GetEnvironmentVariable("XDG_RUNTIME_DIR") is { Length: > 0 } runtime
             && Directory.Exists(runtime))
             yield return Path.Combine(runtime, "scoutfs");
@@ -294,8 +295,4 @@ public static class NodeSockets
             .Concat(Directory.GetDirectories(Path.GetTempPath(), "scoutfs-*"))
             .Where(directory => UserOf(directory) is not null);
     }
-
-    [DllImport("libc", EntryPoint = "geteuid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern uint GetEffectiveUserId();
 }

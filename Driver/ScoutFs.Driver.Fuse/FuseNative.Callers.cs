@@ -1,6 +1,6 @@
 using System;
-using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 
@@ -11,14 +11,11 @@ internal static unsafe partial class FuseNative
     private const int DontSync = 0x4000;
     private const uint WantsIno = 1 << 8;
 
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    public static partial nint Write(SafeFileHandle handle, byte* buffer, nint bytes);
-
     /// <summary>Reads the start of a file; returns the number of bytes, or a negative number.</summary>
     public static int ReadStart(SafeFileHandle handle, Span<byte> target)
     {
         fixed (byte* start = target)
-            return (int)ReadAt(handle, start, target.Length, 0);
+            return (int)Libc.ReadAt(handle, start, target.Length, 0);
     }
 
     /// <summary>Copies from or to another process; returns false unless all bytes were copied.</summary>
@@ -32,8 +29,8 @@ internal static unsafe partial class FuseNative
         var here = new IoVector { Base = local, Bytes = (nuint)bytes };
         var there = new IoVector { Base = (byte*)address, Bytes = (nuint)bytes };
         nint copied = isWrite
-            ? WriteProcess((int)process, &here, 1, &there, 1, 0)
-            : ReadProcess((int)process, &here, 1, &there, 1, 0);
+            ? Libc.WriteProcess((int)process, &here, 1, &there, 1, 0)
+            : Libc.ReadProcess((int)process, &here, 1, &there, 1, 0);
         return copied == bytes;
     }
 
@@ -43,41 +40,10 @@ internal static unsafe partial class FuseNative
     /// <param name="ino">Inode number.</param>
     public static bool TryFindInode(string path, out string device, out ulong ino)
     {
-        var status = default(ExtendedStatus);
-        bool isFound = GetStatus(CurrentDirectory, path, DontSync, WantsIno, &status) == 0;
+        bool isFound = Libc.GetStatus(CurrentDirectory, Libc.ToCString(path), DontSync, WantsIno, out var status) == 0;
         device = string.Create(
-            System.Globalization.CultureInfo.InvariantCulture, $"{status.DeviceMajor}:{status.DeviceMinor}");
+            System.Globalization.CultureInfo.InvariantCulture, $"{status.FsMajor}:{status.FsMinor}");
         ino = status.Ino;
         return isFound;
-    }
-
-    [LibraryImport("libc", EntryPoint = "pread")]
-    private static partial nint ReadAt(SafeFileHandle handle, byte* buffer, nint bytes, long offset);
-
-    [LibraryImport("libc", EntryPoint = "process_vm_readv", SetLastError = true)]
-    private static partial nint ReadProcess(
-        int process, IoVector* local, nuint localCount, IoVector* remote, nuint remoteCount, nuint flags);
-
-    [LibraryImport("libc", EntryPoint = "process_vm_writev", SetLastError = true)]
-    private static partial nint WriteProcess(
-        int process, IoVector* local, nuint localCount, IoVector* remote, nuint remoteCount, nuint flags);
-
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int GetStatus(int directory, string path, int flags, uint mask, ExtendedStatus* status);
-
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    private struct ExtendedStatus
-    {
-        [FieldOffset(32)]
-        public ulong Ino;
-
-        [FieldOffset(40)]
-        public ulong Size;
-
-        [FieldOffset(136)]
-        public uint DeviceMajor;
-
-        [FieldOffset(140)]
-        public uint DeviceMinor;
     }
 }

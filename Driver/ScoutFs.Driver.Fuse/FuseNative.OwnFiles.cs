@@ -6,6 +6,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 
@@ -32,24 +33,6 @@ internal static unsafe partial class FuseNative
 
     private static bool IsArm => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
 
-    [LibraryImport("libc", EntryPoint = "gettid")]
-    public static partial int CurrentThread();
-
-    [LibraryImport("libc", EntryPoint = "close")]
-    public static partial int Close(int handle);
-
-    [LibraryImport("libc", EntryPoint = "open", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int OpenHandle(string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "open")]
-    public static partial int OpenHandle(byte* path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "openat", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int OpenIn(int directory, string path, int flags);
-
-    [LibraryImport("libc", EntryPoint = "openat")]
-    public static partial int OpenIn(int directory, byte* path, int flags);
-
     /// <summary>Gives the calling thread a private descriptor table with only the standard descriptors.</summary>
     /// <remarks>Otherwise a thread that is blocked in the kernel on a request to the mount would keep the FUSE
     /// connection open after its process is killed, and its wait would never end.</remarks>
@@ -57,14 +40,14 @@ internal static unsafe partial class FuseNative
     public static bool LeaveHandles(int[] kept)
     {
         const nint closeRange = 436;
-        const nuint ownTable = 2;
+        const nint ownTable = 2;
         const int lastStandard = 2;
 
         // Close from the top down, so that the kernel copies only the descriptors below the first range.
         nuint last = uint.MaxValue;
         foreach (int handle in kept.Where(static one => one > lastStandard).OrderDescending().Append(lastStandard))
         {
-            if ((nuint)handle < last && SystemCall(closeRange, (nuint)handle + 1, last, ownTable) != 0)
+            if ((nuint)handle < last && Libc.SystemCall(closeRange, (nint)handle + 1, (nint)last, ownTable) != 0)
                 return false;
             last = (nuint)handle - 1;
         }
@@ -90,10 +73,10 @@ internal static unsafe partial class FuseNative
     public static int OpenMount(string path)
     {
         const nint openTree = 428;
-        const nuint clone = 1;
+        const nint clone = 1;
         byte[] name = [.. Encoding.UTF8.GetBytes(path), 0];
         fixed (byte* start = name)
-            return (int)SystemCall(openTree, CurrentDirectory, (nuint)start, clone | CloseOnExec);
+            return (int)Libc.SystemCall(openTree, CurrentDirectory, (nint)start, clone | CloseOnExec);
     }
 
     /// <summary>Opens a file of a mount by inode number.</summary>
@@ -111,15 +94,14 @@ internal static unsafe partial class FuseNative
             High = (uint)(ino >> 32),
             Low = (uint)ino,
         };
-        return OpenByHandle(root, &handle, flags);
+        return Libc.OpenByHandle(root, &handle, flags);
     }
 
     /// <summary>Whether an open file is on the given device.</summary>
     public static bool IsOn(int handle, (uint Major, uint Minor) device)
     {
-        var status = default(ExtendedStatus);
-        return GetStatus(handle, "", DontSync | EmptyPath, WantsIno, &status) == 0
-            && (status.DeviceMajor, status.DeviceMinor) == device;
+        return Libc.GetStatus(handle, "\0"u8, DontSync | EmptyPath, WantsIno, out var status) == 0
+            && (status.FsMajor, status.FsMinor) == device;
     }
 
     /// <summary>Returns the size that the kernel has cached for an open file, or null.</summary>
@@ -129,10 +111,11 @@ internal static unsafe partial class FuseNative
     {
         const int forceSync = 0x2000;
         const uint wantsSize = 1 << 9;
-        var status = default(ExtendedStatus);
-        if (refreshes && GetStatus(handle, "", forceSync | EmptyPath, wantsSize, &status) != 0)
+        if (refreshes && Libc.GetStatus(handle, "\0"u8, forceSync | EmptyPath, wantsSize, out _) != 0)
             return null;
-        return GetStatus(handle, "", DontSync | EmptyPath, wantsSize, &status) == 0 ? status.Size : null;
+        return Libc.GetStatus(handle, "\0"u8, DontSync | EmptyPath, wantsSize, out var status) == 0
+            ? status.Size
+            : null;
     }
 
     /// <summary>Whether a file has pages that are dirty or under writeback; true if cachestat(2) is
@@ -143,17 +126,17 @@ internal static unsafe partial class FuseNative
     /// <summary>Writes back the dirty mmap pages of a file, without taking its inode lock.</summary>
     /// <remarks>Call it only while writers are excluded. During an append, the kernel treats the new bytes in the last
     /// page as past EOF and zeroes them. Closing a file has the same effect.</remarks>
-    public static void WriteOut(int handle) => _ = SyncRange(handle, 0, 0, WriteAndWait);
+    public static void WriteOut(int handle) => _ = Libc.SyncRange(handle, 0, 0, WriteAndWait);
 
     /// <summary>Calls lseek(SEEK_DATA), whose request the kernel sends with the inode lock held.</summary>
-    public static void AskForData(int handle) => _ = Seek(handle, 0, SeekData);
+    public static void AskForData(int handle) => _ = Libc.Seek(handle, 0, SeekData);
 
     /// <summary>Punches a hole. The kernel sends the request with the inode lock held, and drops the range from the
     /// page cache and all mappings after the reply.</summary>
     public static void AskForHole(int handle, long offset, long length)
     {
         const int keepSizeAndPunchHole = 3;
-        _ = Allocate(handle, keepSizeAndPunchHole, offset, length);
+        _ = Libc.Allocate(handle, keepSizeAndPunchHole, offset, length);
     }
 
     /// <summary>Writes back a range and drops it from the page cache and all mappings, with other writers
@@ -172,7 +155,7 @@ internal static unsafe partial class FuseNative
             long bytes = Math.Min(UnreadableBytes, end - offset);
             for (int i = 0; i < tries; i++)
             {
-                _ = WriteAt(handle, Unreadable, (nuint)bytes, offset);
+                _ = Libc.WriteAt(handle, Unreadable, (nuint)bytes, offset);
                 if (!IsCached(handle, offset, bytes))
                     break;
                 Thread.Sleep(1);
@@ -184,7 +167,7 @@ internal static unsafe partial class FuseNative
     public static nint Write(SafeFileHandle handle, byte* message, int bytes, int unreadableBytes)
     {
         nint* parts = stackalloc nint[] { (nint)message, bytes, Unreadable, unreadableBytes };
-        return WriteParts(handle, parts, unreadableBytes == 0 ? 1 : 2);
+        return Libc.WriteParts(handle, parts, unreadableBytes == 0 ? 1 : 2);
     }
 
     /// <summary>Whether one of our threads is in uninterruptible sleep, as when it waits for a page; true if /proc does
@@ -210,13 +193,8 @@ internal static unsafe partial class FuseNative
         !TryGetStatus(handle, offset, length, out var status) || status.Cached > 0;
 
     /// <summary>Drops cached pages that are neither dirty nor in use. Never blocks.</summary>
-    public static void DropUnused(int handle, long offset, long length) => _ = Advise(handle, offset, length, Forget);
-
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    private static partial nint SystemCall(nint number, nuint first, nuint last, nuint flags);
-
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    private static partial nint SystemCall(nint number, nint first, nuint second, nuint flags);
+    public static void DropUnused(int handle, long offset, long length) =>
+        _ = Libc.Advise(handle, offset, length, Forget);
 
     // Older kernels lack cachestat(2).
     private static bool TryGetStatus(int handle, long offset, long length, out CacheStatus status)
@@ -224,7 +202,7 @@ internal static unsafe partial class FuseNative
         const nint cacheStatus = 451;
         var range = (offset, length);
         CacheStatus found;
-        bool isKnown = SystemCall(cacheStatus, handle, &range, &found, 0) == 0;
+        bool isKnown = Libc.SystemCall(cacheStatus, handle, (nint)(&range), (nint)(&found)) == 0;
         status = isKnown ? found : default;
         return isKnown;
     }
@@ -233,36 +211,8 @@ internal static unsafe partial class FuseNative
     private static nint ReserveMemory()
     {
         const int privateAndNameless = 0x22;
-        return Map(0, UnreadableBytes, 0, privateAndNameless, -1, 0);
+        return Libc.Map(0, UnreadableBytes, 0, privateAndNameless, -1, 0);
     }
-
-    [LibraryImport("libc", EntryPoint = "mmap")]
-    private static partial nint Map(nint address, nuint bytes, int protection, int flags, int handle, long offset);
-
-    [LibraryImport("libc", EntryPoint = "writev", SetLastError = true)]
-    private static partial nint WriteParts(SafeFileHandle handle, nint* parts, int count);
-
-    [LibraryImport("libc", EntryPoint = "pwrite")]
-    private static partial nint WriteAt(int handle, nint buffer, nuint bytes, long offset);
-
-    [LibraryImport("libc", EntryPoint = "syscall")]
-    private static partial nint SystemCall(
-        nint number, nint handle, (long Offset, long Length)* range, CacheStatus* status, nuint flags);
-
-    [LibraryImport("libc", EntryPoint = "open_by_handle_at")]
-    private static partial int OpenByHandle(int mount, InodeHandle* handle, int flags);
-
-    [LibraryImport("libc", EntryPoint = "sync_file_range")]
-    private static partial int SyncRange(int handle, long offset, long length, uint flags);
-
-    [LibraryImport("libc", EntryPoint = "lseek")]
-    private static partial long Seek(int handle, long offset, int whence);
-
-    [LibraryImport("libc", EntryPoint = "fallocate")]
-    private static partial int Allocate(int handle, int mode, long offset, long length);
-
-    [LibraryImport("libc", EntryPoint = "posix_fadvise")]
-    private static partial int Advise(int handle, long offset, long length, int advice);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct CacheStatus

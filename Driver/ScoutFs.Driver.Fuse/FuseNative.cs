@@ -1,6 +1,7 @@
 using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse;
 
@@ -20,43 +21,15 @@ internal static unsafe partial class FuseNative
     private const int SocketLevel = 1;
     private const int PassHandles = 1;
 
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial SafeFileHandle Open(string path, int flags, int mode = 0);
-
-    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
-    public static partial nint Read(int handle, byte* buffer, nint bytes);
-
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    public static partial nint Write(int handle, byte* buffer, nint bytes);
-
-    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    public static partial int Control(SafeFileHandle handle, nuint request, uint* argument);
-
-    [LibraryImport("libc", EntryPoint = "mount", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int Mount(string source, string target, string type, nuint flags, string options);
-
-    [LibraryImport("libc", EntryPoint = "umount2", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int Unmount(string target, int flags);
-
-    [LibraryImport("libc", EntryPoint = "geteuid")]
-    public static partial uint EffectiveUser();
-
-    [LibraryImport("libc", EntryPoint = "getegid")]
-    public static partial uint EffectiveGroup();
-
-    /// <summary>Creates an eventfd.</summary>
-    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
-    public static partial SafeFileHandle CreateEvent(uint initial, int flags);
-
-    /// <summary>Sets the CPU affinity mask of a thread (0 for the calling thread).</summary>
-    [LibraryImport("libc", EntryPoint = "sched_setaffinity", SetLastError = true)]
-    public static partial int BindToProcessors(int thread, nuint maskBytes, ulong* mask);
+    /// <summary>Opens a path. The handle is invalid on failure.</summary>
+    public static SafeFileHandle Open(string path, int flags, int mode = 0) =>
+        new(Libc.Open(path, flags, (uint)mode), ownsHandle: true);
 
     /// <summary>Signals an event.</summary>
     public static void Signal(SafeFileHandle wakeEvent)
     {
         ulong one = 1;
-        _ = Write((int)wakeEvent.DangerousGetHandle(), (byte*)&one, sizeof(ulong));
+        _ = Libc.Write((int)wakeEvent.DangerousGetHandle(), (byte*)&one, sizeof(ulong));
     }
 
     /// <summary>Sets O_NONBLOCK.</summary>
@@ -64,14 +37,14 @@ internal static unsafe partial class FuseNative
     {
         const int setFlags = 4;
         const int nonBlocking = 0x800;
-        _ = ControlFile(handle, setFlags, ReadWrite | nonBlocking);
+        _ = Libc.ControlFile(handle, setFlags, ReadWrite | nonBlocking);
     }
 
     /// <summary>Waits until a descriptor is readable or its peer has closed.</summary>
     public static void WaitForInput(int handle)
     {
         var input = new PollHandle { Handle = handle, Events = 1 };
-        _ = Poll(&input, 1, -1);
+        _ = Libc.Poll(&input, 1, -1);
     }
 
     /// <summary>Whether a descriptor is closed or reports POLLERR.</summary>
@@ -81,14 +54,14 @@ internal static unsafe partial class FuseNative
         if (handle.IsClosed)
             return true;
         var input = new PollHandle { Handle = (int)handle.DangerousGetHandle() };
-        return Poll(&input, 1, 0) > 0 && (input.Happened & error) != 0;
+        return Libc.Poll(&input, 1, 0) > 0 && (input.Happened & error) != 0;
     }
 
     /// <summary>Creates a pair of connected sockets that child processes inherit.</summary>
     public static bool TryCreatePair(out SafeFileHandle left, out SafeFileHandle right)
     {
         int* pair = stackalloc int[2];
-        bool isMade = SocketPair(UnixFamily, StreamSocket, 0, pair) == 0;
+        bool isMade = Libc.SocketPair(UnixFamily, StreamSocket, 0, pair) == 0;
         left = new SafeFileHandle(isMade ? pair[0] : -1, ownsHandle: isMade);
         right = new SafeFileHandle(isMade ? pair[1] : -1, ownsHandle: isMade);
         return isMade;
@@ -104,25 +77,13 @@ internal static unsafe partial class FuseNative
         byte* control = stackalloc byte[24];
         new Span<byte>(control, 24).Clear();
         var message = new MessageHeader { Parts = &part, PartCount = 1, Control = control, ControlBytes = 24 };
-        nint received = ReceiveMessage(socket, &message, CloseReceivedOnExec);
+        nint received = Libc.ReceiveMessage(socket, &message, CloseReceivedOnExec);
         bool hasHandle = received > 0 && message.ControlBytes >= 20
             && *(int*)(control + 8) == SocketLevel && *(int*)(control + 12) == PassHandles;
         return new SafeFileHandle(hasHandle ? *(int*)(control + 16) : -1, ownsHandle: hasHandle);
     }
 
     private const int CloseReceivedOnExec = 0x40000000;
-
-    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
-    private static partial int ControlFile(SafeFileHandle handle, int command, int value);
-
-    [LibraryImport("libc", EntryPoint = "poll", SetLastError = true)]
-    private static partial int Poll(PollHandle* handles, nuint count, int timeoutMs);
-
-    [LibraryImport("libc", EntryPoint = "socketpair", SetLastError = true)]
-    private static partial int SocketPair(int family, int type, int protocol, int* pair);
-
-    [LibraryImport("libc", EntryPoint = "recvmsg", SetLastError = true)]
-    private static partial nint ReceiveMessage(SafeFileHandle socket, MessageHeader* message, int flags);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct PollHandle

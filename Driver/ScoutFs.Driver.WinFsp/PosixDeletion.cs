@@ -2,6 +2,7 @@ using System;
 using System.IO;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Driver.WinFsp;
 
@@ -23,17 +24,13 @@ internal static partial class PosixDeletion
         if (!OperatingSystem.IsWindows())
             return;
         string root = mountPoint.EndsWith(':') ? mountPoint[^2..] : Path.GetFullPath(mountPoint);
-        using var handle = CreateFile(
-            @"\\?\" + root + path, DeleteAccess, FileShare.ReadWrite | FileShare.Delete, 0, OpenExisting,
+        using var handle = Kernel32.CreateFile(
+            @"\\?\" + root + path, DeleteAccess, (uint)(FileShare.ReadWrite | FileShare.Delete), 0, OpenExisting,
             BackupSemanticsAndOpenReparsePoint, 0);
         uint flags = DeleteWithPosixSemanticsEvenIfReadOnly;
         if (!handle.IsInvalid && isConfirmed())
             _ = SetFileInformationByHandle(handle, FileDispositionInfoEx, in flags, sizeof(uint));
     }
-
-    [LibraryImport("kernel32.dll", EntryPoint = "CreateFileW", StringMarshalling = StringMarshalling.Utf16)]
-    private static partial SafeFileHandle CreateFile(
-        string path, uint access, FileShare share, nint security, uint disposition, uint flags, nint template);
 
     [LibraryImport("kernel32.dll")]
     [return: MarshalAs(UnmanagedType.Bool)]

@@ -29,7 +29,7 @@ public static class ProjectRules
             ["ScoutFs.Cluster"] = ["ScoutFs.Volume"],
             ["ScoutFs.Cluster.Grpc"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Cluster"],
             ["ScoutFs.Driver"] = ["ScoutFs.Volume"],
-            ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
+            ["ScoutFs.Driver.WinFsp"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver", "WinFsp.Reference"],
             ["ScoutFs.Driver.Fuse"] = ["ScoutFs.Platform", "ScoutFs.Volume", "ScoutFs.Driver"],
             ["WinFsp.Reference"] = [],
 

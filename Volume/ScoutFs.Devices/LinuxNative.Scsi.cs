@@ -1,6 +1,7 @@
 using System;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Devices;
 
@@ -43,7 +44,7 @@ internal static unsafe partial class LinuxNative
                 Sense = senseAt,
                 TimeoutMs = timeoutMs,
             };
-            bool isSent = Control(handle, SendScsi, &request) == 0;
+            bool isSent = Libc.Control(handle, SendScsi, &request) == 0;
             reply = new ScsiResult(
                 request.Status, request.HostStatus, request.SenseBytes, answer.Length - request.MissingBytes);
             return isSent;

@@ -1,7 +1,8 @@
 using System;
 using System.Runtime.InteropServices;
-using System.Runtime.InteropServices.Marshalling;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 
@@ -62,23 +63,24 @@ internal static unsafe partial class LinuxNative
 
     /// <summary>Describes what a path names, symbolic links followed. False: see the error number.</summary>
     public static bool TryGetStatus(string path, out FileStatus status) =>
-        GetStatus(CurrentFolder, path, 0, BasicStatsAndDirectAlignment, out status) == 0;
+        TryGetStatus(CurrentFolder, path, 0, out status);
 
     /// <summary>Describes what a handle has open. False: see the error number.</summary>
     public static bool TryGetStatus(SafeFileHandle handle, out FileStatus status) =>
-        GetStatus(FileDescriptor(handle), "", EmptyPath, BasicStatsAndDirectAlignment, out status) == 0;
+        TryGetStatus(FileDescriptor(handle), "", EmptyPath, out status);
 
     /// <summary>Opens a path. The handle is invalid on failure: see the error number.</summary>
-    public static SafeFileHandle Open(string path, int flags) => new(OpenPath(path, flags, 0), ownsHandle: true);
+    public static SafeFileHandle Open(string path, int flags) =>
+        new(Libc.Open(ToCString(path), flags), ownsHandle: true);
 
     /// <summary>Takes a lock on the open file; gone when the handle closes.</summary>
-    public static bool TryLock(SafeFileHandle handle, int operation) => Lock(handle, operation) == 0;
+    public static bool TryLock(SafeFileHandle handle, int operation) => Libc.Lock(handle, operation) == 0;
 
     /// <summary>Makes written bytes durable, and what is needed to find them again. False: see the error
     /// number.</summary>
     public static bool TryFlush(SafeFileHandle handle)
     {
-        while (FlushBytes(handle) != 0)
+        while (Libc.SyncContents(handle) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Eintr)
                 return false;
@@ -92,8 +94,9 @@ internal static unsafe partial class LinuxNative
     public static bool TryDiscard(SafeFileHandle handle, bool isFile, long offsetBytes, long countBytes)
     {
         long* range = stackalloc long[] { offsetBytes, countBytes };
-        while ((isFile ? Allocate(handle, PunchHole, offsetBytes, countBytes) : Control(handle, DiscardBytes, range))
-            != 0)
+        while ((isFile
+            ? Libc.Allocate(handle, PunchHole, offsetBytes, countBytes)
+            : Libc.Control(handle, DiscardBytes, range)) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Eintr)
                 return false;
@@ -104,7 +107,7 @@ internal static unsafe partial class LinuxNative
 
     /// <summary>Where data, a hole or the end begins, or negative: see the error number.</summary>
     public static long Seek(SafeFileHandle handle, long offsetBytes, int whence) =>
-        SeekTo(handle, offsetBytes, whence);
+        Libc.Seek(handle, offsetBytes, whence);
 
     /// <summary>Asks a block device for a number. False: see the error number.</summary>
     public static bool TryControl(SafeFileHandle handle, uint request, out long value)
@@ -112,7 +115,7 @@ internal static unsafe partial class LinuxNative
         // Some requests answer with an int, some with 64 bits. All architectures .NET runs Linux on are little-endian
         // but s390x, where reading an int out of a zeroed long needs its upper half.
         long answer = 0;
-        int result = Control(handle, request, &answer);
+        int result = Libc.Control(handle, request, &answer);
         value = BitConverter.IsLittleEndian || request == GetSizeBytes ? answer : answer >> 32;
         return result == 0;
     }
@@ -123,11 +126,11 @@ internal static unsafe partial class LinuxNative
         if (BatchCalls.SetUp < 0)
             return false;
         fixed (nuint* place = &context)
-            return Call(BatchCalls.SetUp, (nint)countTransfers, (nint)place, 0, 0, 0) == 0;
+            return Libc.SystemCall(BatchCalls.SetUp, (nint)countTransfers, (nint)place, 0, 0, 0) == 0;
     }
 
     /// <summary>Ends it.</summary>
-    public static void TearDownBatch(nuint context) => Call(BatchCalls.TearDown, (nint)context, 0, 0, 0, 0);
+    public static void TearDownBatch(nuint context) => Libc.SystemCall(BatchCalls.TearDown, (nint)context, 0, 0, 0, 0);
 
     /// <summary>Begins transfers.</summary>
     /// <returns>How many; not positive: none, see the error number.</returns>
@@ -135,7 +138,7 @@ internal static unsafe partial class LinuxNative
     {
         while (true)
         {
-            int begun = (int)Call(BatchCalls.Submit, (nint)context, count, (nint)controls, 0, 0);
+            int begun = (int)Libc.SystemCall(BatchCalls.Submit, (nint)context, count, (nint)controls, 0, 0);
             if (begun >= 0 || Marshal.GetLastPInvokeError() != Eintr)
                 return begun;
         }
@@ -147,7 +150,7 @@ internal static unsafe partial class LinuxNative
     {
         while (true)
         {
-            int ended = (int)Call(BatchCalls.Await, (nint)context, 1, most, (nint)events, 0);
+            int ended = (int)Libc.SystemCall(BatchCalls.Await, (nint)context, 1, most, (nint)events, 0);
             if (ended > 0)
                 return ended;
             int error = Marshal.GetLastPInvokeError();
@@ -155,6 +158,17 @@ internal static unsafe partial class LinuxNative
                 throw new InvalidOperationException($"io_getevents fails with error {error}.");
         }
     }
+
+    private static bool TryGetStatus(int folder, string path, int flags, out FileStatus status)
+    {
+        int result = Libc.GetStatus(folder, ToCString(path), flags, BasicStatsAndDirectAlignment, out var fields);
+        status = new FileStatus(fields);
+        return result == 0;
+    }
+
+    // Restores path bytes that are not valid UTF-8, which NameText represents as lone surrogates.
+    private static byte[] ToCString(string path) =>
+        NameText.TryEncode(path, out byte[] bytes) ? [.. bytes, 0] : Libc.ToCString(path);
 
     private static int FileDescriptor(SafeFileHandle handle) => (int)handle.DangerousGetHandle();
 
@@ -167,73 +181,19 @@ internal static unsafe partial class LinuxNative
             _ => (-1, -1, -1, -1),
         };
 
-    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
-    private static partial nint Call(nint number, nint first, nint second, nint third, nint fourth, nint fifth);
-
-    [LibraryImport("libc", EntryPoint = "open", SetLastError = true)]
-    private static partial int OpenPath([MarshalUsing(typeof(PathMarshaller))] string path, int flags, uint mode);
-
-    [LibraryImport("libc", EntryPoint = "statx", SetLastError = true)]
-    private static partial int GetStatus(
-        int folder,
-        [MarshalUsing(typeof(PathMarshaller))] string path,
-        int flags,
-        uint mask,
-        out FileStatus status);
-
-    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    private static partial int Control(SafeFileHandle handle, nuint request, void* value);
-
-    [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]
-    private static partial int Lock(SafeFileHandle handle, int operation);
-
-    [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
-    private static partial int FlushBytes(SafeFileHandle handle);
-
-    [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
-    private static partial int Allocate(SafeFileHandle handle, int mode, long offsetBytes, long countBytes);
-
-    [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
-    private static partial long SeekTo(SafeFileHandle handle, long offsetBytes, int whence);
-
-    /// <summary>struct statx, as much of its 256 bytes as is of interest.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    public readonly struct FileStatus
+    /// <summary>The result of statx for a device or an image file.</summary>
+    public readonly struct FileStatus(Statx fields)
     {
         private const ushort TypeMask = 0xf000;
 
-        [FieldOffset(28)]
-        private readonly ushort _mode;
-
-        [FieldOffset(32)]
-        private readonly ulong _ino;
-
-        [FieldOffset(40)]
-        private readonly ulong _size;
-
-        [FieldOffset(128)]
-        private readonly uint _ownMajor;
-
-        [FieldOffset(132)]
-        private readonly uint _ownMinor;
-
-        [FieldOffset(136)]
-        private readonly uint _fsMajor;
-
-        [FieldOffset(140)]
-        private readonly uint _fsMinor;
-
-        [FieldOffset(156)]
-        private readonly uint _directAlignment;
-
         /// <summary>S_IFREG.</summary>
-        public bool IsFile => (_mode & TypeMask) == 0x8000;
+        public bool IsFile => (fields.Mode & TypeMask) == 0x8000;
 
         /// <summary>S_IFBLK.</summary>
-        public bool IsBlockDevice => (_mode & TypeMask) == 0x6000;
+        public bool IsBlockDevice => (fields.Mode & TypeMask) == 0x6000;
 
         /// <summary>What it is, for a sentence.</summary>
-        public string KindText => (_mode & TypeMask) switch
+        public string KindText => (fields.Mode & TypeMask) switch
         {
             0x4000 => "a directory",
             0x2000 => "a character device",
@@ -243,18 +203,18 @@ internal static unsafe partial class LinuxNative
         };
 
         /// <summary>Inode number on its filesystem.</summary>
-        public ulong Ino => _ino;
+        public ulong Ino => fields.Ino;
 
         /// <summary>Size of a file.</summary>
-        public long SizeBytes => (long)_size;
+        public long SizeBytes => (long)fields.Size;
 
         /// <summary>Number of the block device itself, as sysfs names it: "8:16".</summary>
-        public string OwnNumber => $"{_ownMajor}:{_ownMinor}";
+        public string OwnNumber => $"{fields.OwnMajor}:{fields.OwnMinor}";
 
         /// <summary>Number of the device that holds the file, as /proc/locks writes it: "08:10".</summary>
-        public string FsNumberHex => $"{_fsMajor:x2}:{_fsMinor:x2}";
+        public string FsNumberHex => $"{fields.FsMajor:x2}:{fields.FsMinor:x2}";
 
         /// <summary>Alignment that unbuffered transfers of this file need; 0 when the kernel does not say.</summary>
-        public long DirectAlignmentBytes => _directAlignment;
+        public long DirectAlignmentBytes => fields.DirectOffsetAlignment;
     }
 }

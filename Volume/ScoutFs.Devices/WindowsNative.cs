@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Devices;
 
@@ -47,7 +48,7 @@ internal static unsafe partial class WindowsNative
 
     /// <summary>Opens a path. The handle is invalid on failure: see the error number.</summary>
     public static SafeFileHandle Open(string path, uint access, uint share, uint flags) =>
-        CreateFile(path, access, share, 0, OpenExisting, flags, 0);
+        Kernel32.CreateFile(path, access, share, 0, OpenExisting, flags, 0);
 
     /// <summary>True for disks, volumes and files; false for consoles, pipes, serial ports.</summary>
     public static bool IsDisk(SafeFileHandle handle) => GetFileType(handle) == FileTypeDisk;
@@ -76,7 +77,7 @@ internal static unsafe partial class WindowsNative
         var overlapped = new NativeOverlapped { EventHandle = done.SafeWaitHandle.DangerousGetHandle() | 1 };
         fixed (byte* inputAt = input, outputAt = output)
         {
-            if (DeviceIoControl(
+            if (Kernel32.DeviceIoControl(
                     handle, code, inputAt, input.Length, outputAt, output.Length, out outputBytes, &overlapped))
                 return true;
             return Marshal.GetLastPInvokeError() == ErrorIoPending
@@ -84,29 +85,12 @@ internal static unsafe partial class WindowsNative
         }
     }
 
-    [LibraryImport(
-        "kernel32.dll", EntryPoint = "CreateFileW", SetLastError = true, StringMarshalling = StringMarshalling.Utf16)]
-    private static partial SafeFileHandle CreateFile(
-        string path, uint access, uint share, nint security, uint disposition, uint flags, nint template);
-
     [LibraryImport("kernel32.dll", EntryPoint = "GetFileSizeEx", SetLastError = true)]
     [return: MarshalAs(UnmanagedType.Bool)]
     private static partial bool GetFileSize(SafeFileHandle handle, out long sizeBytes);
 
     [LibraryImport("kernel32.dll", SetLastError = true)]
     private static partial uint GetFileType(SafeFileHandle handle);
-
-    [LibraryImport("kernel32.dll", SetLastError = true)]
-    [return: MarshalAs(UnmanagedType.Bool)]
-    private static partial bool DeviceIoControl(
-        SafeFileHandle handle,
-        uint code,
-        byte* input,
-        int inputBytes,
-        byte* output,
-        int outputRoomBytes,
-        out int outputBytes,
-        NativeOverlapped* overlapped);
 
     [LibraryImport("kernel32.dll", SetLastError = true)]
     [return: MarshalAs(UnmanagedType.Bool)]

@@ -10,6 +10,7 @@ using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 

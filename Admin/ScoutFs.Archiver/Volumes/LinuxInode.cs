@@ -40,7 +40,7 @@ internal sealed class LinuxInode : IDisposable
         }
 
         int flags = ExportNative.OpenCloseOnExec;
-        using var mount = Take(ExportNative.OpenAt(
+        using var mount = Take(Libc.OpenAt(
             ExportNative.AtWorkingDirectory,
             Encoding.UTF8.GetBytes(mountPoint + '\0'),
             flags | ExportNative.OpenDirectory,
@@ -52,7 +52,7 @@ internal sealed class LinuxInode : IDisposable
         BinaryPrimitives.WriteInt32LittleEndian(handle.AsSpan(4), HandleType);
         BinaryPrimitives.WriteUInt32LittleEndian(handle.AsSpan(8), (uint)(ino >> 32));
         BinaryPrimitives.WriteUInt32LittleEndian(handle.AsSpan(12), (uint)ino);
-        return new LinuxInode(Take(OpenByHandle(mount, handle, isNode ? flags | PathOnly : flags)));
+        return new LinuxInode(Take(Libc.OpenByHandle(mount, handle, isNode ? flags | PathOnly : flags)));
     }
 
     /// <summary>Where a symbolic link leads.</summary>
@@ -66,7 +66,7 @@ internal sealed class LinuxInode : IDisposable
     /// <summary>Number of a device node, as the C library has it.</summary>
     public ulong ReadDevice()
     {
-        if (ImportNative.GetStatus(
+        if (Libc.GetStatus(
             Handle, [0], ImportNative.AtEmptyPath, ImportNative.BasicStatus, out var status) != 0)
             throw Failure();
         ulong major = status.OwnMajor;
@@ -91,8 +91,4 @@ internal sealed class LinuxInode : IDisposable
         };
         return new VolumeCallException(fault, $"It cannot be opened: {Marshal.GetPInvokeErrorMessage(errno)}.");
     }
-
-    [DllImport("libc", EntryPoint = "open_by_handle_at", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int OpenByHandle(SafeFileHandle mount, byte[] handle, int flags);
 }

@@ -56,7 +56,7 @@ internal static class MountTable
                 .Where(line => MountPointPath.Below(line.Path, resolved) is not null)
                 .OrderBy(line => line.Path.Length)
                 .LastOrDefault();
-            string own = FormattableString.Invariant($"user_id={ExportNative.EffectiveUser()}");
+            string own = FormattableString.Invariant($"user_id={Libc.EffectiveUser()}");
             return nearest is { FsType: "fuse.scoutfs" } && !nearest.Options.Split(',').Contains(own)
                 ? nearest.Path
                 : null;

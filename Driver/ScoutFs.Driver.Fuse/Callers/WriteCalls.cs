@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Fuse.Callers;
@@ -155,7 +156,7 @@ internal sealed class WriteCalls
         if (!OperatingSystem.IsLinux())
             return null;
         string path = string.Create(CultureInfo.InvariantCulture, $"/proc/{thread}/syscall");
-        int handle = FuseNative.OpenHandle(path, FuseNative.CloseOnExec);
+        int handle = Libc.Open(path, FuseNative.CloseOnExec);
         return handle < 0 ? null : new OpenThread(thread, new SafeFileHandle(handle, ownsHandle: true));
     }
 

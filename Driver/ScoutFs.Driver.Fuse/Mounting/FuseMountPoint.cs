@@ -45,7 +45,7 @@ internal sealed class FuseMountPoint
     private string Directory => _options.MountPoint;
 
     /// <summary>True if the daemon can call mount(2) directly.</summary>
-    public bool IsRoot { get; } = FuseNative.EffectiveUser() == 0;
+    public bool IsRoot { get; } = Libc.EffectiveUser() == 0;
 
     /// <summary>Device number of this mount, such as "0:57". It tells the mount from later ones on its
     /// directory.</summary>
@@ -96,7 +96,7 @@ internal sealed class FuseMountPoint
 
         // Without systemd, fusectl may not be mounted.
         if (IsRoot && !System.IO.Directory.Exists(folder))
-            _ = FuseNative.Mount("fusectl", connections, "fusectl", 0, "");
+            _ = Libc.Mount("fusectl", connections, "fusectl", 0, "");
         return folder + "/abort";
     }
 
@@ -177,7 +177,7 @@ internal sealed class FuseMountPoint
         string options = string.Create(
             CultureInfo.InvariantCulture,
             $"fd={device.DangerousGetHandle()},rootmode=40000,user_id=0,group_id=0,{CommonOptions()}");
-        if (FuseNative.Mount(_options.Source, Directory, "fuse.scoutfs", flags, options) == 0)
+        if (Libc.Mount(_options.Source, Directory, "fuse.scoutfs", flags, options) == 0)
             return device;
         string failure = Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
         device.Dispose();
@@ -233,7 +233,7 @@ internal sealed class FuseMountPoint
 
     private string? UnmountAsRoot(bool isForced)
     {
-        if (FuseNative.Unmount(Directory, isForced ? EndConnection | FuseNative.DetachLazily : 0) == 0)
+        if (Libc.Unmount(Directory, isForced ? EndConnection | FuseNative.DetachLazily : 0) == 0)
             return null;
         return Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError());
     }

@@ -6,6 +6,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
@@ -34,7 +35,7 @@ internal sealed class SelfMountFiles
     private readonly ConcurrentDictionary<int, WriteExclusion> _holds = [];
 
     // open_by_handle_at(2) requires a capability that root may lack, as in a container.
-    private volatile bool _mayOpenByNumber = FuseNative.EffectiveUser() == 0;
+    private volatile bool _mayOpenByNumber = Libc.EffectiveUser() == 0;
 
     /// <summary>Creates the opener of a mount.</summary>
     /// <param name="fs">Its filesystem.</param>
@@ -101,7 +102,7 @@ internal sealed class SelfMountFiles
             hold.WriteOut = () => companion.RunAsync(() => FuseNative.WriteOut(handle));
         }
 
-        int thread = FuseNative.CurrentThread();
+        int thread = Libc.CurrentThread();
         _holds[thread] = hold;
         if (hold.Range is var (offset, length))
             FuseNative.AskForHole(handle, offset, length);
@@ -154,7 +155,7 @@ internal sealed class SelfMountFiles
 
     private Task<bool> RunAsync(Func<bool> work) => _threads.RunAsync(() =>
     {
-        int thread = FuseNative.CurrentThread();
+        int thread = Libc.CurrentThread();
         _inFlight[thread] = true;
         _ = Interlocked.Increment(ref _inFlightCount);
         bool result = work();
@@ -181,19 +182,19 @@ internal sealed class SelfMountFiles
     private bool UseAll(ulong[] inos, Action<int> use)
     {
         int mount = FuseNative.OpenMount(_mountPoint);
-        int root = mount < 0 ? OpenRoot() : CheckRoot(FuseNative.OpenIn(mount, ".", RootFlags));
+        int root = mount < 0 ? OpenRoot() : CheckRoot(Libc.OpenAt(mount, ".", RootFlags));
         for (int i = 0; i < inos.Length && root >= 0; i++)
         {
             int handle = FuseNative.OpenInode(root, inos[i], FuseNative.CloseOnExec);
             if (handle < 0)
                 continue;
             use(handle);
-            _ = FuseNative.Close(handle);
+            _ = Libc.Close(handle);
         }
 
         if (root >= 0)
-            _ = FuseNative.Close(root);
-        return mount < 0 || FuseNative.Close(mount) == 0;
+            _ = Libc.Close(root);
+        return mount < 0 || Libc.Close(mount) == 0;
     }
 
     // Through a clone of the mount where possible, so that umount(2) does not find it busy.
@@ -205,9 +206,9 @@ internal sealed class SelfMountFiles
             return true;
         int handle;
         fixed (byte* name = path)
-            handle = FuseNative.OpenIn(root, name, FuseNative.PathOnly | FuseNative.CloseOnExec);
-        _ = FuseNative.Close(root);
-        return handle >= 0 && FuseNative.Close(handle) == 0;
+            handle = Libc.OpenAt(root, name, FuseNative.PathOnly | FuseNative.CloseOnExec);
+        _ = Libc.Close(root);
+        return handle >= 0 && Libc.Close(handle) == 0;
     }
 
     private void WriteOut(int handle)
@@ -233,7 +234,7 @@ internal sealed class SelfMountFiles
         if (handle < 0)
             return false;
         use(handle);
-        _ = FuseNative.Close(handle);
+        _ = Libc.Close(handle);
         return true;
     }
 
@@ -250,23 +251,23 @@ internal sealed class SelfMountFiles
         else
         {
             fixed (byte* name = path)
-                handle = FuseNative.OpenHandle(name, flags);
+                handle = Libc.Open(name, flags);
         }
 
-        _ = FuseNative.Close(root);
+        _ = Libc.Close(root);
         return handle;
     }
 
     private static int RootFlags => FuseNative.OpenDirectory | FuseNative.CloseOnExec;
 
-    private int OpenRoot() => CheckRoot(FuseNative.OpenHandle(_mountPoint, RootFlags));
+    private int OpenRoot() => CheckRoot(Libc.Open(_mountPoint, RootFlags));
 
     // Something else may be mounted there by now.
     private int CheckRoot(int root)
     {
         if (root < 0 || FuseNative.IsOn(root, _device))
             return root;
-        _ = FuseNative.Close(root);
+        _ = Libc.Close(root);
         return -1;
     }
 

@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Mounting;
 using ScoutFs.Driver.Fuse.Threads;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Protocol;
 
@@ -30,7 +31,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         int thread = 0;
         var probe = _threads.RunAsync(() =>
         {
-            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            Volatile.Write(ref thread, Libc.CurrentThread());
             bool isKnown = DropAttributes(0);
             Volatile.Write(ref thread, 0);
             return isKnown;
@@ -58,7 +59,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         int thread = 0;
         var told = _threads.RunAsync(() =>
         {
-            Volatile.Write(ref thread, FuseNative.CurrentThread());
+            Volatile.Write(ref thread, Libc.CurrentThread());
             return Notify(FuseStore.Kind, new FuseStore { Node = ino, Offset = sizeBytes - 1, Length = 1 }, 1);
         });
         while (await Task.WhenAny(told, Task.Delay(1)) != told)

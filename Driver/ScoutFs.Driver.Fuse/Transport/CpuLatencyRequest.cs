@@ -2,6 +2,7 @@ using System;
 using System.Runtime.Intrinsics.X86;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
@@ -116,5 +117,5 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     }
 
     private void RequestLatency(int wakeUpUs) =>
-        _ = FuseNative.Write((int)_device.DangerousGetHandle(), (byte*)&wakeUpUs, sizeof(int));
+        _ = Libc.Write((int)_device.DangerousGetHandle(), (byte*)&wakeUpUs, sizeof(int));
 }

@@ -8,6 +8,7 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.Fuse.Transport;
@@ -93,7 +94,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     {
         var channel = FuseNative.Open("/dev/fuse", FuseNative.ReadWrite | FuseNative.CloseOnExec);
         uint connection = (uint)_connection.Device.DangerousGetHandle();
-        if (channel.IsInvalid || FuseNative.Control(channel, FuseNative.CloneDevice, &connection) != 0)
+        if (channel.IsInvalid || Libc.Control(channel, FuseNative.CloneDevice, &connection) != 0)
         {
             channel.Dispose();
             return _connection.Device;
@@ -153,7 +154,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             nint received;
             var space = buffer.Span[start..];
             fixed (byte* target = space)
-                received = FuseNative.Read(channel, target, space.Length);
+                received = Libc.Read(channel, target, space.Length);
             if (received < 0)
             {
                 // ENOENT: the request was interrupted before it was read.
@@ -227,7 +228,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     {
         var reply = request.FinishReply();
         fixed (byte* source = reply)
-            return FuseNative.Write(request.Channel, source, reply.Length) >= 0 ? 0 : Marshal.GetLastPInvokeError();
+            return Libc.Write(request.Channel, source, reply.Length) >= 0 ? 0 : Marshal.GetLastPInvokeError();
     }
 
     private FuseDeviceRequest TakeIdle()

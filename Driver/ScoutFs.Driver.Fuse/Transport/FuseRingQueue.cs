@@ -7,6 +7,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Driver.Fuse.Protocol;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
@@ -49,7 +50,7 @@ internal sealed class FuseRingQueue : IDisposable
         _connection = connection;
         _depth = depth;
         Processor = processor;
-        _wakeEvent = FuseNative.CreateEvent(0, closeOnExec);
+        _wakeEvent = Libc.CreateEvent(0, closeOnExec);
     }
 
     /// <summary>The CPU whose requests it serves.</summary>
@@ -62,7 +63,7 @@ internal sealed class FuseRingQueue : IDisposable
         ulong* mask = stackalloc ulong[maskWords];
         new Span<ulong>(mask, maskWords).Clear();
         mask[Processor / 64] = 1UL << (Processor % 64);
-        _ = FuseNative.BindToProcessors(0, maskWords * sizeof(ulong), mask);
+        _ = Libc.SetAffinity(0, maskWords * sizeof(ulong), mask);
     }
 
     /// <summary>Serves requests until the kernel closes the connection. Any other failure aborts the connection,

@@ -4,12 +4,13 @@ using System.IO;
 using System.Runtime.InteropServices;
 using System.Threading;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Fuse.Transport;
 
 /// <summary>An io_uring: a submission queue and a completion queue in memory shared with the kernel.</summary>
 /// <remarks>Only the thread that created it may use it.</remarks>
-internal sealed unsafe partial class IoUring : IDisposable
+internal sealed unsafe class IoUring : IDisposable
 {
     /// <summary>Size of a submission queue entry.</summary>
     private const int CommandBytes = 128;
@@ -65,7 +66,7 @@ internal sealed unsafe partial class IoUring : IDisposable
     public static IoUring? TryCreate(uint commands)
     {
         var parameters = new Parameters { Flags = SetupFlags };
-        nint handle = Call(SetupCall, (nint)commands, (nint)(&parameters), 0, 0, 0, 0);
+        nint handle = Libc.SystemCall(SetupCall, (nint)commands, (nint)(&parameters), 0, 0, 0, 0);
         if (handle < 0)
             return null;
         try
@@ -105,7 +106,7 @@ internal sealed unsafe partial class IoUring : IDisposable
     public int Submit(uint waitFor)
     {
         Volatile.Write(ref *_commandTail, _tail);
-        nint taken = Call(
+        nint taken = Libc.SystemCall(
             EnterCall, _ring.DangerousGetHandle(), (nint)_unsubmitted, (nint)waitFor, (nint)WaitForResults, 0, 0);
         if (taken < 0)
             return Marshal.GetLastPInvokeError();
@@ -128,8 +129,8 @@ internal sealed unsafe partial class IoUring : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        _ = Unmap(_queues, _queuesBytes);
-        _ = Unmap(_commands, _commandsBytes);
+        _ = Libc.Unmap(_queues, _queuesBytes);
+        _ = Libc.Unmap(_commands, _commandsBytes);
         _ring.Dispose();
     }
 
@@ -161,18 +162,9 @@ internal sealed unsafe partial class IoUring : IDisposable
     {
         const int readWrite = 3;
         const int sharedAndPopulated = 0x8001;
-        nint address = MapMemory(0, bytes, readWrite, sharedAndPopulated, handle, offset);
+        nint address = Libc.Map(0, bytes, readWrite, sharedAndPopulated, handle, offset);
         return address != -1 ? (byte*)address : throw new InsufficientMemoryException();
     }
-
-    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
-    private static partial nint Call(nint number, nint a, nint b, nint c, nint d, nint e, nint f);
-
-    [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
-    private static partial nint MapMemory(nint address, nuint bytes, int access, int flags, int handle, nint offset);
-
-    [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
-    private static partial int Unmap(byte* address, nuint bytes);
 
     [StructLayout(LayoutKind.Sequential)]
     private struct Parameters

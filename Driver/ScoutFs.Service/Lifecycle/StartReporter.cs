@@ -1,7 +1,7 @@
 using System;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
 using System.Text;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Service.Configuration;
 
@@ -38,13 +38,13 @@ internal sealed class StartReporter
             return;
 
         // setsid fails if a shell made this process a group leader. The daemon then exits with its terminal.
-        _ = NewSession();
-        int nowhere = OpenNative("/dev/null", OpenReadWrite);
+        _ = Libc.CreateSession();
+        int nowhere = Libc.Open("/dev/null", OpenReadWrite);
         for (int descriptor = keepsInput ? 1 : 0; descriptor <= 2; descriptor++)
-            _ = Duplicate(nowhere, descriptor);
-        _ = CloseNative(nowhere);
+            _ = Libc.Duplicate(nowhere, descriptor);
+        _ = Libc.Close(nowhere);
         if (_descriptor > 2)
-            _ = CloseNative(_descriptor.Value);
+            _ = Libc.Close(_descriptor.Value);
         _descriptor = null;
     }
 
@@ -87,27 +87,6 @@ internal sealed class StartReporter
         }
 
         // Use write(2), because a FileStream would overwrite the start of a regular file.
-        _ = WriteNative(_descriptor!.Value, line, line.Length);
+        _ = Libc.Write(_descriptor!.Value, line);
     }
-
-    // Errors are ignored: they mean that the parent has stopped waiting, and the volume is served regardless.
-    [DllImport("libc", EntryPoint = "write")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern nint WriteNative(int descriptor, byte[] bytes, nint count);
-
-    [DllImport("libc", EntryPoint = "setsid")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int NewSession();
-
-    [DllImport("libc", EntryPoint = "open")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int OpenNative([MarshalAs(UnmanagedType.LPUTF8Str)] string path, int flags);
-
-    [DllImport("libc", EntryPoint = "dup2")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Duplicate(int from, int to);
-
-    [DllImport("libc", EntryPoint = "close")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int CloseNative(int descriptor);
 }

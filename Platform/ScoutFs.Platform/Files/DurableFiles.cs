@@ -1,8 +1,8 @@
 using System;
 using System.IO;
 using System.Runtime.InteropServices;
-using System.Text;
 using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Platform.Files;
 
@@ -22,7 +22,7 @@ public static class DurableFiles
         // The call of .NET takes some errors for a device that has nothing to flush.
         if (OperatingSystem.IsWindows())
             RandomAccess.FlushToDisk(file);
-        else if (Sync(file) != 0)
+        else if (Libc.Sync(file) != 0)
             throw new IOException(Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError()));
     }
 
@@ -51,8 +51,8 @@ public static class DurableFiles
     {
         if (OperatingSystem.IsWindows())
             return null;
-        using var file = new SafeFileHandle(Open(Encoding.UTF8.GetBytes(path + '\0'), CloseOnExec), ownsHandle: true);
-        if (!file.IsInvalid && Sync(file) == 0)
+        using var file = new SafeFileHandle(Libc.Open(path, CloseOnExec), ownsHandle: true);
+        if (!file.IsInvalid && Libc.Sync(file) == 0)
             return null;
 
         // Deleted meanwhile, it has no names any more.
@@ -63,12 +63,4 @@ public static class DurableFiles
     [DllImport("kernel32", EntryPoint = "MoveFileExW", CharSet = CharSet.Unicode, SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int MoveFile(string from, string to, uint flags);
-
-    [DllImport("libc", EntryPoint = "open", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Open(byte[] path, int flags);
-
-    [DllImport("libc", EntryPoint = "fsync", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Sync(SafeFileHandle file);
 }

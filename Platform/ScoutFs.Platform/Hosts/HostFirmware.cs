@@ -2,7 +2,7 @@ using System;
 using System.IO;
 using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
-using Microsoft.Win32.SafeHandles;
+using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Platform.Hosts;
 
@@ -69,7 +69,7 @@ internal static class HostFirmware
             using var device = File.OpenHandle(
                 GenerationDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             byte[] id = new byte[GenerationBytes];
-            bool isRead = DeviceIoControl(device, ReadGeneration, 0, 0, id, id.Length, out int countBytes, 0) != 0;
+            bool isRead = Kernel32.DeviceIoControl(device, ReadGeneration, id, out int countBytes);
             return isRead && countBytes == id.Length && id.AsSpan().ContainsAnyExcept((byte)0)
                 ? Convert.ToHexString(id).ToLowerInvariant()
                 : "";
@@ -84,16 +84,4 @@ internal static class HostFirmware
     [DllImport("kernel32")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int GetSystemFirmwareTable(uint provider, uint table, [Out] byte[]? buffer, int sizeBytes);
-
-    [DllImport("kernel32")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int DeviceIoControl(
-        SafeFileHandle device,
-        uint code,
-        nint input,
-        int inputBytes,
-        [Out] byte[] output,
-        int outputBytes,
-        out int countBytes,
-        nint overlapped);
 }

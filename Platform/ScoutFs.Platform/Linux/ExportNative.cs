@@ -59,17 +59,9 @@ public static class ExportNative
 
     private static bool IsArm => RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
 
-    /// <summary>Opens a path relative to a directory.</summary>
-    [DllImport(Library, EntryPoint = "openat", SetLastError = true)]
-    public static extern int OpenAt(int directory, byte[] path, int flags, uint mode);
-
     /// <summary>Makes a directory.</summary>
     [DllImport(Library, EntryPoint = "mkdirat", SetLastError = true)]
     public static extern int MakeDirectoryAt(SafeFileHandle directory, byte[] name, uint mode);
-
-    /// <summary>Opens a name in a directory.</summary>
-    [DllImport(Library, EntryPoint = "openat", SetLastError = true)]
-    public static extern int OpenAt(SafeFileHandle directory, byte[] name, int flags, uint mode);
 
     /// <summary>Makes a fifo, socket or device node.</summary>
     [DllImport(Library, EntryPoint = "mknodat", SetLastError = true)]
@@ -119,32 +111,6 @@ public static class ExportNative
     /// <summary>Sets an extended attribute of a path, not following a link.</summary>
     [DllImport(Library, EntryPoint = "lsetxattr", SetLastError = true)]
     public static extern int SetLinkXattr(byte[] path, byte[] name, byte[] value, nuint size, int flags);
-
-    /// <summary>The effective user.</summary>
-    [DllImport(Library, EntryPoint = "geteuid")]
-    public static extern uint EffectiveUser();
-
-    /// <summary>The effective group.</summary>
-    [DllImport(Library, EntryPoint = "getegid")]
-    public static extern uint EffectiveGroup();
-
-    /// <summary>Makes another name on Windows.</summary>
-    [DllImport("kernel32", EntryPoint = "CreateHardLinkW", CharSet = CharSet.Unicode, SetLastError = true)]
-    [return: MarshalAs(UnmanagedType.Bool)]
-    public static extern bool CreateHardLink(string path, string firstPath, nint zero);
-
-    /// <summary>Tells a file system of Windows something about a file.</summary>
-    [DllImport("kernel32", EntryPoint = "DeviceIoControl", SetLastError = true)]
-    [return: MarshalAs(UnmanagedType.Bool)]
-    public static extern bool ControlFile(
-        SafeFileHandle file,
-        uint code,
-        nint input,
-        int inputBytes,
-        nint output,
-        int outputBytes,
-        out int returned,
-        nint zero);
 
     /// <summary>A time as 64 bit systems have it.</summary>
     [StructLayout(LayoutKind.Sequential)]

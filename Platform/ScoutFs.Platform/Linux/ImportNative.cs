@@ -45,11 +45,6 @@ public static class ImportNative
 
     private const string Library = "libc";
 
-    /// <summary>Describes what a path relative to a directory names.</summary>
-    [DllImport(Library, EntryPoint = "statx", SetLastError = true)]
-    public static extern int GetStatus(
-        SafeFileHandle directory, byte[] path, int flags, uint mask, out Status status);
-
     /// <summary>Reads a symbolic link.</summary>
     [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]
     public static extern nint ReadLinkAt(SafeFileHandle directory, byte[] name, byte[] target, nint length);
@@ -66,10 +61,6 @@ public static class ImportNative
     [DllImport(Library, EntryPoint = "closedir", SetLastError = true)]
     public static extern int CloseStream(nint stream);
 
-    /// <summary>Moves in an open file.</summary>
-    [DllImport(Library, EntryPoint = "lseek", SetLastError = true)]
-    public static extern long Seek(SafeFileHandle file, long offset, int whence);
-
     /// <summary>Lists names of extended attributes of an open node.</summary>
     [DllImport(Library, EntryPoint = "flistxattr", SetLastError = true)]
     public static extern nint ListXattrs(SafeFileHandle node, byte[] list, nint size);
@@ -85,59 +76,4 @@ public static class ImportNative
     /// <summary>Reads an extended attribute of a path, not following a link.</summary>
     [DllImport(Library, EntryPoint = "lgetxattr", SetLastError = true)]
     public static extern nint GetLinkXattr(byte[] path, byte[] name, byte[] value, nint size);
-
-    /// <summary>struct statx, as much of its 256 bytes as is of interest.</summary>
-    [StructLayout(LayoutKind.Explicit, Size = 256)]
-    public struct Status
-    {
-        [FieldOffset(16)]
-        public uint Nlink;
-
-        [FieldOffset(20)]
-        public uint Uid;
-
-        [FieldOffset(24)]
-        public uint Gid;
-
-        [FieldOffset(28)]
-        public ushort Mode;
-
-        [FieldOffset(32)]
-        public ulong Ino;
-
-        [FieldOffset(40)]
-        public ulong Size;
-
-        [FieldOffset(48)]
-        public ulong Blocks;
-
-        [FieldOffset(64)]
-        public Time Atime;
-
-        [FieldOffset(112)]
-        public Time Mtime;
-
-        [FieldOffset(128)]
-        public uint OwnMajor;
-
-        [FieldOffset(132)]
-        public uint OwnMinor;
-
-        [FieldOffset(136)]
-        public uint FsMajor;
-
-        [FieldOffset(140)]
-        public uint FsMinor;
-    }
-
-    /// <summary>struct statx_timestamp.</summary>
-    [StructLayout(LayoutKind.Sequential)]
-    public struct Time
-    {
-        public long Seconds;
-
-        public uint Nanoseconds;
-
-        private readonly int _reserved;
-    }
 }

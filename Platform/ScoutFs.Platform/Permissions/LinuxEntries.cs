@@ -1,9 +1,8 @@
-using System;
 using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Runtime.InteropServices;
-using System.Text;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Platform.Permissions;
 
@@ -15,12 +14,6 @@ internal static class LinuxEntries
     private const uint TypeModeAndOwners = 0x1b;
     private const int NoEntry = 2;
     private const int NotDirectory = 20;
-
-    // struct statx has one layout on all architectures.
-    private const int StatxBytes = 256;
-    private const int UidOffset = 20;
-    private const int GidOffset = 24;
-    private const int ModeOffset = 28;
 
     /// <summary>Returns an entry without following it, or null if it does not exist.</summary>
     /// <param name="path">The entry.</param>
@@ -47,14 +40,8 @@ internal static class LinuxEntries
 
     private static (uint Uid, uint Gid, int Mode)? Stat(string path)
     {
-        byte[] status = new byte[StatxBytes];
-        if (Statx(CurrentDirectory, Encoding.UTF8.GetBytes(path + '\0'), NoFollow, TypeModeAndOwners, status) == 0)
-        {
-            return (
-                BitConverter.ToUInt32(status, UidOffset),
-                BitConverter.ToUInt32(status, GidOffset),
-                BitConverter.ToUInt16(status, ModeOffset));
-        }
+        if (Libc.GetStatus(CurrentDirectory, Libc.ToCString(path), NoFollow, TypeModeAndOwners, out var status) == 0)
+            return (status.Uid, status.Gid, status.Mode);
 
         int errno = Marshal.GetLastPInvokeError();
         return errno is NoEntry or NotDirectory
@@ -70,8 +57,4 @@ internal static class LinuxEntries
         return lines.Select(line => line.Split(':'))
             .FirstOrDefault(fields => fields.Length > 2 && fields[2] == number)?[0] ?? number;
     }
-
-    [DllImport("libc", EntryPoint = "statx", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Statx(int directory, byte[] path, int flags, uint mask, [Out] byte[] status);
 }

@@ -1,6 +1,6 @@
 using System;
-using System.Runtime.InteropServices;
 using System.Threading;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Platform.Processes;
 
@@ -18,8 +18,8 @@ public static class HighPriorityThreads
     {
         // .NET ignores Thread.Priority on Linux.
         int none = 0;
-        if (OperatingSystem.IsLinux() && SetScheduler(0, NotInherited, ref none) == 0)
-            _ = SetPriority(0, 0, Niceness);
+        if (OperatingSystem.IsLinux() && Libc.SetScheduler(0, NotInherited, ref none) == 0)
+            _ = Libc.SetPriority(0, 0, Niceness);
         work();
     })
     {
@@ -27,12 +27,4 @@ public static class HighPriorityThreads
         Name = name,
         Priority = ThreadPriority.Highest,
     }.UnsafeStart();
-
-    [DllImport("libc", EntryPoint = "sched_setscheduler")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int SetScheduler(int thread, int policy, ref int priority);
-
-    [DllImport("libc", EntryPoint = "setpriority")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int SetPriority(int kind, int thread, int niceness);
 }

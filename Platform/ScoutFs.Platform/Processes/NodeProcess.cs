@@ -8,6 +8,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Platform.Processes;
@@ -136,7 +137,7 @@ public sealed class NodeProcess : IDisposable
         if (_process.HasExited)
             return;
         if (OperatingSystem.IsLinux())
-            _ = Signal(ProcessId, SignalTerminate);
+            _ = Libc.Kill(ProcessId, SignalTerminate);
         else if (_isBound)
             _process.StandardInput.Close();
         else
@@ -203,17 +204,13 @@ public sealed class NodeProcess : IDisposable
             return;
         try
         {
-            _ = SetRange(AfterStandardError, uint.MaxValue, CloseInChildren);
+            _ = Libc.CloseRange(AfterStandardError, uint.MaxValue, CloseInChildren);
         }
         catch (EntryPointNotFoundException)
         {
             // A C library from before 2021 lacks close_range. Files that .NET opened are close-on-exec anyway.
         }
     }
-
-    [DllImport("libc", EntryPoint = "close_range")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int SetRange(uint first, uint last, uint flags);
 
     [DllImport("kernel32", EntryPoint = "GetStdHandle")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
@@ -222,10 +219,6 @@ public sealed class NodeProcess : IDisposable
     [DllImport("kernel32")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
     private static extern int SetHandleInformation(nint handle, uint mask, uint flags);
-
-    [DllImport("libc", EntryPoint = "kill")]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Signal(int processId, int signal);
 
     private bool KeepPrinted()
     {

@@ -6,6 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.Fuse.Transport;
+using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Driver.Tests.Fuse;
 
@@ -72,7 +73,7 @@ internal sealed class FusePollSchedulerTests
     private sealed class Crew : IDisposable
     {
         private readonly ConcurrentQueue<(RequestDuration Duration, Action Work)> _queue = new();
-        private readonly SafeFileHandle _channel = FuseNative.CreateEvent(0, 0);
+        private readonly SafeFileHandle _channel = Libc.CreateEvent(0, 0);
         private readonly List<Thread> _threads = [];
         private readonly FusePollScheduler _pollScheduler;
         private volatile bool _hasEnded;
@@ -130,7 +131,7 @@ internal sealed class FusePollSchedulerTests
             if (_queue.TryDequeue(out request))
                 return true;
             ulong count;
-            _ = FuseNative.Read((int)_channel.DangerousGetHandle(), (byte*)&count, sizeof(ulong));
+            _ = Libc.Read((int)_channel.DangerousGetHandle(), (byte*)&count, sizeof(ulong));
             if (!_queue.TryDequeue(out request))
                 return false;
 

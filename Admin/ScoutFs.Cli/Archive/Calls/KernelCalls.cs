@@ -23,7 +23,7 @@ internal static class KernelCalls
         if (!NameText.TryEncode(path + '\0', out byte[] name))
             throw new ArchiveCallException(CliErrno.NoEntry, "");
         int flags = ExportNative.OpenCloseOnExec | (isWriting ? ReadWrite : 0);
-        int handle = ExportNative.OpenAt(ExportNative.AtWorkingDirectory, name, flags, 0);
+        int handle = Libc.OpenAt(ExportNative.AtWorkingDirectory, name, flags, 0);
         return handle >= 0
             ? new SafeFileHandle(handle, ownsHandle: true)
             : throw new ArchiveCallException(Marshal.GetLastPInvokeError(), "");
@@ -47,7 +47,7 @@ internal static class KernelCalls
         byte[] bytes = Disk.Bytes(in structure).ToArray();
         int result;
         do
-            result = Control(file, request, bytes);
+            result = Libc.Control(file, request, bytes);
         while (result < 0 && Marshal.GetLastPInvokeError() == Interrupted);
 
         GC.KeepAlive(buffer);
@@ -70,8 +70,4 @@ internal static class KernelCalls
         CliErrno.Stale => "The file has another data_version: its contents have changed.",
         _ => "",
     };
-
-    [DllImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
-    private static extern int Control(SafeFileHandle file, nuint request, [In, Out] byte[] structure);
 }

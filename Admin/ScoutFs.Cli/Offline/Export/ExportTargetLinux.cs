@@ -36,7 +36,7 @@ internal sealed class ExportTargetLinux : ExportTarget
     // Directories whose mode is set at the end, children first.
     private readonly List<(byte[] Path, uint Mode)> _closed = [];
     private readonly byte[] _topName;
-    private readonly bool _isRoot = ExportNative.EffectiveUser() == 0;
+    private readonly bool _isRoot = Libc.EffectiveUser() == 0;
     private SafeFileHandle _directory;
     private SafeFileHandle? _node;
     private byte[]? _nodeName;
@@ -57,7 +57,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         string parent = slash < 0 ? "." : path[..(slash + 1)];
         _topName = Terminated(VolumePlace.Encode(path[(slash + 1)..]));
         int flags = ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec;
-        int fd = ExportNative.OpenAt(
+        int fd = Libc.OpenAt(
             ExportNative.AtWorkingDirectory, Terminated(VolumePlace.Encode(parent)), flags, 0);
         if (fd < 0)
             throw Failure($"open directory {parent}", isFatal: true);
@@ -103,7 +103,7 @@ internal sealed class ExportTargetLinux : ExportTarget
         byte[] path = NameIn(name);
         int flags = ExportNative.OpenWriteOnly | ExportNative.OpenCreate | ExportNative.OpenExclusive
             | ExportNative.OpenNoFollow | ExportNative.OpenCloseOnExec;
-        int fd = ExportNative.OpenAt(_directory, path, flags, 0x180);
+        int fd = Libc.OpenAt(_directory, path, flags, 0x180);
         if (fd < 0)
             throw CreateFailure(path, "create file");
         _node = new SafeFileHandle(fd, ownsHandle: true);
@@ -312,8 +312,8 @@ internal sealed class ExportTargetLinux : ExportTarget
         if (times.All(time => time.Seconds is >= 0 and <= int.MaxValue))
             return true;
         int result = _node is not null
-            ? ImportNative.GetStatus(_node, [0], ImportNative.AtEmptyPath, ImportNative.BasicStatus, out var status)
-            : ImportNative.GetStatus(
+            ? Libc.GetStatus(_node, [0], ImportNative.AtEmptyPath, ImportNative.BasicStatus, out var status)
+            : Libc.GetStatus(
                 _directory, _nodeName!, ExportNative.AtNoFollow, ImportNative.BasicStatus, out status);
         return result != 0
             || (status.Atime.Seconds == times[0].Seconds && status.Mtime.Seconds == times[1].Seconds);
@@ -322,7 +322,7 @@ internal sealed class ExportTargetLinux : ExportTarget
     private SafeFileHandle OpenEmpty(byte[] path)
     {
         int flags = ExportNative.OpenDirectory | ExportNative.OpenNoFollow | ExportNative.OpenCloseOnExec;
-        var directory = new SafeFileHandle(ExportNative.OpenAt(_directory, path, flags, 0), ownsHandle: true);
+        var directory = new SafeFileHandle(Libc.OpenAt(_directory, path, flags, 0), ownsHandle: true);
         if (!directory.IsInvalid
             && !Directory.EnumerateFileSystemEntries($"/proc/self/fd/{directory.DangerousGetHandle()}").Any())
         {
@@ -336,7 +336,7 @@ internal sealed class ExportTargetLinux : ExportTarget
     private SafeFileHandle Open(byte[] path)
     {
         int flags = ExportNative.OpenDirectory | ExportNative.OpenNoFollow | ExportNative.OpenCloseOnExec;
-        int fd = ExportNative.OpenAt(_directory, path, flags, 0);
+        int fd = Libc.OpenAt(_directory, path, flags, 0);
         return fd >= 0
             ? new SafeFileHandle(fd, ownsHandle: true)
             : throw Failure($"open directory {Shown(path)}", isFatal: true);

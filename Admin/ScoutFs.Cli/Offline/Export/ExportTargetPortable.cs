@@ -6,6 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
 using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
+using ScoutFs.Platform.Windows;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
@@ -89,7 +90,7 @@ internal sealed class ExportTargetPortable : ExportTarget
         Try(path, () => _file = File.OpenHandle(path, System.IO.FileMode.CreateNew, FileAccess.Write));
         _node = path;
         if (OperatingSystem.IsWindows())
-            _ = ExportNative.ControlFile(_file!, SetSparse, 0, 0, 0, 0, out _, 0);
+            _ = Kernel32.DeviceIoControl(_file!, SetSparse, [], out _);
         try
         {
             RandomAccess.SetLength(_file!, (long)Math.Min(sizeBytes, long.MaxValue));
@@ -152,7 +153,7 @@ internal sealed class ExportTargetPortable : ExportTarget
                 first += '\\' + ExportNames.ToWindows(firstPath[range]);
         }
 
-        return ExportNative.CreateHardLink(NewPath(name), first, 0);
+        return Kernel32.CreateHardLink(NewPath(name), first, 0);
     }
 
     /// <inheritdoc/>

@@ -72,7 +72,7 @@ internal static class VolumeChanges
     }
 
     private static (uint Uid, uint Gid) User() =>
-        OperatingSystem.IsWindows() ? default : (ExportNative.EffectiveUser(), ExportNative.EffectiveGroup());
+        OperatingSystem.IsWindows() ? default : (Libc.EffectiveUser(), Libc.EffectiveGroup());
 
     /// <summary>Mounts the volume and changes each path. A failure is reported and does not stop the others.</summary>
     /// <returns>Exit code.</returns>

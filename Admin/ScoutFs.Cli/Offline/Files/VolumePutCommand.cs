@@ -72,7 +72,7 @@ internal static class VolumePutCommand
         if (!NameText.HasOtherBytes(path))
             return File.OpenRead(path);
         var handle = new SafeFileHandle(
-            ExportNative.OpenAt(
+            Libc.OpenAt(
                 ExportNative.AtWorkingDirectory, [.. VolumePlace.Encode(path), 0], ExportNative.OpenCloseOnExec, 0),
             ownsHandle: true);
         if (!handle.IsInvalid)

@@ -62,7 +62,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     {
         using var handle = Path(path, 0x200000 | ExportNative.OpenCloseOnExec);
         if (handle.IsInvalid
-            || ImportNative.GetStatus(
+            || Libc.GetStatus(
                 handle, [0], ImportNative.AtEmptyPath, ImportNative.BasicStatus, out var status) != 0)
         {
             return null;
@@ -78,7 +78,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     public override List<byte[]> ListNames()
     {
         var names = new List<byte[]>();
-        int fd = ExportNative.OpenAt(
+        int fd = Libc.OpenAt(
             _handle, Self, ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec, 0);
         nint stream = fd < 0 ? 0 : ImportNative.OpenStream(fd);
         if (stream == 0)
@@ -116,7 +116,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     /// <inheritdoc/>
     public override ImportFolder OpenAbove(ImportId id, string shownPath)
     {
-        int fd = ExportNative.OpenAt(_handle, Up, ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec, 0);
+        int fd = Libc.OpenAt(_handle, Up, ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec, 0);
         if (fd < 0)
             throw Failure("reopen", shownPath);
         var above = new ImportFolderLinux(new SafeFileHandle(fd, ownsHandle: true), shownPath);
@@ -153,7 +153,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     private static byte[] Terminated(byte[] name) => [.. name, 0];
 
     private static SafeFileHandle Path(string path, int flags) => new(
-        ExportNative.OpenAt(ExportNative.AtWorkingDirectory, [.. VolumePlace.Encode(path), 0], flags, 0),
+        Libc.OpenAt(ExportNative.AtWorkingDirectory, [.. VolumePlace.Encode(path), 0], flags, 0),
         ownsHandle: true);
 
     private static byte[] ReadLink(SafeFileHandle directory, byte[] name, string shown)
@@ -186,13 +186,13 @@ internal sealed class ImportFolderLinux : ImportFolder
         return name;
     }
 
-    private static ImportNative.Status StatusOf(SafeFileHandle handle, byte[] path, int flags, string shown)
+    private static Statx StatusOf(SafeFileHandle handle, byte[] path, int flags, string shown)
     {
-        int result = ImportNative.GetStatus(handle, path, flags, ImportNative.BasicStatus, out var status);
+        int result = Libc.GetStatus(handle, path, flags, ImportNative.BasicStatus, out var status);
         return result == 0 ? status : throw Failure("stat", shown);
     }
 
-    private static ImportNode NodeOf(in ImportNative.Status status) => new(
+    private static ImportNode NodeOf(in Statx status) => new(
         status.Mode,
         status.Uid,
         status.Gid,
@@ -249,9 +249,9 @@ internal sealed class ImportFolderLinux : ImportFolder
     {
         flags |= ExportNative.OpenNoFollow | ExportNative.OpenCloseOnExec;
         byte[] path = Terminated(name);
-        int fd = ExportNative.OpenAt(_handle, path, flags | ImportNative.OpenNoAccessTime, 0);
+        int fd = Libc.OpenAt(_handle, path, flags | ImportNative.OpenNoAccessTime, 0);
         if (fd < 0 && Marshal.GetLastPInvokeError() == ExportNative.ErrorNotPermitted)
-            fd = ExportNative.OpenAt(_handle, path, flags, 0);
+            fd = Libc.OpenAt(_handle, path, flags, 0);
         return fd < 0 ? throw Failure("open", PathOf(name)) : new SafeFileHandle(fd, ownsHandle: true);
     }
 
@@ -264,11 +264,11 @@ internal sealed class ImportFolderLinux : ImportFolder
         public override bool FindData(ulong fromBytes, ulong sizeBytes, out ulong startBytes, out ulong endBytes)
         {
             (startBytes, endBytes) = (fromBytes, sizeBytes);
-            long start = ImportNative.Seek(Handle, (long)fromBytes, ImportNative.SeekData);
+            long start = Libc.Seek(Handle, (long)fromBytes, ImportNative.SeekData);
             if (start < 0)
                 return Marshal.GetLastPInvokeError() != ImportNative.ErrorNoAddress;
             startBytes = (ulong)start;
-            long end = ImportNative.Seek(Handle, start, ImportNative.SeekHole);
+            long end = Libc.Seek(Handle, start, ImportNative.SeekHole);
             if (end >= 0)
                 endBytes = Math.Min((ulong)end, sizeBytes);
             return startBytes < endBytes;
@@ -277,6 +277,6 @@ internal sealed class ImportFolderLinux : ImportFolder
         public override List<ImportXattr> ReadXattrs() => Xattrs(Handle, null, FilePath);
     }
 
-    private static Timespec ToTimespec(ImportNative.Time time) =>
+    private static Timespec ToTimespec(StatxTimestamp time) =>
         new() { Sec = time.Seconds, Nsec = time.Nanoseconds };
 }

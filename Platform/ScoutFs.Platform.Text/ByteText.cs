@@ -1,9 +1,9 @@
 using System.Globalization;
 
-namespace ScoutFs.Archiver.Commands;
+namespace ScoutFs.Platform.Text;
 
 /// <summary>Numbers of bytes for people.</summary>
-internal static class ByteText
+public static class ByteText
 {
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
