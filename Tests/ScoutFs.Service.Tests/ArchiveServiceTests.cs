@@ -141,6 +141,29 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task Stage_OfAnOpenUnlinkedFile_WakesItsReader(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var (archive, fs) = (service.Client.Archive, service.FrontEnd.Fs);
+        ulong ino = await MakeFileAsync(service, "file", new byte[8192], cancellationToken);
+        ulong version = (await archive.GetFileAsync(ino, cancellationToken)).DataVersion;
+        await archive.ReleaseAsync(ino, version, 0, 8192, cancellationToken);
+        fs.Open(ino);
+        _ = await fs.UnlinkAsync(1, "file"u8.ToArray(), isRmdir: false, cancellationToken);
+        Assert.That(await archive.DescribeFilesAsync([ino], cancellationToken).CountAsync(cancellationToken), Is.Zero);
+
+        var reading = fs.ReadAsync(ino, 0, new byte[1], cancellationToken).AsTask();
+        _ = await archive.ListWaitingAsync(follows: true, cancellationToken).FirstAsync(cancellationToken);
+        _ = await archive.StageAsync(ino, version, 0, new MemoryStream(new byte[4096]), cancellationToken);
+        Assert.That((await reading).Error, Is.EqualTo(FsError.None));
+        _ = await archive.StageAsync(ino, version, 4096, new MemoryStream(new byte[4096]), cancellationToken);
+        Assert.That((await archive.GetFileAsync(ino, cancellationToken)).OfflineBlocks, Is.Zero);
+
+        fs.Close(ino, hasNoLinks: true);
+        Assert.That(await archive.DescribeFilesAsync([ino], cancellationToken).CountAsync(cancellationToken), Is.Zero);
+    }
+
+    [Test]
     public async Task Recall_OfArchivedContents_StandsAmongThoseWhoWait(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

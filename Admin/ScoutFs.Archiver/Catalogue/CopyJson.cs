@@ -32,6 +32,9 @@ internal sealed record CopyJson
     [JsonPropertyName("mapped")]
     public bool IsMapped { get; init; }
 
+    [JsonPropertyName("map_sha256")]
+    public string? MapSha256 { get; init; }
+
     [JsonPropertyName("offset")]
     public ulong Offset { get; init; }
 
@@ -51,6 +54,7 @@ internal sealed record CopyJson
                 Bytes = stored.Bytes,
                 Sha256 = stored.Sha256,
                 IsMapped = stored.IsMapped,
+                MapSha256 = stored.MapSha256,
                 Offset = stored.Offset,
             };
         }
@@ -67,6 +71,7 @@ internal sealed record CopyJson
                 Bytes = value.Bytes,
                 Sha256 = value.Sha256,
                 IsMapped = value.IsMapped,
+                MapSha256 = value.MapSha256,
                 Offset = value.Offset,
             };
             JsonSerializer.Serialize(writer, stored, CatalogueJson.Default.CopyJson);

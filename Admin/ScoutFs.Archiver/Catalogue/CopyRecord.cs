@@ -31,6 +31,9 @@ internal sealed record CopyRecord
     /// <summary>There is a map.</summary>
     public bool IsMapped { get; init; }
 
+    /// <summary>SHA-256 of the map, which protects its offsets; null: no map, or an older archiver wrote it.</summary>
+    public string? MapSha256 { get; init; }
+
     /// <summary>Where the data begins in its container; 0: the object is not a container.</summary>
     /// <remarks>Of a member, <see cref="Bytes"/> and <see cref="Sha256"/> describe its data only.</remarks>
     public ulong Offset { get; init; }

@@ -30,6 +30,16 @@ internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyLi
         return new InodeHistory(kept, [.. dropped]);
     }
 
+    /// <summary>The copies that a later copy of the same version replaces: a repair, or the twin that a second archiver
+    /// made. The loss of one is no fault, unless the file's tag still names it.</summary>
+    /// <param name="records">Records of an inode, ascending.</param>
+    /// <param name="inUse">The copy that the tag names, which is never replaced; null: none.</param>
+    public static IReadOnlyList<CopyRecord> ListReplaced(IEnumerable<InodeRecord> records, CopyRecord? inUse)
+    {
+        var copies = records.Select(record => record.Copy).OfType<CopyRecord>().Reverse().ToList();
+        return [.. copies.Except(copies.DistinctBy(copy => (copy.Version, copy.Size))).Where(copy => copy != inUse)];
+    }
+
     /// <summary>The state of an inode at a time; null when it did not exist.</summary>
     public static InodeRecord? At(IReadOnlyList<InodeRecord> records, long time) =>
         records.LastOrDefault(record => record.Time <= time) is { IsGone: false } state ? state : null;

@@ -19,6 +19,10 @@ internal sealed record MoverRecord
     [JsonPropertyName("ended")]
     public bool HasEnded { get; init; }
 
+    /// <summary>It can replicate and scrub, which the first release could not.</summary>
+    [JsonPropertyName("replicates")]
+    public bool Replicates { get; init; }
+
     /// <summary>When it was written, in seconds since 1970; 0: unknown. This and all that follows is for
     /// <c>status</c>.</summary>
     [JsonPropertyName("time")]

@@ -15,7 +15,8 @@ internal sealed class HistorySearch
 {
     private readonly IArchiveVolume _volume;
 
-    private HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, bool isOwn) =>
+    /// <summary>Searches a given catalogue.</summary>
+    public HistorySearch(IArchiveVolume volume, CatalogueScan catalogue, bool isOwn) =>
         (_volume, Catalogue, IsOwn) = (volume, catalogue, isOwn);
 
     /// <summary>The catalogue.</summary>
@@ -64,8 +65,18 @@ internal sealed class HistorySearch
         if (await _volume.SplitAsync(path, cancellationToken) is not { } names)
             return (null, "The path is outside the configured volume.");
         var history = await PathHistory.FindAsync(Catalogue, names, cancellationToken);
-        return history.Versions.Any()
-            ? (history, "")
-            : (null, "The catalogue has no such path. It was never archived, or \"clean\" has removed it.");
+        if (history.Versions.Any())
+            return (history, "");
+
+        // The catalogue may not know yet that a directory on the way was renamed. Its inode number is the same.
+        var (directory, below) = IsOwn ? await _volume.FindNearestDirectoryAsync(path, cancellationToken) : (null, []);
+        if (directory is { Ino: not InodeState.RootIno })
+            history = await PathHistory.FindAsync(Catalogue, directory.Ino, below, cancellationToken);
+        if (history.Versions.Any())
+            return (history, "");
+        return (null, IsOwn && await _volume.FindAsync(path, cancellationToken) is not null
+            ? "The catalogue does not have this path yet. If the file was renamed, use its old path, or run "
+                + "\"scoutfs-archiver archive\" on it first."
+            : "The catalogue has no such path. It was never archived, or \"clean\" has removed it.");
     }
 }

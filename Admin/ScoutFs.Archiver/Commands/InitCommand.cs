@@ -134,6 +134,13 @@ internal static class InitCommand
 
         if (owner is not null)
             Console.WriteLine($"Took the volume over. Files that are offline now still need the archive {owner}.");
+        foreach (string name in setup.Removed)
+        {
+            Console.WriteLine(NameText.Escape(
+                $"The store \"{name}\" is no longer part of the archive. It may have the only copy of offline files: "
+                + "keep its data until \"scoutfs-archiver verify\" finds no fault."));
+        }
+
         foreach (string fault in setup.Unavailable)
             await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
         Console.WriteLine($"The configuration is {file}. \"scoutfs-archiver run\" archives.");

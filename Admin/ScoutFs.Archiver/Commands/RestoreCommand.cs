@@ -1,11 +1,13 @@
 using System;
 using System.CommandLine;
+using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Volumes;
 
@@ -19,6 +21,9 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
     private long? At { get; init; }
 
     private string? Version { get; init; }
+
+    private string Request =>
+        string.Create(CultureInfo.InvariantCulture, $"{search.Catalogue.Number:x16} {At} {Version}");
 
     /// <summary>The command.</summary>
     public static Command Create()
@@ -94,8 +99,15 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
     {
         var volume = session.Volume;
         string full = VolumePaths.FullPathOf(target);
-        if (await volume.FindAsync(full, cancellationToken) is not null)
-            return $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
+        RestoreMarker? interrupted = null;
+        if (await volume.FindAsync(full, cancellationToken) is { } existing)
+        {
+            if (existing.IsDirectory)
+                interrupted = RestoreMarker.Of(await volume.ListXattrsAsync(existing, cancellationToken));
+            if (interrupted?.Request != Request)
+                return $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
+        }
+
         string above = Path.GetDirectoryName(full) ?? full;
         if (await volume.FindAsync(above, cancellationToken) is not { IsDirectory: true } parent)
             return $"{above} is not a directory of the volume. Create or restore it, or choose another path with --to.";
@@ -104,14 +116,14 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
         if (history is null)
             return failure;
         var record = Version is null
-            ? history.At(At ?? long.MaxValue)
+            ? history.At(At ?? long.MaxValue, interrupted?.Ino)
             : history.Versions.FirstOrDefault(version => version.Id == Version)?.Record;
-        if (record is null)
+        if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
             return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has.";
         try
         {
             var place = new TreeRestore.Place(parent.Ino, Path.GetFileName(full), target);
-            await RestoreAsync(record, history.EndOf(record.Ino), place, cancellationToken);
+            await RestoreAsync(record, history.EndOf(record.Ino), place, interrupted is not null, cancellationToken);
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
@@ -121,14 +133,17 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
     }
 
     private async Task RestoreAsync(
-        InodeRecord record, long end, TreeRestore.Place place, CancellationToken cancellationToken)
+        InodeRecord record, long end, TreeRestore.Place place, bool isResuming, CancellationToken cancellationToken)
     {
         // First, so that nothing is created if the store cannot take the new copies.
         var archiving = await FileCommands.MakeArchivingAsync(session, output.Report, cancellationToken);
-        var walk = new TreeWalk(
-            session.Volume, new FileRestoring(FileCommands.MakeRecall(session, output.Report), archiving), output.Add);
+        var restoring = new FileRestoring(session.Volume, FileCommands.MakeRecall(session, output.Report), archiving);
+        var walk = new TreeWalk(session.Volume, restoring, output.Add);
         var restorer = new InodeRestorer(session.Volume, FileCommands.ContentsOf(session)) { IsBorrowing = true };
-        var restore = new TreeRestore(session.Volume, restorer, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Fail);
+        var restore = new TreeRestore(session.Volume, restorer, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Fail)
+        {
+            IsResuming = isResuming,
+        };
         var type = new InodeState { Ino = record.Ino, Mode = record.Mode };
         output.Phase = "creating files";
         ulong ino;
@@ -137,7 +152,11 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
             // The files that were deleted with the directory come back with it.
             var tree = await CatalogueTree.FindAsync(
                 search.Catalogue, record.Ino, Math.Min(At ?? end, end), ignoredDeletions: end, cancellationToken);
-            ino = await restore.RestoreTreeAsync(record, tree, place, cancellationToken);
+            var marker = new RestoreMarker(record.Ino, Request);
+            ino = await restore.RestoreTreeAsync(record, tree, place, marker, cancellationToken);
+            foreach (string warning in await MoverGroup.DescribeFailedAsync(
+                session.Store, search.Catalogue.Number, cancellationToken))
+                output.Report.Say(warning);
         }
         else
         {

@@ -29,10 +29,10 @@ internal sealed class ContainerStore(IObjectStore store)
     {
         // The index first: cleaning cannot judge a container without one.
         byte[] lines = Compress(index);
-        await RetryOnceAsync(() => PutAsync(ContainerKey.IndexOf(key), lines, cancellationToken));
-        await RetryOnceAsync(() => PutAsync(key, image.Bytes, cancellationToken));
+        await StoreRetry.OnceAsync(() => PutAsync(ContainerKey.IndexOf(key), lines, cancellationToken));
+        await StoreRetry.OnceAsync(() => PutAsync(key, image.Bytes, cancellationToken));
         if (readsBack)
-            await RetryOnceAsync(CompareAsync);
+            await StoreRetry.OnceAsync(CompareAsync);
 
         async Task CompareAsync()
         {
@@ -153,18 +153,6 @@ internal sealed class ContainerStore(IObjectStore store)
         using (var gzip = new GZipStream(compressed, CompressionLevel.Fastest))
             text.WriteTo(gzip);
         return compressed.ToArray();
-    }
-
-    private static async Task RetryOnceAsync(Func<Task> request)
-    {
-        try
-        {
-            await request();
-        }
-        catch (StoreException)
-        {
-            await request();
-        }
     }
 
     private DamagedCopyException Damaged(CopyRecord copy) =>

@@ -8,6 +8,7 @@ using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -30,6 +31,9 @@ internal sealed class ContentsArchive
 
     // When the restore of a container was requested.
     private readonly ConcurrentDictionary<string, long> _restores = new(StringComparer.Ordinal);
+
+    // Made on first use, since it has objects of this class for the other stores.
+    private RecallSources? _sources;
 
     /// <summary>Makes one.</summary>
     /// <param name="volume">Whose files.</param>
@@ -79,7 +83,11 @@ internal sealed class ContentsArchive
         ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
         ArchiveKeys.NewBusyContents(fsid, inode.Ino, inode.DataVersion), inode, null, copied, cancellationToken);
 
-    private async Task<CopyRecord?> WriteAsync(
+    private Task<CopyRecord?> WriteAsync(
+        string key, InodeState inode, ulong? version, Action<int>? copied, CancellationToken cancellationToken) =>
+        StoreRetry.UntilItFitsAsync(() => WriteOnceAsync(key, inode, version, copied, cancellationToken));
+
+    private async Task<CopyRecord?> WriteOnceAsync(
         string key, InodeState inode, ulong? version, Action<int>? copied, CancellationToken cancellationToken)
     {
         var places = await PlanAsync(inode, cancellationToken);
@@ -129,7 +137,11 @@ internal sealed class ContentsArchive
             IsMapped = pieces is not [{ Offset: 0 } single] || single.Length != inode.Size,
         };
         if (copy.IsMapped)
-            await WriteMapAsync(copy, pieces, cancellationToken);
+        {
+            copy = copy with { MapSha256 = ContentsPiece.HashOfMap(pieces) };
+            await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+        }
+
         if (_readsBack && await FindFaultAsync(copy, pieces, cancellationToken) is { } fault)
             throw new StoreException($"{fault} It was written just now: the store is not to be trusted.");
         return copy;
@@ -140,6 +152,36 @@ internal sealed class ContentsArchive
             whole.AppendData(piece);
             return places.Count == 1 ? Convert.ToHexStringLower(whole.GetCurrentHash()) : ContentsPiece.HashOf(piece);
         }
+    }
+
+    /// <summary>Gives a file a copy of its own with the data of another copy, without a recall. It is durable after the
+    /// next flush.</summary>
+    public async Task<CopyRecord> DuplicateAsync(
+        ulong fsid, ulong ino, CopyRecord source, CancellationToken cancellationToken)
+    {
+        var copy = source with { Key = ArchiveKeys.OfContents(fsid, ino, source.Version), Offset = 0 };
+        IReadOnlyList<ContentsPiece> pieces = [];
+        var sources = LazyInitializer.EnsureInitialized(ref _sources, () => new RecallSources(this));
+        await sources.ReadAsync(
+            ino, source, async from => pieces = await from.ReadMapAsync(source, cancellationToken), cancellationToken);
+        _ = await StoreRetry.UntilItFitsAsync(async () =>
+        {
+            await using var writer = _store.Create(copy.Key, (long)copy.Bytes);
+            await ReadAhead.RunAsync(
+                pieces,
+                (int)Math.Min(ContentsPiece.MaxBytes, copy.Bytes),
+                (piece, buffer, end) =>
+                    sources.ReadAsync(ino, source, from => from.ReadPieceAsync(source, piece, buffer, end), end),
+                (piece, buffer) => writer.WriteAsync(buffer[..(int)piece.Length], cancellationToken).AsTask(),
+                cancellationToken);
+            await writer.CompleteAsync(cancellationToken);
+            return true;
+        });
+        if (copy.IsMapped)
+            await _store.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
+        return _readsBack && await FindFaultAsync(copy, cancellationToken) is { } fault
+            ? throw new StoreException($"{fault} It was written just now. Check the store.")
+            : copy;
     }
 
     /// <summary>Replaces the bad copy of a file that is online.</summary>
@@ -273,7 +315,8 @@ internal sealed class ContentsArchive
             start += piece.Length;
         }
 
-        return start == copy.Bytes ? pieces : throw Damaged();
+        bool isIntact = copy.MapSha256 is null || copy.MapSha256 == ContentsPiece.HashOfMap(pieces);
+        return start == copy.Bytes && isIntact ? pieces : throw Damaged();
 
         DamagedCopyException Damaged() => new($"{copy.MapKey} in {_store.Name} is damaged.");
     }
@@ -369,14 +412,5 @@ internal sealed class ContentsArchive
         }
 
         return places;
-    }
-
-    private async Task WriteMapAsync(
-        CopyRecord copy, IReadOnlyCollection<ContentsPiece> pieces, CancellationToken cancellationToken)
-    {
-        string text = string.Concat(pieces.Select(piece => piece.ToLine() + "\n"));
-        await using var writer = _store.Create(copy.MapKey, text.Length);
-        await writer.WriteAsync(Encoding.ASCII.GetBytes(text), cancellationToken);
-        await writer.CompleteAsync(cancellationToken);
     }
 }

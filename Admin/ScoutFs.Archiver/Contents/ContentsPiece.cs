@@ -1,6 +1,9 @@
 using System;
+using System.Collections.Generic;
 using System.Globalization;
+using System.Linq;
 using System.Security.Cryptography;
+using System.Text;
 
 namespace ScoutFs.Archiver.Contents;
 
@@ -19,6 +22,13 @@ internal readonly record struct ContentsPiece(ulong Offset, ulong Length, ulong 
 
     /// <summary>The checksum of some bytes, as pieces and copies have it.</summary>
     public static string HashOf(ReadOnlySpan<byte> bytes) => Convert.ToHexStringLower(SHA256.HashData(bytes));
+
+    /// <summary>The text of a map.</summary>
+    public static string ToMap(IEnumerable<ContentsPiece> pieces) =>
+        string.Concat(pieces.Select(piece => piece.ToLine() + "\n"));
+
+    /// <summary>The checksum of a map.</summary>
+    public static string HashOfMap(IEnumerable<ContentsPiece> pieces) => HashOf(Encoding.ASCII.GetBytes(ToMap(pieces)));
 
     /// <summary>A line of a map.</summary>
     public string ToLine() => string.Create(CultureInfo.InvariantCulture, $"{Offset} {Length} {Sha256}");

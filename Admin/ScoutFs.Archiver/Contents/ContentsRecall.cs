@@ -213,7 +213,7 @@ internal sealed class ContentsRecall
         {
             // A map is kept only while it leads to good data.
             if (!maps.Remove(archive, out var pieces))
-                pieces = await archive.ReadMapAsync(copy, end);
+                pieces = await _sources.ReadMapAsync(inode.Ino, copy, archive, end);
             int next = FirstBehind(pieces, parts.Key);
             int filled = 0;
             while (next < pieces.Count && pieces[next].Offset < parts.Key + ContentsPiece.MaxBytes)

@@ -13,7 +13,9 @@ internal sealed class ArchiveStore : ForwardingStore
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
     private readonly IObjectStore _store;
+    private readonly IObjectStore _unthrottled;
     private readonly IObjectStore _background;
+    private readonly StoreWatchdog _watchdog;
     private readonly TimeProvider _time;
     private readonly Lock _lock = new();
     private volatile string? _fault;
@@ -27,8 +29,15 @@ internal sealed class ArchiveStore : ForwardingStore
     {
         (Set, Label, _store, _time) = (set, label, store, time);
         var limit = bytesPerSecond == 0 ? null : new BandwidthLimit(bytesPerSecond, time);
-        _background = limit is null ? store : new ThrottledStore(store, limit, isUrgent: false);
-        ForRecall = limit is null ? store : new ThrottledStore(store, limit, isUrgent: true);
+        _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), time);
+
+        // An only store has no alternative, and its calls are spared the thread switches.
+        bool hasOthers = label.Stores != label.Name;
+        _unthrottled = store is StoreConnection
+            ? new SegmentedStore(hasOthers ? new WatchedStore(store, _watchdog) : store, time)
+            : store;
+        _background = limit is null ? _unthrottled : new ThrottledStore(_unthrottled, limit, isUrgent: false);
+        ForRecall = limit is null ? _unthrottled : new ThrottledStore(_unthrottled, limit, isUrgent: true);
     }
 
     /// <summary>The stores that hold the same archive.</summary>
@@ -49,7 +58,7 @@ internal sealed class ArchiveStore : ForwardingStore
     /// <summary>Its last check, or a read since then, has failed. Reads try it last.</summary>
     public bool HasFailed
     {
-        get => _hasFailed;
+        get => _hasFailed || _watchdog.IsHung;
         set => _hasFailed = value;
     }
 
@@ -80,24 +89,24 @@ internal sealed class ArchiveStore : ForwardingStore
             fault = $"{Name} has not responded for {CheckTimeout.TotalSeconds:0} seconds.";
         }
 
-        (_fault, _hasFailed) = (fault, fault is not null);
+        SetFault(fault);
         return fault;
     }
 
     /// <summary>Says how its label contradicts the configuration; null when it does not.</summary>
     /// <exception cref="StoreException">It is unavailable.</exception>
-    public async Task<string?> FindLabelFaultAsync(CancellationToken cancellationToken)
+    public Task<string?> FindLabelFaultAsync(CancellationToken cancellationToken) =>
+        FindLabelFaultAsync(_unthrottled, cancellationToken);
+
+    /// <summary>Returns, once, why the latest request was abandoned.</summary>
+    public string? TakeStall() => _watchdog.TakeStall();
+
+    /// <summary>Notes that it did not respond at the start, so that later calls need not wait as long.</summary>
+    public void SetUnresponsive(string fault)
     {
-        if (_store is not StoreConnection)
-            return null;
-        var found = await StoreLabel.ReadAsync(_store, cancellationToken);
-        if (found == Label || (found is null && IsFirst))
-            return null;
-        return found is null
-            ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
-            : $"{Name} is labelled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "
-                + $"\"{Label.Name}\" of ({Label.Stores}). All nodes need the same stores, with the same one first. "
-                + "After changing them run \"scoutfs-archiver init\".";
+        lock (_lock)
+            _check = Task.Run(FindFaultAsync, CancellationToken.None);
+        SetFault(fault);
     }
 
     /// <summary>Deletes an object. The first store notes that for the others.</summary>
@@ -107,14 +116,31 @@ internal sealed class ArchiveStore : ForwardingStore
         // be there while it still exists.
         bool isNoted = IsFirst && Set.All.Count > 1;
         if (isNoted && Tombstones.IsPart(key))
-            await Tombstones.WriteAsync(_store, key, cancellationToken);
-        await _store.DeleteAsync(key, cancellationToken);
+            await Tombstones.WriteAsync(_unthrottled, key, cancellationToken);
+        await _unthrottled.DeleteAsync(key, cancellationToken);
         if (isNoted && ArchiveKeys.IsOfContents(key))
-            await Tombstones.WriteAsync(_store, key, cancellationToken);
+            await Tombstones.WriteAsync(_unthrottled, key, cancellationToken);
     }
 
     /// <inheritdoc/>
     protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(_background);
+
+    private void SetFault(string? fault) =>
+        (_fault, _hasFailed, _watchdog.IsFaulty) = (fault, fault is not null, fault is not null);
+
+    private async Task<string?> FindLabelFaultAsync(IObjectStore store, CancellationToken cancellationToken)
+    {
+        if (_store is not StoreConnection)
+            return null;
+        var found = await StoreLabel.ReadAsync(store, cancellationToken);
+        if (found == Label || (found is null && IsFirst))
+            return null;
+        return found is null
+            ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
+            : $"{Name} is labelled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "
+                + $"\"{Label.Name}\" of ({Label.Stores}). All nodes need the same stores, with the same one first. "
+                + "After changing them run \"scoutfs-archiver init\".";
+    }
 
     private async Task<string?> FindFaultAsync()
     {
@@ -122,7 +148,7 @@ internal sealed class ArchiveStore : ForwardingStore
         {
             if (_store is StoreConnection connection)
                 _ = await connection.ReadMarkAsync(CancellationToken.None);
-            return await FindLabelFaultAsync(CancellationToken.None);
+            return await FindLabelFaultAsync(_store, CancellationToken.None);
         }
         catch (Exception exception) when (exception is StoreException or IOException or UnauthorizedAccessException)
         {

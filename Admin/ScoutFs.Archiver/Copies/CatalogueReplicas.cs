@@ -1,9 +1,11 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Copies;
@@ -11,6 +13,39 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Compares the catalogue of a volume between stores.</summary>
 internal static class CatalogueReplicas
 {
+    private const int MaxReplacedOfLevel = CatalogueCleaner.PartsOfLevel * 4;
+
+    /// <summary>Of the replaced parts that a store still has, in ascending order, those worth reading.</summary>
+    /// <remarks>A store that denies deleting has ever more of them. The latest cleaning's part sorts last.</remarks>
+    public static string[] SelectReplaced(IEnumerable<string> parts) =>
+    [
+        .. parts.GroupBy(ArchiveKeys.LevelOf).SelectMany(
+            level => level.TakeLast(level.Key == CatalogueCleaner.WholeLevel ? 1 : MaxReplacedOfLevel)),
+    ];
+
+    /// <summary>For each inode in a part: its records there, and those that another store has in the parts that this
+    /// one may have been merged from.</summary>
+    public static async IAsyncEnumerable<(IReadOnlyList<InodeRecord> Records, IReadOnlyList<InodeRecord> Known)>
+        CompareAsync(
+            ArchiveStore source,
+            string part,
+            ArchiveStore target,
+            IReadOnlyList<string> replaced,
+            [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // Both are in the order of inode numbers.
+        await using var known = CatalogueReader
+            .ReadInodesAsync(target, ArchiveKeys.LevelOf(part) == 0 ? [] : replaced, _ => { }, cancellationToken)
+            .GetAsyncEnumerator(cancellationToken);
+        bool hasKnown = await known.MoveNextAsync();
+        await foreach (var records in CatalogueReader.ReadInodesAsync(source, [part], _ => { }, cancellationToken))
+        {
+            while (hasKnown && known.Current[0].Ino < records[0].Ino)
+                hasKnown = await known.MoveNextAsync();
+            yield return (records, hasKnown && known.Current[0].Ino == records[0].Ino ? known.Current : []);
+        }
+    }
+
     /// <summary>The parts that a store has, with their lengths.</summary>
     public static async Task<SortedDictionary<string, long>> ListAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)

@@ -58,6 +58,8 @@ internal sealed class CopyKeeper(
         {
             var before = _health;
             _health = await StoreHealth.ReadAsync(_stores, _joined?.Fsid, time, cancellationToken);
+            foreach (string stall in _stores.All.Select(store => store.TakeStall()).OfType<string>())
+                report.Say(stall);
             foreach (var store in _health)
             {
                 if (store.Fault is not null)

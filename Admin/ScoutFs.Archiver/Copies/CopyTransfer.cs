@@ -44,7 +44,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             try
             {
                 maps.Add(await StoreFallback.ReadAsync(sources, ReadOtherMapAsync, RestoreAsync));
-                await WriteAsync(maps[^1]);
+                _ = await StoreRetry.UntilItFitsAsync(() => WriteAsync(maps[^1]));
                 break;
             }
             catch (Exception exception) when (StoreFallback.IsLoss(exception))
@@ -73,7 +73,7 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
             return maps.Exists(map.SequenceEqual) ? throw new DamagedCopyException($"{copy.Key} is damaged.") : map;
         }
 
-        async Task WriteAsync(IReadOnlyList<ContentsPiece> pieces)
+        async Task<bool> WriteAsync(IReadOnlyList<ContentsPiece> pieces)
         {
             using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             byte[] buffer = ArrayPool<byte>.Shared.Rent((int)Math.Min(copy.Bytes, ContentsPiece.MaxBytes));
@@ -99,11 +99,11 @@ internal sealed class CopyTransfer(ContentsArchive contents, bool readsBack)
                 {
                     if (Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256)
                         throw new DamagedCopyException($"{copy.Key} is not the copy that its record describes.");
-                    await target.WriteTextAsync(
-                        copy.MapKey, string.Concat(pieces.Select(piece => piece.ToLine() + "\n")), cancellationToken);
+                    await target.WriteTextAsync(copy.MapKey, ContentsPiece.ToMap(pieces), cancellationToken);
                 }
 
                 await writer.CompleteAsync(cancellationToken);
+                return true;
             }
             finally
             {

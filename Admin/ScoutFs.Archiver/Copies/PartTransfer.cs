@@ -3,11 +3,11 @@ using System.Collections.Concurrent;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -27,6 +27,7 @@ internal sealed class PartTransfer(
 
     private readonly CopyTransfer _transfer = new(contents, settings.ReadsBack);
     private readonly CopyRepair _repair = new(volume, ownFsid, contents);
+    private readonly ReplacedCopies _histories = new();
 
     // Interlocked.
     private long _objectCount;
@@ -115,31 +116,17 @@ internal sealed class PartTransfer(
         }
     }
 
-    // Both are in the order of inode numbers.
-    private static async IAsyncEnumerable<(ulong Ino, CopyRecord Copy)> ListNewAsync(
+    private static IAsyncEnumerable<(ulong Ino, CopyRecord Copy)> ListNewAsync(
         ArchiveStore source,
         string part,
         ArchiveStore target,
         IReadOnlyList<string> replaced,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await using var known = CatalogueReader
-            .ReadInodesAsync(target, ArchiveKeys.LevelOf(part) == 0 ? [] : replaced, _ => { }, cancellationToken)
-            .GetAsyncEnumerator(cancellationToken);
-        bool hasKnown = await known.MoveNextAsync();
-        await foreach (var records in CatalogueReader.ReadInodesAsync(source, [part], _ => { }, cancellationToken))
-        {
-            ulong ino = records[0].Ino;
-            while (hasKnown && known.Current[0].Ino < ino)
-                hasKnown = await known.MoveNextAsync();
-            var old = hasKnown && known.Current[0].Ino == ino ? known.Current : [];
-            foreach (var copy in records.Select(record => record.Copy).Except(old.Select(record => record.Copy)))
-            {
-                if (copy is not null && ArchiveKeys.IsOfContents(copy.Key))
-                    yield return (ino, copy);
-            }
-        }
-    }
+        CancellationToken cancellationToken) =>
+        CatalogueReplicas.CompareAsync(source, part, target, replaced, cancellationToken).SelectMany(inode =>
+            inode.Records.Select(record => record.Copy).Except(inode.Known.Select(record => record.Copy))
+                .OfType<CopyRecord>()
+                .Where(copy => ArchiveKeys.IsOfContents(copy.Key))
+                .Select(copy => (inode.Records[0].Ino, copy)));
 
     // Returns the copies that no store has intact.
     private async Task<IEnumerable<(ulong Ino, CopyRecord Copy)>> CopyDataAsync(
@@ -161,18 +148,17 @@ internal sealed class PartTransfer(
         HashSet<(ulong Ino, CopyRecord Copy)> lost,
         CancellationToken cancellationToken)
     {
-        // A later copy of the same data is the repair of an earlier one, which is then no loss.
         ulong fsid = ArchiveKeys.FsidOf(part) ?? ownFsid;
-        var parts = await CatalogueReader.ListAsync(source, fsid, cancellationToken);
-        await foreach (var records in CatalogueReader.ReadInodesAsync(source, parts, _ => { }, cancellationToken))
+        bool isOwn = fsid == ownFsid;
+        var inos = lost.Select(file => file.Ino).ToHashSet();
+        foreach (var records in await _histories.ListAsync(source, part, inos, cancellationToken))
         {
-            var copies = records.Select(record => record.Copy).OfType<CopyRecord>().ToList();
-            foreach (var replaced in copies.Except(copies.AsEnumerable().Reverse().DistinctBy(
-                copy => (copy.Version, copy.Sha256))))
-                _ = lost.Remove((records[0].Ino, replaced));
+            var replaced = isOwn
+                ? await InodeRecords.ListReplacedAsync(volume, records, cancellationToken)
+                : InodeHistory.ListReplaced(records, inUse: null);
+            lost.ExceptWith(replaced.Select(copy => (records[0].Ino, copy)));
         }
 
-        bool isOwn = fsid == ownFsid;
         foreach (var (ino, copy) in lost)
         {
             string name = isOwn ? await volume.NameAsync(ino, cancellationToken) : $"Inode {ino} of another volume";

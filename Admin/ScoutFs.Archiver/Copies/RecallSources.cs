@@ -77,4 +77,22 @@ internal sealed class RecallSources
             }
         }
     }
+
+    /// <summary>The map with which to read a copy from one store. If that store has lost its map, any other that the
+    /// record's checksum confirms will do.</summary>
+    public async Task<IReadOnlyList<ContentsPiece>> ReadMapAsync(
+        ulong ino, CopyRecord copy, ContentsArchive from, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await from.ReadMapAsync(copy, cancellationToken);
+        }
+        catch (Exception exception) when (StoreFallback.IsLoss(exception) && copy.MapSha256 is not null)
+        {
+            IReadOnlyList<ContentsPiece> pieces = [];
+            await ReadAsync(
+                ino, copy, async any => pieces = await any.ReadMapAsync(copy, cancellationToken), cancellationToken);
+            return pieces;
+        }
+    }
 }

@@ -7,7 +7,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
-using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -28,8 +27,6 @@ internal sealed class Replicator : IDisposable
 
     // After so many failed parts the target is probed, in case the rest would fail too.
     private const int MaxFailures = 5;
-
-    private const int MaxReplacedOfLevel = CatalogueCleaner.PartsOfLevel * 4;
 
     private readonly StoreSet _stores;
     private readonly ulong _fsid;
@@ -213,10 +210,8 @@ internal sealed class Replicator : IDisposable
         HashSet<string> deleted,
         CancellationToken cancellationToken)
     {
-        // A store that denies deleting has ever more of these. The latest cleaning's part sorts last.
-        var levels = present.Keys.Where(part => !target.IsFirst && deleted.Contains(part)).GroupBy(ArchiveKeys.LevelOf);
-        string[] replaced = [.. levels.SelectMany(
-            level => level.TakeLast(level.Key == CatalogueCleaner.WholeLevel ? 1 : MaxReplacedOfLevel))];
+        string[] replaced = CatalogueReplicas.SelectReplaced(
+            present.Keys.Where(part => !target.IsFirst && deleted.Contains(part)));
         var failures = new List<Exception>();
         bool isComplete = true;
         foreach (var (part, bytes) in wanted.Where(part => !deleted.Contains(part.Key)))

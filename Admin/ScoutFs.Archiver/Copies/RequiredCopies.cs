@@ -15,14 +15,12 @@ namespace ScoutFs.Archiver.Copies;
 /// <param name="check">A new round.</param>
 /// <param name="repair">For bad copies.</param>
 /// <param name="contents">The first store.</param>
-/// <param name="fsid">The volume's number in the archive.</param>
-internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, ContentsArchive contents, ulong fsid)
+/// <param name="backlog">What replication has yet to copy.</param>
+internal sealed class RequiredCopies(
+    CopyCheck check, CopyRepair repair, ContentsArchive contents, ReplicationBacklog backlog)
 {
-    // Pending parts that are read at most. With a longer backlog the data is usually not there either.
-    private const int MaxPendingRead = 4;
-
-    // The stores that replication has not caught up with, and the files in the parts that it copies next.
-    private Dictionary<ArchiveStore, HashSet<ulong>>? _behind;
+    // The stores that replication has not caught up with, and the files in each part that they lack.
+    private Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>? _behind;
 
     /// <summary>Reads copies until enough have the right checksum. Bad ones are repaired, for next time.</summary>
     /// <param name="ino">The file.</param>
@@ -64,7 +62,7 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
         {
             // Data arrives before its records, without which that store alone could not rebuild the file.
             string waiting = $"Replication to the store \"{store.Label.Name}\" has not reached it yet.";
-            if (_behind.TryGetValue(store, out var pending) && pending.Contains(ino))
+            if (_behind.TryGetValue(store, out var pending) && pending.Any(part => part.Contains(ino)))
                 return waiting;
             var found = await check.InspectAsync(store, copy, isQuick: false, cancellationToken);
             if (found.State == CopyState.Good)
@@ -88,25 +86,16 @@ internal sealed class RequiredCopies(CopyCheck check, CopyRepair repair, Content
     }
 
     // The files were described before this, so the parts that name their copies are listed.
-    private async Task<Dictionary<ArchiveStore, HashSet<ulong>>> FindBehindAsync(CancellationToken cancellationToken)
+    private async Task<Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>> FindBehindAsync(
+        CancellationToken cancellationToken)
     {
-        var behind = new Dictionary<ArchiveStore, HashSet<ulong>>();
+        var behind = new Dictionary<ArchiveStore, IReadOnlyList<HashSet<ulong>>>();
         foreach (var store in check.Available.Skip(1))
         {
             try
             {
-                var pending = await CatalogueReplicas.ListPendingAsync(store, fsid, cancellationToken);
-                if (pending.Count == 0)
-                    continue;
-                behind[store] = [];
-                string[] next = [.. pending.Where(part => ArchiveKeys.LevelOf(part) == 0).Take(MaxPendingRead)];
-                var records = CatalogueReader.ReadAsync(contents.Store, next, _ => { }, cancellationToken);
-                await foreach (var record in records)
-                    _ = behind[store].Add(record.Ino);
-            }
-            catch (StoreException exception) when (exception.IsMissing)
-            {
-                // A merge has replaced the part.
+                if (await backlog.ListAsync(store, cancellationToken) is { Count: > 0 } pending)
+                    behind[store] = pending;
             }
             catch (Exception exception) when (exception is StoreException or IOException)
             {

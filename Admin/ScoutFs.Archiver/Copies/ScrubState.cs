@@ -10,6 +10,8 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Progress and findings of the current or last scrub of a volume, kept in the first store.</summary>
 internal sealed record ScrubState
 {
+    private const string Lost = "yes\n";
+
     /// <summary>When it began, in seconds since 1970; 0: there has been none.</summary>
     [JsonPropertyName("started")]
     public long Started { get; init; }
@@ -38,23 +40,40 @@ internal sealed record ScrubState
     [JsonPropertyName("unrepaired")]
     public long Unrepaired { get; init; }
 
+    /// <summary>The check after a rollback of the first store found offline files without a copy. The scrub cannot see
+    /// those, since the catalogue may lack them, so this is an object of its own.</summary>
+    [JsonIgnore]
+    public bool HasLostFiles { get; init; }
+
     /// <summary>What an administrator must attend to; null: nothing.</summary>
     [JsonIgnore]
-    public string? Problem => Unrepaired == 0
-        ? null
-        : "The scrub found copies that it could not repair. The log names them; run \"scoutfs-archiver verify\".";
+    public string? Problem => (HasLostFiles, Unrepaired) switch
+    {
+        (true, _) => "The archive lacks the data of offline files since its first store was rolled back or changed. "
+            + "Keep all former stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
+        (_, > 0) =>
+            "The scrub found copies that it could not repair. The log names them; run \"scoutfs-archiver verify\".",
+        _ => null,
+    };
+
+    /// <summary>Sets or clears <see cref="HasLostFiles"/>.</summary>
+    public static Task SetLostFilesAsync(
+        IObjectStore store, ulong fsid, bool hasLostFiles, CancellationToken cancellationToken) =>
+        store.WriteTextAsync(LostKeyOf(fsid), hasLostFiles ? Lost : "no\n", cancellationToken);
 
     /// <summary>Reads it. A damaged one only makes the scrub start over.</summary>
     public static async Task<ScrubState> ReadAsync(IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
+        bool hasLostFiles = await store.ReadTextAsync(LostKeyOf(fsid), cancellationToken) == Lost;
         try
         {
             string text = await store.ReadTextAsync(KeyOf(fsid), cancellationToken) ?? "{}";
-            return JsonSerializer.Deserialize(text, ScrubJson.Default.ScrubState) ?? new();
+            var state = JsonSerializer.Deserialize(text, ScrubJson.Default.ScrubState) ?? new();
+            return state with { HasLostFiles = hasLostFiles };
         }
         catch (JsonException)
         {
-            return new();
+            return new() { HasLostFiles = hasLostFiles };
         }
     }
 
@@ -64,4 +83,6 @@ internal sealed record ScrubState
             KeyOf(fsid), JsonSerializer.Serialize(this, ScrubJson.Default.ScrubState), cancellationToken);
 
     private static string KeyOf(ulong fsid) => ArchiveKeys.OfVolume(fsid) + "scrub";
+
+    private static string LostKeyOf(ulong fsid) => ArchiveKeys.OfVolume(fsid) + "lost-files";
 }

@@ -54,7 +54,7 @@ internal sealed class Scrubber(
         var check = await CopyCheck.BeginAsync(contents, limit, cancellationToken);
         if (isNew)
         {
-            _state = new ScrubState { Started = now, Finished = _state.Finished, NextIno = 1 };
+            _state = _state with { Started = now, NextIno = 1, Copies = 0, Bytes = 0, Repaired = 0, Unrepaired = 0 };
             Count(await CatalogueReplicas.RepairAsync(check, fsid, cancellationToken), "");
             await _state.WriteAsync(_store, fsid, cancellationToken);
         }
@@ -145,9 +145,8 @@ internal sealed class Scrubber(
     {
         ulong ino = records[0].Ino;
 
-        // A later copy of the same version is the repair of an earlier one.
-        foreach (var copy in records.Reverse().Select(record => record.Copy).OfType<CopyRecord>()
-            .DistinctBy(copy => (copy.Version, copy.Size)))
+        var replaced = await InodeRecords.ListReplacedAsync(volume, records, cancellation);
+        foreach (var copy in records.Reverse().Select(record => record.Copy).OfType<CopyRecord>().Except(replaced))
         {
             var findings = await check.InspectAsync(copy, isQuick: false, cancellation);
             if (findings.Any(found => found.State is CopyState.Bad or CopyState.Unavailable))

@@ -17,6 +17,7 @@ internal sealed class StoreSet : IDisposable
 {
     // How long the start waits for a store before it asks the next.
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LastOpenTimeout = TimeSpan.FromMinutes(1);
 
     private readonly List<StoreConnection> _connections = [];
 
@@ -74,10 +75,15 @@ internal sealed class StoreSet : IDisposable
             try
             {
                 var mark = await Task.Run(() => ReadMarkAsync(store, cancellationToken), cancellationToken).WaitAsync(
-                    store == stores[^1] ? Timeout.InfiniteTimeSpan : OpenTimeout, time, cancellationToken);
+                    store == stores[^1] ? LastOpenTimeout : OpenTimeout, time, cancellationToken);
                 var set = new StoreSet(mark.Id, stores, settings => settings.Open(), time);
-                foreach (var failed in set.All.Take(faults.Count))
+                foreach (var (failed, fault) in set.All.Zip(faults))
+                {
                     failed.HasFailed = true;
+                    if (fault.InnerException is TimeoutException)
+                        failed.SetUnresponsive(fault.Message);
+                }
+
                 return set;
             }
             catch (StoreException exception)

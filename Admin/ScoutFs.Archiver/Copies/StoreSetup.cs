@@ -29,6 +29,10 @@ internal sealed class StoreSetup : IDisposable
     /// <summary>A message for each store that cannot be set up now.</summary>
     public IReadOnlyList<string> Unavailable => _unavailable;
 
+    /// <summary>Names of the stores that the labels list and the configuration no longer has.</summary>
+    public IEnumerable<string> Removed => _found.SelectMany(store => store.Label?.Stores.Split(' ') ?? [])
+        .Except(_settings.Select(store => store.Name));
+
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
     /// <param name="cancellationToken">Ends it.</param>

@@ -16,6 +16,9 @@ internal sealed class CatalogueScan(IObjectStore store, ulong number)
 
     private readonly HashSet<string> _damage = new(StringComparer.Ordinal);
 
+    /// <summary>The volume's number in the archive.</summary>
+    public ulong Number => number;
+
     /// <summary>A message for each damaged record that was skipped.</summary>
     public IReadOnlyCollection<string> Damage => _damage;
 

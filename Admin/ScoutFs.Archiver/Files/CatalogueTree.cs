@@ -9,9 +9,12 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
 
-/// <summary>A directory tree as the catalogue has it. Only its own directories are held in memory.</summary>
+/// <summary>A directory tree as the catalogue has it. Of a large one only the directories are in memory.</summary>
 internal sealed class CatalogueTree
 {
+    // A tree of up to this many inodes is kept in memory, which saves up to three passes over the catalogue.
+    private const int MaxKept = 100_000;
+
     private readonly CatalogueScan _catalogue;
     private readonly ulong _top;
     private readonly long _time;
@@ -19,6 +22,9 @@ internal sealed class CatalogueTree
 
     // Below the top.
     private readonly Dictionary<ulong, LinkRecord> _directories = [];
+
+    // The result of the last pass, unless it was too long.
+    private List<InodeRecord>? _kept;
 
     private CatalogueTree(CatalogueScan catalogue, ulong top, long time, long ignoredDeletions) =>
         (_catalogue, _top, _time, _ignoredDeletions) = (catalogue, top, time, ignoredDeletions);
@@ -38,8 +44,11 @@ internal sealed class CatalogueTree
         for (int count = -1; count < tree._directories.Count;)
         {
             count = tree._directories.Count;
-            await foreach (var record in tree.ReadAsync(cancellationToken))
+            tree._kept = [];
+            await foreach (var record in tree.ScanAsync(cancellationToken))
             {
+                tree._kept = tree._kept?.Count < MaxKept ? tree._kept : null;
+                tree._kept?.Add(record);
                 if (new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory)
                     _ = tree._directories.TryAdd(record.Ino, record.Links[0]);
             }
@@ -49,7 +58,10 @@ internal sealed class CatalogueTree
     }
 
     /// <summary>The state of each inode below the top, without its links outside the tree.</summary>
-    public async IAsyncEnumerable<InodeRecord> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
+    public IAsyncEnumerable<InodeRecord> ReadAsync(CancellationToken cancellationToken) =>
+        _kept?.ToAsyncEnumerable() ?? ScanAsync(cancellationToken);
+
+    private async IAsyncEnumerable<InodeRecord> ScanAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         await foreach (var records in _catalogue.ReadAsync(cancellationToken))
         {

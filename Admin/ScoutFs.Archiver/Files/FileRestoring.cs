@@ -8,17 +8,29 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Files;
 
-/// <summary>Completes files that <see cref="TreeRestore"/> made: recalls them from the copies that they borrowed, and
-/// archives them, so that they no longer depend on copies that <c>clean</c> will delete.</summary>
+/// <summary>Completes files that <see cref="TreeRestore"/> made: recalls those that fit on the volume, and archives
+/// all, so that they no longer depend on borrowed copies that <c>clean</c> will delete.</summary>
 /// <remarks>If this is interrupted, a mover does the same: see <see cref="Catalogue.FileTag.IsBorrowed"/>.</remarks>
-internal sealed class FileRestoring(FileRecall recall, IFileOperation archiving) : IFileOperation
+internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IFileOperation archiving) : IFileOperation
 {
+    // Files stay offline rather than fill the volume beyond this.
+    private const int MaxUsedPercent = 80;
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var failed = new ConcurrentDictionary<ulong, string?>();
-        await recall.RunAsync(inodes, NoteFailure, cancellationToken);
+        var space = await volume.GetSpaceAsync(cancellationToken);
+        long room = (long)space.FreeBlocks - (long)(space.TotalBlocks / 100 * (100 - MaxUsedPercent));
+        var fitting = new List<InodeDescription>();
+        foreach (var file in inodes.Where(file => (long)file.Inode.OfflineBlocks <= room))
+        {
+            room -= (long)file.Inode.OfflineBlocks;
+            fitting.Add(file);
+        }
+
+        await recall.RunAsync(fitting, NoteFailure, cancellationToken);
         foreach (var (ino, reason) in failed)
             finish(ino, FileResult.Failed($"It was created, but cannot be read yet. {reason}"));
         await archiving.RunAsync(

@@ -32,13 +32,18 @@ internal sealed class PathHistory
     /// <param name="catalogue">The catalogue.</param>
     /// <param name="names">The path from the root of the volume.</param>
     /// <param name="cancellationToken">Stops it.</param>
+    public static Task<PathHistory> FindAsync(
+        CatalogueScan catalogue, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
+        FindAsync(catalogue, InodeState.RootIno, names, cancellationToken);
+
+    /// <summary>The same for a path from a directory, whatever names that directory had.</summary>
     public static async Task<PathHistory> FindAsync(
-        CatalogueScan catalogue, IReadOnlyList<string> names, CancellationToken cancellationToken)
+        CatalogueScan catalogue, ulong top, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         // Element i: the directories that had the first i names as their path, and when.
         var parents = names.Select(_ => new Dictionary<ulong, Period>()).ToList();
         if (names.Count > 0)
-            parents[0][InodeState.RootIno] = Always;
+            parents[0][top] = Always;
         string[] recorded = [.. names.Select(RecordText.Encode)];
         var states = new List<State>();
         for (bool isIncomplete = true; isIncomplete;)
@@ -49,7 +54,7 @@ internal sealed class PathHistory
             {
                 if (names.Count > 0)
                     states.AddRange(ListStates(records, parents[^1], recorded[^1]));
-                else if (records[0].Ino == InodeState.RootIno)
+                else if (records[0].Ino == top)
                     states.AddRange(records.Select(record => new State(record, Always, HasPath: true)));
                 for (int i = 1; i < names.Count && IsDirectory(records[0]); i++)
                     isIncomplete |= Extend(parents[i], ListStates(records, parents[i - 1], recorded[i - 1]));
@@ -59,11 +64,18 @@ internal sealed class PathHistory
         return new PathHistory(states);
     }
 
-    /// <summary>The newest state that was archived at or before a time.</summary>
+    /// <summary>The newest state that was archived at or before a time. What an interrupted restore has left counts
+    /// only if there is nothing else.</summary>
     /// <param name="time">Seconds since 1970.</param>
-    public InodeRecord? At(long time) =>
-        (_states.LastOrDefault(state => state.HasPath && state.Period.Since <= time && state.Record.Time <= time)
-            ?? _states.LastOrDefault(state => state.Record.Time <= time))?.Record;
+    /// <param name="ino">Only states of this inode; null: of any.</param>
+    public InodeRecord? At(long time, ulong? ino = null)
+    {
+        var states = _states.FindAll(state => state.Record.Time <= time && (ino is null || state.Record.Ino == ino));
+        if (states.Exists(state => !state.Period.IsPartial))
+            _ = states.RemoveAll(state => state.Period.IsPartial);
+        return (states.FindLast(state => state.HasPath && state.Period.Since <= time) ?? states.LastOrDefault())
+            ?.Record;
+    }
 
     /// <summary>When an inode lost the path by deletion or renaming; <see cref="long.MaxValue"/> if the catalogue
     /// does not know that it has.</summary>
@@ -80,7 +92,7 @@ internal sealed class PathHistory
 
         // A directory's first record can be later than those of its files.
         long since = first == states[0] ? first.ParentSince : first.Period.Since;
-        var period = new Period(since, held[^1].Period.Until);
+        var period = held[^1].Period with { Since = since };
         bool isNew = !directories.TryGetValue(first.Record.Ino, out var known) || known != period;
         directories[first.Record.Ino] = period;
         return isNew;
@@ -91,6 +103,7 @@ internal sealed class PathHistory
         IReadOnlyList<InodeRecord> records, Dictionary<ulong, Period> directories, string name)
     {
         var states = new List<State>();
+        bool isPartial = RestoreMarker.Of(records.LastOrDefault(record => !record.IsGone)?.Xattrs) is not null;
         for (int i = records.Count - 1; i >= 0; i--)
         {
             var record = records[i];
@@ -102,7 +115,8 @@ internal sealed class PathHistory
             if (link is not null)
             {
                 var parent = directories[link.Directory];
-                var period = new Period(Math.Max(record.Time, parent.Since), Math.Min(next, parent.Until));
+                var period = new Period(
+                    Math.Max(record.Time, parent.Since), Math.Min(next, parent.Until), isPartial || parent.IsPartial);
                 states.Add(new State(record, period, HasPath: true) { ParentSince = parent.Since });
             }
             else if (states.Count > 0)
@@ -115,7 +129,7 @@ internal sealed class PathHistory
         return states;
     }
 
-    private readonly record struct Period(long Since, long Until);
+    private readonly record struct Period(long Since, long Until, bool IsPartial = false);
 
     private sealed record State(InodeRecord Record, Period Period, bool HasPath)
     {

@@ -18,7 +18,11 @@ namespace ScoutFs.Archiver.Files;
 /// <param name="fail">Receives the path and reason of each entry below the top that fails, from any thread.</param>
 internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer, long now, Action<string, string> fail)
 {
-    private const int ParallelCount = 4;
+    private const string Exists = "It exists, and is not overwritten.";
+    private const int ParallelCount = 16;
+
+    /// <summary>The top directory exists, with its <see cref="RestoreMarker"/>, and its tree is completed.</summary>
+    public bool IsResuming { get; init; }
 
     /// <summary>Restores anything but a directory.</summary>
     /// <returns>The new inode.</returns>
@@ -28,13 +32,27 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         // Not cancellable, so that an interrupted command leaves no half-made file.
         if (!new ArchivedVersion(record, record.Time).IsRestorable)
             throw new VolumeCallException(VolumeFault.Refused, "The data of this version was not archived.");
-        ulong ino = await CreateAsync(record, places[0]);
+        var (ino, isNew) = await CreateAsync(record, places[0]);
+        var found = isNew ? null : await volume.FindInodeAsync(ino, CancellationToken.None);
+        bool hasSize = found is { IsFile: true, Size: > 0 };
+        if (hasSize && (found!.DataVersion, found.Size) != (record.Copy?.Version, record.Size))
+            throw new VolumeCallException(VolumeFault.Refused, Exists);
+
+        // Only the tag and retention follow the attributes, and the file has had a tag since before its size.
+        if (found is { IsFile: true }
+            && (found.Size, found.Mtime, found.Mode) == (record.Size, record.Mtime, record.Mode))
+        {
+            if (record.IsRetained && !found.IsRetained)
+                await volume.RetainAsync(ino, CancellationToken.None);
+            return ino;
+        }
+
         foreach (var place in places.Skip(1))
             await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
 
         // The recall that follows reports a damaged copy.
         var used = record with { Atime = new RecordTime(now, 0) };
-        _ = await restorer.CompleteAsync(ino, used, hasSize: false, CancellationToken.None);
+        _ = await restorer.CompleteAsync(ino, used, hasSize, CancellationToken.None);
         return ino;
     }
 
@@ -42,10 +60,11 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
     public async Task<ulong> RestoreTreeAsync(
-        InodeRecord top, CatalogueTree tree, Place place, CancellationToken cancellationToken)
+        InodeRecord top, CatalogueTree tree, Place place, RestoreMarker marker, CancellationToken cancellationToken)
     {
         var (names, subdirectories) = await ReadNamesAsync(tree, cancellationToken);
-        List<Made> made = [new(top, await CreateAsync(top, place), place.Path)];
+        List<Made> made = [await MakeDirectoryAsync(top, place)];
+        await volume.SetXattrAsync(made[0].Ino, RestoreMarker.Xattr, marker.ToBytes(), CancellationToken.None);
         for (int i = 0; i < made.Count; i++)
         {
             var parent = made[i];
@@ -53,7 +72,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var at = parent.PlaceOf(child.Links[0]);
-                await TryAsync(at.Path, async () => made.Add(new Made(child, await CreateAsync(child, at), at.Path)));
+                await TryAsync(at.Path, async () => made.Add(await MakeDirectoryAsync(child, at)));
             }
         }
 
@@ -75,6 +94,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         });
         foreach (var (record, ino, path) in Enumerable.Reverse(made))
             await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
+        await volume.RemoveFromIndexAsync(made[0].Ino, RestoreMarker.Xattr, cancellationToken);
         return made[0].Ino;
     }
 
@@ -102,10 +122,17 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         return (names, directories.ToLookup(directory => directory.Links[0].Directory));
     }
 
-    private async Task<ulong> CreateAsync(InodeRecord record, Place place)
+    private async Task<Made> MakeDirectoryAsync(InodeRecord record, Place place)
     {
-        var (ino, isNew) = await volume.CreateAsync(place.Directory, place.Name, record, CancellationToken.None);
-        return isNew ? ino : throw new VolumeCallException(VolumeFault.Refused, "It exists, and is not overwritten.");
+        // The record may itself be of a partial tree.
+        var xattrs = record.Xattrs?.Where(xattr => xattr.Key != RestoreMarker.Xattr).ToDictionary();
+        return new Made(record with { Xattrs = xattrs }, (await CreateAsync(record, place)).Ino, place.Path);
+    }
+
+    private async Task<(ulong Ino, bool IsNew)> CreateAsync(InodeRecord record, Place place)
+    {
+        var made = await volume.CreateAsync(place.Directory, place.Name, record, CancellationToken.None);
+        return made.IsNew || IsResuming ? made : throw new VolumeCallException(VolumeFault.Refused, Exists);
     }
 
     private async Task TryAsync(string path, Func<Task> step)

@@ -13,20 +13,26 @@ internal static class VolumePaths
     public static async Task<IReadOnlyList<string>?> SplitAsync(
         this IArchiveVolume volume, string path, CancellationToken cancellationToken)
     {
+        if (await volume.FindNearestDirectoryAsync(path, cancellationToken) is not ({ } directory, var below))
+            return null;
+        return await volume.ListPathsAsync(directory.Ino, cancellationToken) is [var existing, ..]
+            ? [.. existing.Split('/'), .. below]
+            : below;
+    }
+
+    /// <summary>The last directory of a path that exists on the volume, or null, and the names that follow.</summary>
+    public static async Task<(InodeState? Directory, IReadOnlyList<string> Below)> FindNearestDirectoryAsync(
+        this IArchiveVolume volume, string path, CancellationToken cancellationToken)
+    {
         var missing = new Stack<string>();
         for (string? next = FullPathOf(path); next is not null; next = Path.GetDirectoryName(next))
         {
             if (await volume.FindAsync(next, cancellationToken) is { IsDirectory: true } directory)
-            {
-                return await volume.ListPathsAsync(directory.Ino, cancellationToken) is [var existing, ..]
-                    ? [.. existing.Split('/'), .. missing]
-                    : [.. missing];
-            }
-
+                return (directory, [.. missing]);
             missing.Push(Path.GetFileName(next));
         }
 
-        return null;
+        return (null, []);
     }
 
     /// <summary>The inode of a path; null if the volume has none.</summary>

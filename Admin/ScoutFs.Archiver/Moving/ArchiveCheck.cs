@@ -82,6 +82,9 @@ internal sealed class ArchiveCheck
     /// <summary>Of these, repaired ones.</summary>
     public long RepairedCount => Volatile.Read(ref _countRepaired);
 
+    /// <summary>An offline file has no intact copy.</summary>
+    public bool HasLostFiles { get; private set; }
+
     /// <summary>Checks everything.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
     /// <param name="cancellationToken">Ends it; repairs stay.</param>
@@ -210,6 +213,8 @@ internal sealed class ArchiveCheck
             record = record with { Copy = current };
         }
 
+        if (inode.OfflineBlocks > 0 && (copy is null || (isLost && !hasOther)))
+            HasLostFiles = true;
         if (plan.Step == FileStep.Copy && isDone)
         {
             _ = await _volume.SetTagsAsync([InodeRecords.Requeue(file)], cancellationToken);

@@ -29,7 +29,6 @@ internal sealed class CatalogueCleaner
 
     // Nothing takes that long to be written.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
-    private const ulong InodesOfGroup = 1024;
 
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
@@ -98,7 +97,7 @@ internal sealed class CatalogueCleaner
         var dropped = new List<(ulong Ino, CopyRecord Copy)>();
         var containers = new ContainerCleaner(_volume, fsid, since, _time) { IsDry = isDry };
         _damagedContainers = containers.Damage;
-        var group = (Number: ulong.MaxValue, Inodes: (IReadOnlyCollection<ulong>)[]);
+        var census = new InodeCensus(_volume);
         string whole = ArchiveKeys.NewSegment(fsid, WholeLevel, _time.GetUtcNow());
         long count = 0;
         var writer = isDry ? null : new CatalogueWriter(_store, whole, 0);
@@ -110,16 +109,25 @@ internal sealed class CatalogueCleaner
                 progress?.Invoke(result.InodeCount);
                 var last = records[^1];
                 IReadOnlyList<InodeRecord> all = records;
-                if (!last.IsGone && !await ExistsAsync(last.Ino))
+                var presence = await census.FindAsync(last.Ino, cancellationToken);
+
+                // The volume is asked once more before an inode that it did not list is taken for deleted.
+                if (!last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
+                    && await _volume.FindInodeAsync(last.Ino, cancellationToken) is null)))
                 {
                     result.DeletedCount++;
                     var gone = new InodeRecord { Ino = last.Ino, Seq = last.Seq + 1, Time = now, IsGone = true };
                     all = [.. records, gone];
                 }
-                else if (last.IsGone && await IsListedAsync(last.Ino))
+                else if (last.IsGone && presence == InodePresence.Linked)
                 {
                     // A crash or a return to a snapshot has undone its deletion.
                     all = [.. records.Where(record => !record.IsGone)];
+                }
+                else if (last.IsGone && presence == InodePresence.Unlinked && last.Time < since)
+                {
+                    // A process may have it open and offline, so its last copy must not expire yet.
+                    all = [.. records.SkipLast(1), last with { Time = since }];
                 }
 
                 var history = InodeHistory.Of(all, since);
@@ -176,22 +184,6 @@ internal sealed class CatalogueCleaner
             var released = await _volume.FindReleasedAsync(ino, inode.DataVersion, cancellationToken);
             var tag = await _volume.FindTagAsync(ino, cancellationToken);
             return released?.Key == copy.Key || tag?.Copy?.Key == copy.Key;
-        }
-
-        // The volume is asked once more before anything is believed to be gone.
-        async ValueTask<bool> ExistsAsync(ulong ino) =>
-            await IsListedAsync(ino) || await _volume.FindInodeAsync(ino, cancellationToken) is not null;
-
-        async ValueTask<bool> IsListedAsync(ulong ino)
-        {
-            if (group.Number != ino / InodesOfGroup)
-            {
-                ulong first = ino / InodesOfGroup * InodesOfGroup;
-                var inodes = await _volume.ListInodesAsync(first, cancellationToken);
-                group = (ino / InodesOfGroup, inodes.ToHashSet());
-            }
-
-            return group.Inodes.Contains(ino);
         }
     }
 

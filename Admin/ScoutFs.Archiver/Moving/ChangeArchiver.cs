@@ -310,7 +310,9 @@ internal sealed class ChangeArchiver
         {
             try
             {
-                if (await AttemptTwiceAsync(file, cancellationToken) is not var (record, tag))
+                var member = packed.GetValueOrDefault(file.Inode.Ino);
+                if (await StoreRetry.OnceAsync(() => ArchiveInodeAsync(fsid, file, member, busy, cancellationToken))
+                    is not var (record, tag))
                     return;
                 lock (latch)
                 {
@@ -354,20 +356,6 @@ internal sealed class ChangeArchiver
         // Its seq is that of the transaction which is open after all tags were written.
         var last = await _volume.FindInodeAsync(tags[^1].Ino, cancellation);
         return last?.MetaSeq ?? (await _volume.GetSpaceAsync(cancellation)).CommittedSeq + 1;
-
-        async Task<(InodeRecord? Record, TagChange? Tag)?> AttemptTwiceAsync(
-            InodeDescription file, CancellationToken cancellationToken)
-        {
-            var member = packed.GetValueOrDefault(file.Inode.Ino);
-            try
-            {
-                return await ArchiveInodeAsync(fsid, file, member, busy, cancellationToken);
-            }
-            catch (StoreException exception) when (!exception.IsMissing && !exception.IsCold)
-            {
-                return await ArchiveInodeAsync(fsid, file, member, busy, cancellationToken);
-            }
-        }
     }
 
     private async Task ReportAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
@@ -424,7 +412,14 @@ internal sealed class ChangeArchiver
         // A rebuild or "scoutfs release" can leave a pinned file offline.
         if (plan.Step == FileStep.Record && file.IsPinned && inode.OfflineBlocks > 0)
             _ = await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken);
-        if (plan.Step == FileStep.RecallAndCopy)
+
+        // A restored tree may be larger than the volume, so its data is copied within the archive.
+        if (plan.Step == FileStep.RecallAndCopy && old is { IsBorrowed: true, Copy: { } borrowed }
+            && (borrowed.Version, borrowed.Size) == (inode.DataVersion, inode.Size))
+        {
+            member = await _contents.DuplicateAsync(fsid, ino, borrowed, cancellationToken);
+        }
+        else if (plan.Step == FileStep.RecallAndCopy)
         {
             if (await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken) is null)
             {
@@ -448,7 +443,7 @@ internal sealed class ChangeArchiver
         switch (plan.Step)
         {
             case FileStep.Copy or FileStep.RecallAndCopy:
-                _report.Copy((int)(member?.Bytes ?? 0));
+                _report.Copy((long)(member?.Bytes ?? 0));
                 copy = member ?? await _contents.CopyAsync(fsid, inode, _report.Copy, cancellationToken);
                 isMixed = copy is null;
                 if (isMixed && busy is not null)

@@ -1,4 +1,5 @@
 using System;
+using System.Collections.Generic;
 using System.Security.Cryptography;
 using System.Text.Json;
 using System.Threading;
@@ -13,10 +14,27 @@ namespace ScoutFs.Archiver.Moving;
 internal static class InodeRecords
 {
     /// <summary>The tag of a file. Of an offline one it names the copy that a recall would use.</summary>
+    /// <remarks>A tag without a copy on such a file is from an archiver that saw it still empty, and may have
+    /// overwritten the tag of a restore. So that copy counts as borrowed.</remarks>
     public static FileTag? TagOf(InodeDescription found) =>
         found.Inode.OfflineBlocks > 0 && OfflineCopy.Of(found) is { } copy
-            ? (found.Tag ?? new FileTag()) with { Copy = copy }
+            ? (found.Tag ?? new FileTag()) with
+            {
+                Copy = copy,
+                IsBorrowed = found.Tag is { IsBorrowed: true } or { Copy: null },
+            }
             : found.Tag;
+
+    /// <summary>The copies of an inode whose loss is no fault: see <see cref="InodeHistory.ListReplaced"/>. The volume
+    /// is asked only if there are any.</summary>
+    public static async ValueTask<IReadOnlyList<CopyRecord>> ListReplacedAsync(
+        IArchiveVolume volume, IReadOnlyList<InodeRecord> records, CancellationToken cancellationToken)
+    {
+        if (InodeHistory.ListReplaced(records, inUse: null).Count == 0)
+            return [];
+        var files = await volume.GlanceAtEachAsync([records[0].Ino], (_, _) => Task.CompletedTask, cancellationToken);
+        return InodeHistory.ListReplaced(records, files is [var file] ? TagOf(file)?.Copy : null);
+    }
 
     /// <summary>The change that makes the archiver look at a file again.</summary>
     public static TagChange Requeue(InodeDescription file) =>

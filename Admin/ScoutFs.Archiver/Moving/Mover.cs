@@ -133,6 +133,8 @@ internal sealed class Mover : IDisposable
     // Work for the whole volume is done by one mover, the first of all.
     private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
 
+    private bool LeadsReplication() => _group!.LeadsReplication;
+
     private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
 
     private SpaceReleaser MakeReleaser() =>
@@ -207,9 +209,9 @@ internal sealed class Mover : IDisposable
             KeepAsync(ReleaseAsync, mount),
             KeepAsync(CleanAsync, mount),
             KeepAsync(Copies.RepairAsync, mount, endsWhenDone: true),
-            KeepAsync(token => Copies.ScrubAsync(IsLeader, token), mount, endsWhenDone: true),
+            KeepAsync(token => Copies.ScrubAsync(LeadsReplication, token), mount, endsWhenDone: true),
             Task.WhenAll(StoreSet.Of(_store).All.Skip(1).Select(
-                replica => KeepAsync(token => Copies.ReplicateAsync(replica, IsLeader, token), mount))));
+                replica => KeepAsync(token => Copies.ReplicateAsync(replica, LeadsReplication, token), mount))));
     }
 
     // Ends all work when "init" has changed the stores or given the volume to another archive. Joining says why.
@@ -347,6 +349,7 @@ internal sealed class Mover : IDisposable
             RecordedSeq = markSeq,
         };
         await check.RunAsync(_positions, cancellationToken);
+        await ScrubState.SetLostFilesAsync(_store, _life.Number, check.HasLostFiles, cancellationToken);
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);

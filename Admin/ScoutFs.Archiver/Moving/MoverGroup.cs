@@ -52,6 +52,9 @@ internal sealed class MoverGroup
     /// <summary>Names of all movers that are alive.</summary>
     public IReadOnlyList<string> Alive { get; private set; } = [];
 
+    /// <summary>This mover is the first of those that can replicate and scrub.</summary>
+    public bool LeadsReplication { get; private set; }
+
     /// <summary>As in <see cref="MoverRecord"/>. Thread-safe.</summary>
     public long ArchivedUntil
     {
@@ -64,6 +67,7 @@ internal sealed class MoverGroup
     {
         var alive = new List<string> { _name };
         var dead = new List<string>();
+        bool leadsReplication = true;
         foreach (var (name, record) in await ListAsync(_store, _folder, cancellationToken))
         {
             positions.Learn(record.Positions);
@@ -83,6 +87,7 @@ internal sealed class MoverGroup
             if (!record.HasEnded && (isNew || _time.GetElapsedTime(seen.Since, now) < Timeout))
             {
                 alive.Add(name);
+                leadsReplication &= !record.Replicates || string.CompareOrdinal(_name, name) < 0;
                 continue;
             }
 
@@ -96,6 +101,7 @@ internal sealed class MoverGroup
         // What they knew is in this mover's own record now.
         foreach (string key in dead)
             await _store.DiscardAsync(key, cancellationToken);
+        LeadsReplication = leadsReplication;
         Alive = [.. alive.Order(StringComparer.Ordinal)];
         Shares = Enumerable.Range(0, ShardAssignment.Count)
             .Where(share => ShardAssignment.MoverOf(share, alive) == _name)
@@ -111,6 +117,18 @@ internal sealed class MoverGroup
         foreach (var record in movers.Values)
             positions.Learn(record.Positions);
         return (positions, movers);
+    }
+
+    /// <summary>A warning for each file whose last change failed to be archived, for users of the catalogue.</summary>
+    public static async Task<IEnumerable<string>> DescribeFailedAsync(
+        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
+    {
+        var (positions, movers) = await ReadAllAsync(store, fsid, cancellationToken);
+        return movers.Values.SelectMany(record => record.Failed ?? [])
+            .Where(file => !positions.IsDone(file.Ino, file.Seq))
+            .DistinctBy(file => file.Ino)
+            .Select(file => $"The last change of inode {file.Ino} was not archived, so that file may be missing or "
+                + $"outdated here. The cause was: {file.Cause}");
     }
 
     /// <summary>Names of the movers of some volumes that are running. It takes as long as it takes to presume a silent
@@ -190,6 +208,7 @@ internal sealed class MoverGroup
             Beat = ++_beat,
             Positions = positions.ToDurable(),
             HasEnded = hasEnded,
+            Replicates = true,
             Time = _time.GetUtcNow().ToUnixTimeSeconds(),
             Host = Environment.MachineName,
             ProcessId = Environment.ProcessId,

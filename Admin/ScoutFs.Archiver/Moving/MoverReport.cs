@@ -84,6 +84,9 @@ internal sealed class MoverReport
     /// <summary>Counts bytes on their way.</summary>
     public void Copy(int bytes) => _copiedBytes.Add(bytes);
 
+    /// <summary>The same for a whole copy.</summary>
+    public void Copy(long bytes) => _copiedBytes.Add(bytes);
+
     /// <summary>Counts a file that was copied.</summary>
     public void FinishCopy() => _copied.Add(1);
 

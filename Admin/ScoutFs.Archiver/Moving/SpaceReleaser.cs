@@ -26,7 +26,7 @@ internal sealed class SpaceReleaser
     private const ulong BlockBytes = 4096;
 
     private readonly IArchiveVolume _volume;
-    private readonly ulong _fsid;
+    private readonly ReplicationBacklog _backlog;
     private readonly ReleaseSettings _settings;
     private readonly ExcludedPaths _excluded;
     private readonly ContentsArchive _contents;
@@ -45,7 +45,7 @@ internal sealed class SpaceReleaser
         TimeProvider time)
     {
         _volume = volume;
-        _fsid = fsid;
+        _backlog = new ReplicationBacklog(fsid);
         _settings = settings;
         _excluded = new ExcludedPaths(exclude);
         _contents = contents;
@@ -278,7 +278,7 @@ internal sealed class SpaceReleaser
         CopyCheck check,
         CancellationToken cancellationToken)
     {
-        var copies = new RequiredCopies(check.NewRound(), _repair, _contents, _fsid);
+        var copies = new RequiredCopies(check.NewRound(), _repair, _contents, _backlog);
         var found = await DescribeAsync(files, cancellationToken);
         var releases = new Dictionary<ulong, FileRelease>();
         foreach (var file in files)

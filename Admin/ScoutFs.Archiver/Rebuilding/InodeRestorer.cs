@@ -32,9 +32,15 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     public async Task<string?> CompleteAsync(
         ulong ino, InodeRecord record, bool hasSize, CancellationToken cancellationToken)
     {
-        // A release note cannot say that its copy is borrowed.
+        // An archiver that has seen the file still empty may overwrite the tag, but not the release note. The tag comes
+        // first, since a note without one is taken for the file's own copy.
         if (record.Copy is not null)
-            await (IsBorrowing ? TagAsync() : volume.SetReleasedAsync(ino, record.Copy, cancellationToken));
+        {
+            if (IsBorrowing)
+                await TagAsync();
+            await volume.SetReleasedAsync(ino, record.Copy, IsBorrowing, cancellationToken);
+        }
+
         if (!hasSize)
             await volume.RestoreAsync(ino, record, cancellationToken);
         string? damage = record.Copy is { } copy ? await PunchHolesAsync(ino, copy, cancellationToken) : null;

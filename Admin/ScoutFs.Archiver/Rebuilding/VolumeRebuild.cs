@@ -6,6 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
 
@@ -111,6 +112,8 @@ internal sealed class VolumeRebuild
             await DescribeDirectoryAsync(directory, cancellationToken);
         }
 
+        foreach (string failure in await MoverGroup.DescribeFailedAsync(_store, fsid, cancellationToken))
+            _say(failure);
         await RestoreQuotaAsync(fsid, cancellationToken);
         await RebuildMark.SetAsync(_volume, _store, number, cancellationToken);
 
@@ -144,6 +147,19 @@ internal sealed class VolumeRebuild
                 _say($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
             }
         }
+    }
+
+    // On the lost volume. The limit ends a cycle of records from different times.
+    private string PathOf(LinkRecord link)
+    {
+        var names = new Stack<string>();
+        for (LinkRecord? next = link; next is not null && names.Count <= _directories.Count;)
+        {
+            names.Push(RecordText.Decode(next.Name));
+            next = _directories.GetValueOrDefault(next.Directory)?.Links is [var above, ..] ? above : null;
+        }
+
+        return string.Join('/', names);
     }
 
     private static bool IsDirectory(InodeRecord record) =>
@@ -205,8 +221,7 @@ internal sealed class VolumeRebuild
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
             Result.Fail();
-            string name = RecordText.Decode(record.Links[0].Name);
-            _say($"Inode {record.Ino} of the lost volume, {name}: {exception.Message}");
+            _say($"Inode {record.Ino} of the lost volume, {PathOf(record.Links[0])}: {exception.Message}");
         }
     }
 
@@ -240,7 +255,7 @@ internal sealed class VolumeRebuild
         }
 
         if (record.Copy is null && record.Size > 0 && isFile)
-            _say($"{name} has no copy: it comes back empty.");
+            _say($"{PathOf(held.FirstOrDefault() ?? record.Links[0])} has no copy: it comes back empty.");
         foreach (var link in held.Skip(1))
         {
             var (otherDirectory, otherName) = await FindPlaceAsync(record, link, cancellationToken);
@@ -250,7 +265,8 @@ internal sealed class VolumeRebuild
         if (await _restorer.CompleteAsync(ino, record, hasSize: isFile && !isNew, cancellationToken) is { } damage)
         {
             Result.Fail();
-            _say($"{name} cannot be read until its map is restored from a backup: {damage}");
+            string path = PathOf(held.FirstOrDefault() ?? record.Links[0]);
+            _say($"{path} cannot be read until its map is restored from a backup: {damage}");
         }
 
         Result.Make(record.Copy?.Size ?? 0);

@@ -285,6 +285,9 @@ internal sealed class DirectoryStore : IObjectStore
         // A long file is flushed while it is written, so that little is left for the end.
         private const long FlushEveryBytes = 64 << 20;
 
+        // ERROR_FILE_TOO_LARGE as an HRESULT.
+        private const int FileTooLarge = unchecked((int)0x800700df);
+
         private readonly DirectoryStore _store;
         private readonly string _path;
         private readonly string _unfinished;
@@ -313,6 +316,15 @@ internal sealed class DirectoryStore : IObjectStore
                 await _flushing;
                 var handle = file.SafeFileHandle;
                 (_flushing, _unflushedBytes) = (Task.Run(() => DurableFiles.Flush(handle), CancellationToken.None), 0);
+            }
+            catch (Exception exception)
+                when (exception is ArgumentOutOfRangeException or IOException { HResult: FileTooLarge })
+            {
+                // .NET reports EFBIG as an argument that is out of range.
+                throw new StoreException($"Cannot write {_path}: it exceeds the file size limit.", inner: exception)
+                {
+                    IsTooLarge = true,
+                };
             }
             catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
             {

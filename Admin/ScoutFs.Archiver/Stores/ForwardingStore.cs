@@ -42,7 +42,7 @@ internal abstract class ForwardingStore : IObjectStore
         await (await GetInnerAsync(cancellationToken)).RequireAvailableAsync(cancellationToken);
 
     /// <inheritdoc/>
-    public async Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
+    public virtual async Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
         await (await GetInnerAsync(cancellationToken)).RequestRestoreAsync(key, cancellationToken);
 
     /// <inheritdoc/>

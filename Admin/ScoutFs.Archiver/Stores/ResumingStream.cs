@@ -9,7 +9,7 @@ namespace ScoutFs.Archiver.Stores;
 
 /// <summary>A download that requests the rest again when its response stalls or is cut. One caller.</summary>
 /// <remarks>Failures are <see cref="StoreException"/>: they say nothing about the object.</remarks>
-internal sealed class ResumingStream : Stream
+internal sealed class ResumingStream : ReadOnlyStream
 {
     private const int MaxTries = 3;
 
@@ -27,25 +27,6 @@ internal sealed class ResumingStream : Stream
     public ResumingStream(
         Stream first, Func<long, CancellationToken, Task<Stream>> resume, string name, TimeSpan stallTimeout) =>
         (_inner, _resume, _name, _stallTimeout) = (first, resume, name, stallTimeout);
-
-    /// <inheritdoc/>
-    public override bool CanRead => true;
-
-    /// <inheritdoc/>
-    public override bool CanSeek => false;
-
-    /// <inheritdoc/>
-    public override bool CanWrite => false;
-
-    /// <inheritdoc/>
-    public override long Length => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override long Position
-    {
-        get => throw new NotSupportedException();
-        set => throw new NotSupportedException();
-    }
 
     /// <inheritdoc/>
     public override async ValueTask<int> ReadAsync(
@@ -76,28 +57,6 @@ internal sealed class ResumingStream : Stream
             _inner = await _resume(_done, cancellationToken);
         }
     }
-
-    /// <inheritdoc/>
-    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-    /// <inheritdoc/>
-    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Flush()
-    {
-        // Nothing is written.
-    }
-
-    /// <inheritdoc/>
-    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void SetLength(long value) => throw new NotSupportedException();
-
-    /// <inheritdoc/>
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
     /// <inheritdoc/>
     protected override void Dispose(bool disposing)

@@ -320,6 +320,7 @@ internal sealed class S3Store : IObjectStore
             {
                 IsCold = code == "InvalidObjectState",
                 IsDenied = code == "AccessDenied",
+                IsTooLarge = code == "EntityTooLarge" || exception.StatusCode == HttpStatusCode.RequestEntityTooLarge,
             };
         }
         catch (Exception exception) when (exception is not OutOfMemoryException)

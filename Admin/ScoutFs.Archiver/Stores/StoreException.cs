@@ -18,6 +18,9 @@ internal sealed class StoreException : Exception
     /// <summary>The object is in a storage class that cannot be read without a restore.</summary>
     public bool IsCold { get; init; }
 
+    /// <summary>The object exceeds the size limit of the service or filesystem.</summary>
+    public bool IsTooLarge { get; init; }
+
     /// <summary>The credentials lack the permission.</summary>
     public bool IsDenied { get; init; }
 }

@@ -39,22 +39,8 @@ internal sealed class ThrottledStore(IObjectStore inner, BandwidthLimit limit, b
         }
     }
 
-    private sealed class Reader(Stream inner, BandwidthLimit limit, bool isUrgent) : Stream
+    private sealed class Reader(Stream inner, BandwidthLimit limit, bool isUrgent) : ReadOnlyStream
     {
-        public override bool CanRead => true;
-
-        public override bool CanSeek => false;
-
-        public override bool CanWrite => false;
-
-        public override long Length => throw new NotSupportedException();
-
-        public override long Position
-        {
-            get => throw new NotSupportedException();
-            set => throw new NotSupportedException();
-        }
-
         public override async ValueTask<int> ReadAsync(
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
@@ -63,23 +49,6 @@ internal sealed class ThrottledStore(IObjectStore inner, BandwidthLimit limit, b
                 await limit.PayAsync(count, isUrgent, cancellationToken);
             return count;
         }
-
-        public override Task<int> ReadAsync(
-            byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
-            ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-
-        public override void Flush()
-        {
-            // Nothing is written.
-        }
-
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-
-        public override void SetLength(long value) => throw new NotSupportedException();
-
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
 
         protected override void Dispose(bool disposing)
         {

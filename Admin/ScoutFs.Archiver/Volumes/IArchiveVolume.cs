@@ -69,7 +69,7 @@ internal interface IArchiveVolume : IDisposable
     /// and a mover that was held up for long could write an old one over that of newer contents: programs would then
     /// get the old ones back. Here it cannot do harm.
     /// </remarks>
-    Task SetReleasedAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken);
+    Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken);
 
     /// <summary>The copy that offline blocks of a file are in.</summary>
     /// <param name="ino">The file.</param>

@@ -205,9 +205,10 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public async Task SetReleasedAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    public async Task SetReleasedAsync(
+        ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken)
     {
-        var note = new FileTag { Archive = _archive, Copy = copy };
+        var note = new FileTag { Archive = _archive, Copy = copy, IsBorrowed = isBorrowed };
         await SetXattrAsync(ino, ReleasedCopy.AttributeOf(copy.Version), note.ToBytes(), cancellationToken);
         foreach (string name in await ListNamesAsync(ino, cancellationToken))
         {

@@ -23,7 +23,7 @@ internal sealed record MountedVolume(FileSystem Fs, IFrontEnd FrontEnd, Cancella
     /// <exception cref="Grpc.Core.RpcException">There is no such inode.</exception>
     public async Task<T> UseAsync<T>(ulong ino, Func<InodeItem, Task<T>> step)
     {
-        var (error, item) = await Fs.OpenByHandleAsync(ino, Cancelled);
+        var (error, item) = await Fs.OpenForAgentAsync(ino, Cancelled);
         ArchiveFailure.Require(error);
         try
         {
@@ -31,7 +31,7 @@ internal sealed record MountedVolume(FileSystem Fs, IFrontEnd FrontEnd, Cancella
         }
         finally
         {
-            Fs.Close(ino, hasNoLinks: false);
+            Fs.Close(ino, hasNoLinks: item.Nlink == 0U);
         }
     }
 }

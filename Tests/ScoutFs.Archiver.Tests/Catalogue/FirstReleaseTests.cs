@@ -60,7 +60,8 @@ internal sealed class FirstReleaseTests
             archive.Volume.Write(record.Ino, name, contents);
             archive.Volume.ReleaseByHand(record.Ino);
             var inode = await archive.Volume.FindInodeAsync(record.Ino, None);
-            await archive.Volume.SetReleasedAsync(record.Ino, record.Copy! with { Version = inode!.DataVersion }, None);
+            await archive.Volume.SetReleasedAsync(
+                record.Ino, record.Copy! with { Version = inode!.DataVersion }, isBorrowed: false, None);
         }
 
         archive.Time.Pass(TimeSpan.FromDays(3650));

@@ -8,6 +8,7 @@ using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -190,13 +191,14 @@ internal sealed class FileOperationTests
         _archive.Volume.ReleaseByHand(Restored);
         ulong version = (await _archive.Volume.FindInodeAsync(Restored, CancellationToken.None))!.DataVersion;
         _archive.Volume.SetTag(Restored, new FileTag { Copy = copy with { Version = version }, IsBorrowed = true });
-        var restoring = new FileRestoring(Recall, await MakeArchivingAsync());
+        var restoring = new FileRestoring(_archive.Volume, Recall, await MakeArchivingAsync());
         if (isInterrupted)
             await _archive.ArchiveAsync();
         else
             Assert.That(await RunAsync(restoring), Is.EqualTo(FileResult.Done));
 
-        Assert.That(await RunAsync(Releasing), Is.EqualTo(FileResult.Done));
+        // An archiver copies within the store, and leaves the file offline.
+        Assert.That(await RunAsync(Releasing), Is.EqualTo(isInterrupted ? FileResult.Unchanged : FileResult.Done));
         var cleaner = new CatalogueCleaner(
             _archive.Volume, _archive.Store, new CleanSettings(TimeSpan.Zero, TimeSpan.Zero), _archive.Time);
         for (int day = 0; day < 2; day++)
@@ -208,6 +210,76 @@ internal sealed class FileOperationTests
         Assert.That(_archive.Store.Objects.Keys, Does.Not.Contain(copy.Key));
         _ = await _archive.RecallAsync(Restored);
         Assert.That(_archive.Volume.Read(Restored), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Restore_OfMoreThanFits_LeavesTheFileOfflineWithItsOwnCopy()
+    {
+        var (ino, borrowed) = await RestoreAsync();
+        _archive.Volume.TotalBlocks = 0;
+        var restoring = new FileRestoring(_archive.Volume, Recall, await MakeArchivingAsync());
+        Assert.That(await RunAsync(restoring), Is.EqualTo(FileResult.Done));
+        Assert.That(_archive.Volume.Read(ino), Is.Null);
+        await _archive.Store.DeleteAsync(borrowed.Key, CancellationToken.None);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(_archive.Volume.Read(ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task Restore_WhoseTagADelayedArchiverOverwrites_StillGetsItsOwnCopy()
+    {
+        var (ino, borrowed) = await RestoreAsync();
+        _archive.Volume.SetTag(ino, new FileTag { Record = "of the empty file" });
+        await _archive.ArchiveAsync();
+        await _archive.Store.DeleteAsync(borrowed.Key, CancellationToken.None);
+        _ = await _archive.RecallAsync(ino);
+        Assert.That(_archive.Volume.Read(ino), Is.EqualTo(Data));
+    }
+
+    [Test]
+    public async Task RestoreTree_Interrupted_IsResumed()
+    {
+        _archive.Volume.Write(11, "second", Data);
+        await _archive.ArchiveAsync();
+        _archive.Volume.Delete(Ino);
+        _archive.Volume.Delete(11);
+        var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
+        var tree = await CatalogueTree.FindAsync(catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
+        var top = new InodeRecord { Ino = 1, Time = 0, Mode = 0x41ed };
+        Task<ulong> RunAsync(bool isResuming) => MakeTreeRestore(isResuming).RestoreTreeAsync(
+            top, tree, new TreeRestore.Place(1, "top", "top"), new RestoreMarker(1, ""), CancellationToken.None);
+
+        _archive.Volume.SettingAttributes = ino => _ = ino == 102 ? throw new OperationCanceledException() : 0;
+        _ = await Assert.CatchAsync<OperationCanceledException>(() => RunAsync(isResuming: false));
+        Assert.That(_archive.Volume.Xattrs.Keys, Is.EqualTo([(100UL, RestoreMarker.Xattr)]));
+        _archive.Volume.SettingAttributes = _ => { };
+        _ = await RunAsync(isResuming: true);
+        Assert.That(_archive.Volume.Xattrs, Is.Empty);
+        foreach (ulong ino in new ulong[] { 101, 102 })
+        {
+            _ = await _archive.RecallAsync(ino);
+            Assert.That(_archive.Volume.Read(ino), Is.EqualTo(Data));
+            Assert.That((await _archive.Volume.FindInodeAsync(ino, CancellationToken.None))!.Mode, Is.EqualTo(0x81a4));
+        }
+    }
+
+    private TreeRestore MakeTreeRestore(bool isResuming) => new(
+        _archive.Volume,
+        new InodeRestorer(_archive.Volume, _archive.Contents) { IsBorrowing = true },
+        now: 0,
+        (path, reason) => Assert.Fail($"{path}: {reason}"))
+    {
+        IsResuming = isResuming,
+    };
+
+    // Archives and deletes the file, and creates it again from its record.
+    private async Task<(ulong Ino, CopyRecord Borrowed)> RestoreAsync()
+    {
+        await _archive.ArchiveAsync();
+        _archive.Volume.Delete(Ino);
+        var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
+        var record = (await PathHistory.FindAsync(catalogue, ["file"], CancellationToken.None)).At(long.MaxValue)!;
+        return (await MakeTreeRestore(isResuming: false).RestoreFileAsync(record, [new(1, "file", "")]), record.Copy!);
     }
 
     private async Task<FileArchiving> MakeArchivingAsync() => new(

@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
 using ScoutFs.Archiver.Tests.Simulated;
 
@@ -95,6 +96,32 @@ internal sealed class PathHistoryTests
         Assert.That(
             await tree.ListVersionsAsync(CancellationToken.None).Select(found => found.Path).ToListAsync(),
             Is.EqualTo(new[] { Path.Join("sub", "kept"), Path.Join("sub", "deleted earlier"), "moved" }));
+    }
+
+    [Test]
+    public async Task At_AfterAnInterruptedRestore_IgnoresThePartialTree([Values("dir", "dir/file")] string path)
+    {
+        var marker = new Dictionary<string, byte[]> { [RestoreMarker.Xattr] = new RestoreMarker(10, "").ToBytes() };
+        var history = await FindAsync(
+            path,
+            Directory(10, Root, "dir", 10),
+            File(11, 10, "file", 10),
+            Directory(20, Root, "dir", 20) with { Xattrs = marker },
+            File(21, 20, "file", 20));
+        Assert.That(history.At(long.MaxValue)!.Ino, Is.LessThan(20));
+    }
+
+    [Test]
+    public async Task Search_BelowADirectoryWhoseRenameIsNotArchived_FindsTheFile()
+    {
+        var volume = new SimulatedVolume();
+        string renamed = Path.GetFullPath("new");
+        volume.Write(10, renamed, []);
+        volume.SetMode(10, 0x41ed);
+        var catalogue = await WriteAsync(Directory(10, Root, "old", 10), File(11, 10, "file", 10));
+        var (history, _) = await new HistorySearch(volume, catalogue, isOwn: true)
+            .FindAsync(Path.Join(renamed, "file"), CancellationToken.None);
+        Assert.That(IdAt(history!, long.MaxValue), Is.EqualTo("11.1"));
     }
 
     private static string IdAt(PathHistory history, long time) => ArchivedVersion.IdOf(history.At(time)!);

@@ -29,6 +29,9 @@ internal sealed class SimulatedStore : IObjectStore
     /// <summary>Keys whose restore was requested, once for each request.</summary>
     public List<string> Restores { get; } = [];
 
+    /// <summary>Longer objects are refused.</summary>
+    public long MaxObjectBytes { get; set; } = long.MaxValue;
+
     public bool DeniesDeleting { get; set; }
 
     public IReadOnlyDictionary<string, byte[]> Objects => _objects;
@@ -151,6 +154,8 @@ internal sealed class SimulatedStore : IObjectStore
             lock (store._latch)
             {
                 store.Count();
+                if (_bytes.Length > store.MaxObjectBytes)
+                    throw new StoreException("EntityTooLarge.") { IsTooLarge = true };
                 if (store.Accepts(key))
                     store._objects[key] = _bytes.ToArray();
             }

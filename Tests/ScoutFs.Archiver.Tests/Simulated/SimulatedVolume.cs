@@ -65,6 +65,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// during each read.</summary>
     public ulong? Busy { get; set; }
 
+    /// <summary>Called before the attributes of a restored inode are set. It may throw.</summary>
+    public Action<ulong> SettingAttributes { get; set; } = _ => { };
+
+    /// <summary>What <see cref="SetXattrAsync"/> has set. Descriptions do not include it.</summary>
+    public ConcurrentDictionary<(ulong Ino, string Name), byte[]> Xattrs { get; } = [];
+
     public List<string> QuotaRules { get; } = [];
 
     public List<ulong> FailedWaits { get; } = [];
@@ -151,6 +157,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
         lock (_latch)
             _ = _inodes.Remove(ino);
     }
+
+    /// <summary>Inodes without links that are still allocated, as open files and orphans are.</summary>
+    public HashSet<ulong> Unlinked { get; } = [];
 
     /// <summary>What a program reads; null: it would wait.</summary>
     public byte[]? Read(ulong ino)
@@ -286,7 +295,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         {
             RequireMount();
             CountFound++;
-            return Task.FromResult(_inodes.GetValueOrDefault(ino)?.ToState());
+            return Task.FromResult(Unlinked.Contains(ino) ? null : _inodes.GetValueOrDefault(ino)?.ToState());
         }
     }
 
@@ -349,7 +358,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyList<InodeDescription>> GlanceAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) => DescribeAsync(inos, cancellationToken);
 
-    public Task SetReleasedAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
+    public Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken)
     {
         lock (_latch)
         {
@@ -374,6 +383,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         lock (_latch)
         {
             var inode = Get(ino);
+            _ = Xattrs.TryRemove((ino, attribute), out _);
             _inodes[ino] = Touch(inode with { Index = [.. inode.Index.Where(name => name != attribute)] });
         }
 
@@ -412,8 +422,11 @@ internal sealed class SimulatedVolume : IArchiveVolume
         InodeState inode, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<string, byte[]>>(new Dictionary<string, byte[]>());
 
-    public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public Task SetXattrAsync(ulong ino, string name, byte[] value, CancellationToken cancellationToken)
+    {
+        Xattrs[(ino, name)] = value;
+        return Task.CompletedTask;
+    }
 
     public Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetPinsAsync(
         IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) =>
@@ -555,18 +568,45 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
+    // Names are unique on the whole volume, which has no hierarchy.
     public Task<(ulong Ino, bool IsNew)> CreateAsync(
-        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+        ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
+    {
+        lock (_latch)
+        {
+            if (_inodes.Values.FirstOrDefault(inode => inode.Name == name) is { } old)
+                return Task.FromResult((old.Ino, false));
+            ulong ino = Math.Max(_inodes.Keys.LastOrDefault(), 99) + 1;
+            _inodes[ino] = Touch(new Inode { Ino = ino, Name = name, Mode = record.Mode & 0xf1c0 });
+            return Task.FromResult((ino, true));
+        }
+    }
 
     public Task LinkAsync(ulong ino, ulong directory, string name, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
 
-    public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    {
+        SettingAttributes(ino);
+        lock (_latch)
+            _inodes[ino] = Touch(Get(ino) with { Mode = record.Mode, Mtime = record.Mtime.Seconds });
+        return Task.CompletedTask;
+    }
 
-    public Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken) =>
-        throw new NotSupportedException();
+    public Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    {
+        if (record.Copy is not { } copy)
+            return Task.CompletedTask;
+        lock (_latch)
+        {
+            if (Get(ino).Version != 0)
+                throw new VolumeCallException(VolumeFault.Refused, "It has had data.");
+            _inodes[ino] = Get(ino) with { Version = copy.Version, Contents = new byte[copy.Size] };
+            ReleaseByHand(ino);
+        }
+
+        return Task.CompletedTask;
+    }
 
     public Task PunchAsync(
         ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken) =>

@@ -15,6 +15,7 @@ public sealed class OpenInodes
     private readonly Lock _gate;
     private readonly Dictionary<ulong, int> _counts = [];
     private readonly HashSet<ulong> _unlinked = [];
+    private readonly HashSet<ulong> _recalling = [];
 
     /// <summary>Creates the set, empty.</summary>
     public OpenInodes(Lock gate) => _gate = gate;
@@ -41,6 +42,18 @@ public sealed class OpenInodes
     {
         lock (_gate)
             return _counts.ContainsKey(ino);
+    }
+
+    /// <summary>Whether an unlinked inode is being recalled: from the first wait for its offline data until its last
+    /// use ends. The first staged block wakes the reader, and the recall must be able to continue.</summary>
+    public bool KeepRecalling(ulong ino, bool hasWaiter)
+    {
+        lock (_gate)
+        {
+            if (hasWaiter && _counts.ContainsKey(ino))
+                _ = _recalling.Add(ino);
+            return _recalling.Contains(ino);
+        }
     }
 
     /// <summary>Lists all in use, ascending: neighbours are stored together.</summary>
@@ -91,6 +104,7 @@ public sealed class OpenInodes
                 return false;
             }
 
+            _ = _recalling.Remove(ino);
             isUnlinked = _unlinked.Remove(ino);
             return true;
         }

@@ -168,4 +168,14 @@ public sealed partial class FileSystem
             new OpenByHandleOperation(ino, _mount.OpenInodes), cancellationToken);
         return (error, done.Item);
     }
+
+    /// <summary>Like <see cref="OpenByHandleAsync"/>, but also accepts an unlinked file that is open on this mount and
+    /// whose offline data a process has waited for.</summary>
+    public async ValueTask<(FsError Error, InodeItem Item)> OpenForAgentAsync(
+        ulong ino, CancellationToken cancellationToken)
+    {
+        var (error, done) = await _runner.RunAsync(
+            new OpenByHandleOperation(ino, _mount.OpenInodes, _mount.Data.Waiters), cancellationToken);
+        return (error, done.Item);
+    }
 }

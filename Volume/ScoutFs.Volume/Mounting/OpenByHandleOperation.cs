@@ -1,3 +1,4 @@
+using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
@@ -10,7 +11,8 @@ namespace ScoutFs.Volume.Mounting;
 /// <remarks>While the lock of its group is held for reading nobody can be deleting it.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="openInodes">The mount's inodes in use.</param>
-internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes) : IOperation
+/// <param name="waiters">If given, an unlinked inode is accepted while it is being recalled.</param>
+internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes, OfflineWaiters? waiters = null) : IOperation
 {
     /// <summary>None; NotFound, also for an inode without a link; Corrupt.</summary>
     public FsError Error { get; private set; }
@@ -23,7 +25,9 @@ internal struct OpenByHandleOperation(ulong ino, OpenInodes openInodes) : IOpera
     {
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;
-        Error = error == FsError.None && inode.Item.Nlink == 0U ? FsError.NotFound : error;
+        bool isHidden = error == FsError.None && inode.Item.Nlink == 0U
+            && (waiters is null || !openInodes.KeepRecalling(ino, waiters.Find(ino, isAlone: false) != 0));
+        Error = isHidden ? FsError.NotFound : error;
         Item = inode.Item;
         if (Error == FsError.None)
             openInodes.Open(ino);

@@ -1,0 +1,27 @@
+using System.Collections.Generic;
+using System.Globalization;
+using System.Text;
+
+namespace ScoutFs.Archiver.Files;
+
+/// <summary>The xattr of the top directory of a tree that <c>restore</c> is still creating.</summary>
+/// <remarks>It lets the same command resume. The catalogue records it, so a partial tree is not taken for the newest
+/// state of its path.</remarks>
+/// <param name="Ino">The directory that is being restored, by its number in the catalogue.</param>
+/// <param name="Request">The catalogue and options of the command.</param>
+internal sealed record RestoreMarker(ulong Ino, string Request)
+{
+    /// <summary>Name of the xattr.</summary>
+    public const string Xattr = "scoutfs.hide.archiver-restoring";
+
+    /// <summary>The marker among the xattrs of an inode; null: there is none.</summary>
+    public static RestoreMarker? Of(IReadOnlyDictionary<string, byte[]>? xattrs) =>
+        xattrs?.GetValueOrDefault(Xattr) is { } value
+        && Encoding.UTF8.GetString(value).Split(' ', 2) is [var number, var request]
+        && ulong.TryParse(number, CultureInfo.InvariantCulture, out ulong ino)
+            ? new RestoreMarker(ino, request)
+            : null;
+
+    /// <summary>Value of the xattr.</summary>
+    public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Ino} {Request}"));
+}

@@ -1,0 +1,36 @@
+using System;
+using System.Globalization;
+using ScoutFs.Archiver.Catalogue;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>Describes file data that a store holds in several objects: one line, "ID SEGMENT_BYTES BYTES".</summary>
+/// <param name="Id">Unique to one write, so that no write changes the segments of another.</param>
+/// <param name="SegmentBytes">Length of every segment but the last.</param>
+/// <param name="Bytes">Length of all segments.</param>
+internal sealed record SegmentManifest(Guid Id, long SegmentBytes, long Bytes)
+{
+    /// <summary>The key of the manifest of an object. It is outside contents/, which may become cold.</summary>
+    public static string KeyOf(string key) => key.Replace("/contents/", "/manifests/", StringComparison.Ordinal);
+
+    /// <summary>The folder of the segments that one write of an object has made.</summary>
+    public static string FolderOf(string key, Guid id) =>
+        $"{ArchiveKeys.OfVolume(ArchiveKeys.FsidOf(key)!.Value)}contents/segments/{id:n}/";
+
+    /// <summary>Parses one; null when the text is damaged.</summary>
+    public static SegmentManifest? TryParse(string text) =>
+        text.TrimEnd('\n').Split(' ') is [var first, var second, var third]
+        && Guid.TryParseExact(first, "N", out var id)
+        && long.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out long segmentBytes)
+        && long.TryParse(third, NumberStyles.None, CultureInfo.InvariantCulture, out long bytes)
+        && segmentBytes > 0 && bytes > 0
+            ? new SegmentManifest(id, segmentBytes, bytes)
+            : null;
+
+    /// <summary>The key of a segment of an object. The keys sort in the order of the data.</summary>
+    public string SegmentOf(string key, long number) =>
+        string.Create(CultureInfo.InvariantCulture, $"{FolderOf(key, Id)}{number:d8}");
+
+    /// <summary>The stored form.</summary>
+    public string ToText() => string.Create(CultureInfo.InvariantCulture, $"{Id:n} {SegmentBytes} {Bytes}\n");
+}

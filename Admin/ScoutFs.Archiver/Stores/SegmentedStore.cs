@@ -1,0 +1,320 @@
+using System;
+using System.Globalization;
+using System.IO;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>Stores file data that exceeds the store's size limit as several objects, and presents them as one.
+/// </summary>
+/// <remarks>
+/// <para>Records and tags do not know about it, so each store of an archive can have its own limit. The limit is
+/// learned from the first refusal: see <see cref="StoreRetry.UntilItFitsAsync"/>. Splitting needs format 2.</para>
+/// <para>A write makes a note in unfinished/, the segments, and last the <see cref="SegmentManifest"/>. Only the note
+/// lets cleaning delete segments that no manifest names, so the loss of a manifest destroys no data. A plain object
+/// under the same key takes precedence.</para>
+/// </remarks>
+internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : ForwardingStore
+{
+    private const string Notes = "unfinished/";
+
+    // S3 takes 5 TiB. To learn that would waste an upload of as much.
+    private const long DefaultLimit = 4L << 40;
+
+    // The refusal of less than this is not about size.
+    private const long MinLimit = 64 << 10;
+
+    private const long LargeSegmentBytes = 1 << 30;
+    private const long SmallSegmentBytes = 16 << 20;
+
+    private readonly Lock _lock = new();
+
+    // Objects of this length and more are split. Written under _lock.
+    private long _limit = DefaultLimit;
+
+    /// <inheritdoc/>
+    public override string Name => inner.Name;
+
+    /// <inheritdoc/>
+    public override IObjectWriter Create(string key, long expectedBytes) =>
+        IsFileData(key) ? new Writer(this, inner, key, expectedBytes) : inner.Create(key, expectedBytes);
+
+    /// <inheritdoc/>
+    public override async Task<Stream> OpenAsync(
+        string key, long offset, long? length, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await inner.OpenAsync(key, offset, length, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing && IsFileData(key))
+        {
+            if (await FindManifestAsync(key, cancellationToken) is not { } manifest)
+                throw;
+            long end = Math.Min(manifest.Bytes, offset + length ?? long.MaxValue);
+            return new Reader(this, key, manifest, offset, end);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
+    {
+        long? length = await inner.FindLengthAsync(key, cancellationToken);
+        return length is null && IsFileData(key) && await FindManifestAsync(key, cancellationToken) is { } manifest
+            ? await SumSegmentsAsync(key, manifest.Id, cancellationToken)
+            : length;
+    }
+
+    /// <inheritdoc/>
+    public override async Task DeleteAsync(string key, CancellationToken cancellationToken)
+    {
+        await inner.DeleteAsync(key, cancellationToken);
+        if (!IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest)
+            return;
+        await WriteNoteAsync(key, manifest.Id, cancellationToken);
+        await inner.DeleteAsync(SegmentManifest.KeyOf(key), cancellationToken);
+        await DropSegmentsAsync(key, manifest.Id, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
+    {
+        if (!IsFileData(key) || await FindManifestAsync(key, cancellationToken) is not { } manifest
+            || await inner.FindLengthAsync(key, cancellationToken) is not null)
+        {
+            await inner.RequestRestoreAsync(key, cancellationToken);
+            return;
+        }
+
+        await foreach (var segment in inner.ListAsync(SegmentManifest.FolderOf(key, manifest.Id), cancellationToken))
+            await inner.RequestRestoreAsync(segment.Key, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public override async Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken)
+    {
+        foreach (var note in await inner.ListAsync(Notes, cancellationToken).ToListAsync(cancellationToken))
+        {
+            if (!Guid.TryParseExact(note.Key[Notes.Length..], "N", out var id)
+                || (await inner.ReadTextAsync(note.Key, cancellationToken))?.Split(' ') is not [var key, var text]
+                || !IsFileData(key) || !long.TryParse(text, CultureInfo.InvariantCulture, out long seconds)
+                || seconds >= (before - DateTime.UnixEpoch).TotalSeconds)
+                continue;
+            await ((await FindManifestAsync(key, cancellationToken))?.Id == id
+                ? inner.DiscardAsync(note.Key, cancellationToken)
+                : DropSegmentsAsync(key, id, cancellationToken));
+        }
+
+        await inner.DropUnfinishedAsync(before, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    protected override ValueTask<IObjectStore> GetInnerAsync(CancellationToken cancellationToken) => new(inner);
+
+    private static bool IsFileData(string key) => ArchiveKeys.IsOfContents(key)
+        && !key.EndsWith(".map", StringComparison.Ordinal) && !key.EndsWith(".tar", StringComparison.Ordinal);
+
+    // Null: the object is not to be split.
+    private async Task<long?> ChooseSegmentBytesAsync(long expectedBytes, CancellationToken cancellationToken)
+    {
+        long limit = Volatile.Read(ref _limit);
+        if (expectedBytes < limit || (await StoreMark.ReadAsync(inner, cancellationToken)).Format < 2)
+            return null;
+        return limit > LargeSegmentBytes ? LargeSegmentBytes
+            : limit > SmallSegmentBytes ? SmallSegmentBytes
+            : limit / 4;
+    }
+
+    private void LowerLimit(long refusedBytes)
+    {
+        lock (_lock)
+            Volatile.Write(ref _limit, Math.Clamp(refusedBytes, MinLimit, _limit));
+    }
+
+    private async Task<SegmentManifest?> FindManifestAsync(string key, CancellationToken cancellationToken)
+    {
+        if (await inner.ReadTextAsync(SegmentManifest.KeyOf(key), cancellationToken) is not { } text)
+            return null;
+        var manifest = SegmentManifest.TryParse(text);
+
+        // It may be a gateway's web page.
+        if (manifest is null)
+            await inner.RequireAvailableAsync(cancellationToken);
+        return manifest;
+    }
+
+    private async Task<long> SumSegmentsAsync(string key, Guid id, CancellationToken cancellationToken) =>
+        await inner.ListAsync(SegmentManifest.FolderOf(key, id), cancellationToken)
+            .Select(segment => segment.Bytes)
+            .SumAsync(cancellationToken);
+
+    private Task WriteNoteAsync(string key, Guid id, CancellationToken cancellationToken) => inner.WriteTextAsync(
+        $"{Notes}{id:n}",
+        string.Create(CultureInfo.InvariantCulture, $"{key} {time.GetUtcNow().ToUnixTimeSeconds()}\n"),
+        cancellationToken);
+
+    private async Task DropSegmentsAsync(string key, Guid id, CancellationToken cancellationToken)
+    {
+        var segments = inner.ListAsync(SegmentManifest.FolderOf(key, id), cancellationToken);
+        foreach (var segment in await segments.ToListAsync(cancellationToken))
+            await inner.DiscardAsync(segment.Key, cancellationToken);
+        await inner.DiscardAsync($"{Notes}{id:n}", cancellationToken);
+    }
+
+    // Each step is durable before the next makes something depend on it, or deletes what it replaces.
+    private async Task PublishAsync(string key, SegmentManifest manifest, CancellationToken cancellationToken)
+    {
+        await inner.FlushAsync(cancellationToken);
+        if (await SumSegmentsAsync(key, manifest.Id, cancellationToken) != manifest.Bytes)
+            throw new StoreException($"{Name} acknowledged the segments of {key}, but does not have them all.");
+        var old = await FindManifestAsync(key, cancellationToken);
+        if (old is not null)
+            await WriteNoteAsync(key, old.Id, cancellationToken);
+        await inner.WriteTextAsync(SegmentManifest.KeyOf(key), manifest.ToText(), cancellationToken);
+        await inner.FlushAsync(cancellationToken);
+        await inner.DiscardAsync($"{Notes}{manifest.Id:n}", cancellationToken);
+        await inner.DiscardAsync(key, cancellationToken);
+        if (old is not null && await FindManifestAsync(key, cancellationToken) == manifest)
+            await DropSegmentsAsync(key, old.Id, cancellationToken);
+    }
+
+    private async Task<Stream> OpenSegmentAsync(
+        string key, SegmentManifest manifest, long position, long length, CancellationToken cancellationToken)
+    {
+        var (number, offset) = Math.DivRem(position, manifest.SegmentBytes);
+        try
+        {
+            return await inner.OpenAsync(manifest.SegmentOf(key, number), offset, length, cancellationToken);
+        }
+        catch (StoreException exception) when (exception.IsMissing)
+        {
+            if (await FindManifestAsync(key, cancellationToken) is { } now && now != manifest)
+                throw new StoreException($"{key} in {Name} was replaced while it was being read.", inner: exception);
+            throw;
+        }
+    }
+
+    private sealed class Reader(SegmentedStore store, string key, SegmentManifest manifest, long position, long end)
+        : ReadOnlyStream
+    {
+        private Stream _segment = Null;
+        private long _left;
+
+        // A truncated segment ends the stream, as the end of a truncated object does.
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            if (position >= end)
+                return 0;
+            if (_left == 0)
+            {
+                long length = Math.Min(end - position, manifest.SegmentBytes - (position % manifest.SegmentBytes));
+                await _segment.DisposeAsync();
+                _segment = await store.OpenSegmentAsync(key, manifest, position, length, cancellationToken);
+                _left = length;
+            }
+
+            int count = await _segment.ReadAsync(buffer[..(int)Math.Min(buffer.Length, _left)], cancellationToken);
+            (position, _left) = (position + count, _left - count);
+            return count;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            if (disposing)
+                _segment.Dispose();
+            base.Dispose(disposing);
+        }
+    }
+
+    private sealed class Writer(SegmentedStore store, IObjectStore inner, string key, long expectedBytes)
+        : IObjectWriter
+    {
+        private IObjectWriter? _object;
+
+        // Of the segments so far; null: the object is not split.
+        private SegmentManifest? _manifest;
+        private bool _isPublishing;
+
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        {
+            try
+            {
+                if (_object is null && _manifest is null)
+                {
+                    if (await store.ChooseSegmentBytesAsync(expectedBytes, cancellationToken) is { } segmentBytes)
+                        _manifest = new SegmentManifest(Guid.NewGuid(), segmentBytes, 0);
+                    else
+                        _object = inner.Create(key, expectedBytes);
+                }
+
+                if (_manifest is null)
+                    await _object!.WriteAsync(bytes, cancellationToken);
+                while (_manifest is not null && !bytes.IsEmpty)
+                    bytes = bytes[await WriteSegmentAsync(_manifest, bytes, cancellationToken)..];
+            }
+            catch (StoreException exception) when (exception.IsTooLarge)
+            {
+                store.LowerLimit(_manifest?.SegmentBytes ?? expectedBytes);
+                throw;
+            }
+        }
+
+        public async Task CompleteAsync(CancellationToken cancellationToken)
+        {
+            try
+            {
+                await (_object ??= inner.Create(key, expectedBytes)).CompleteAsync(cancellationToken);
+            }
+            catch (StoreException exception) when (exception.IsTooLarge)
+            {
+                store.LowerLimit(_manifest?.SegmentBytes ?? expectedBytes);
+                throw;
+            }
+
+            _isPublishing = true;
+            if (_manifest is { Bytes: > 0 })
+                await store.PublishAsync(key, _manifest, cancellationToken);
+        }
+
+        public async ValueTask DisposeAsync()
+        {
+            if (_object is not null)
+                await _object.DisposeAsync();
+
+            // A failed write of the manifest may have taken effect. Cleaning decides that, and finishes this.
+            if (_manifest is null || _isPublishing)
+                return;
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+            await store.DropSegmentsAsync(key, _manifest.Id, timeout.Token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        private async Task<int> WriteSegmentAsync(
+            SegmentManifest written, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        {
+            var (number, offset) = Math.DivRem(written.Bytes, written.SegmentBytes);
+            if (offset == 0)
+            {
+                if (_object is not null)
+                {
+                    await _object.CompleteAsync(cancellationToken);
+                    await _object.DisposeAsync();
+                    _object = null;
+                }
+
+                // Renewed for each segment, since the whole may take days.
+                await store.WriteNoteAsync(key, written.Id, cancellationToken);
+                _object = inner.Create(written.SegmentOf(key, number), written.SegmentBytes);
+            }
+
+            int count = (int)Math.Min(bytes.Length, written.SegmentBytes - offset);
+            await _object!.WriteAsync(bytes[..count], cancellationToken);
+            _manifest = written with { Bytes = written.Bytes + count };
+            return count;
+        }
+    }
+}

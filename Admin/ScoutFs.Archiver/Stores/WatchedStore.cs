@@ -1,0 +1,191 @@
+using System;
+using System.Buffers;
+using System.Collections.Generic;
+using System.IO;
+using System.Linq;
+using System.Runtime.CompilerServices;
+using System.Threading;
+using System.Threading.Tasks;
+
+namespace ScoutFs.Archiver.Stores;
+
+/// <summary>A store whose calls fail when a <see cref="StoreWatchdog"/> abandons them.</summary>
+internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) : IObjectStore
+{
+    private const int ListBatch = 1000;
+    private const int MaxReadBytes = 1 << 20;
+
+    /// <inheritdoc/>
+    public string Name => inner.Name;
+
+    /// <inheritdoc/>
+    public IObjectWriter Create(string key, long expectedBytes) =>
+        new Writer(inner.Create(key, expectedBytes), new Session(watchdog));
+
+    /// <inheritdoc/>
+    public async Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
+    {
+        var reader = new Reader(new Session(watchdog));
+        try
+        {
+            await reader.OpenAsync(end => inner.OpenAsync(key, offset, length, end), cancellationToken);
+            return reader;
+        }
+        catch
+        {
+            await reader.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
+    {
+        long? length = null;
+        await RunAsync(async end => length = await inner.FindLengthAsync(key, end), isWrite: false, cancellationToken);
+        return length;
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<StoredObject> ListAsync(
+        string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var session = new Session(watchdog);
+        var batches = inner.ListAsync(folder, cancellationToken).Chunk(ListBatch).GetAsyncEnumerator(cancellationToken);
+        try
+        {
+            while (true)
+            {
+                StoredObject[]? batch = null;
+                await session.RunAsync(
+                    async _ => batch = await batches.MoveNextAsync() ? batches.Current : null,
+                    isWrite: false,
+                    cancellationToken);
+                if (batch is null)
+                    yield break;
+                foreach (var found in batch)
+                    yield return found;
+            }
+        }
+        finally
+        {
+            await session.CloseAsync(batches.DisposeAsync);
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task DeleteAsync(string key, CancellationToken cancellationToken) =>
+        RunAsync(end => inner.DeleteAsync(key, end), isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task RequireAvailableAsync(CancellationToken cancellationToken) =>
+        RunAsync(inner.RequireAvailableAsync, isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task RequestRestoreAsync(string key, CancellationToken cancellationToken) =>
+        RunAsync(end => inner.RequestRestoreAsync(key, end), isWrite: false, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken) =>
+        RunAsync(end => inner.DropUnfinishedAsync(before, end), isWrite: true, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task FlushAsync(CancellationToken cancellationToken) =>
+        RunAsync(inner.FlushAsync, isWrite: true, cancellationToken);
+
+    /// <summary>Does nothing: the other store belongs to the code that opened it.</summary>
+    public void Dispose()
+    {
+    }
+
+    private Task RunAsync(Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken) =>
+        new Session(watchdog).RunAsync(call, isWrite, cancellationToken);
+
+    // The calls on one stream, writer or listing. None starts after one was abandoned.
+    private sealed class Session(StoreWatchdog watchdog)
+    {
+        private Task? _abandoned;
+
+        public async Task RunAsync(
+            Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
+        {
+            if (_abandoned is not null)
+                throw new StoreException("An earlier request for this object was abandoned.");
+            watchdog.RequireResponsive();
+            using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var token = end.Token;
+            var running = Task.Run(() => call(token), CancellationToken.None);
+            try
+            {
+                await watchdog.WaitAsync(running, isWrite, cancellationToken);
+            }
+            catch
+            {
+                _abandoned = running;
+                await end.CancelAsync();
+                throw;
+            }
+
+            await running;
+        }
+
+        // After an abandoned call the resource is closed when that call returns.
+        public async ValueTask CloseAsync(Func<ValueTask> close)
+        {
+            var closing = Task.Run(async () =>
+            {
+                await (_abandoned ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await close();
+            });
+            if (_abandoned is null)
+            {
+                await watchdog.WaitAsync(closing, isWrite: false, CancellationToken.None)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private sealed class Reader(Session session) : ReadOnlyStream
+    {
+        private Stream _inner = Null;
+
+        public Task OpenAsync(Func<CancellationToken, Task<Stream>> open, CancellationToken cancellationToken) =>
+            session.RunAsync(async end => _inner = await open(end), isWrite: false, cancellationToken);
+
+        // An abandoned read may fill its buffer at any later time. So it gets its own, which a failure never returns
+        // to the pool.
+        public override async ValueTask<int> ReadAsync(
+            Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            int count = Math.Min(buffer.Length, MaxReadBytes);
+            byte[] own = ArrayPool<byte>.Shared.Rent(count);
+            await session.RunAsync(
+                async end => count = await _inner.ReadAsync(own.AsMemory(0, count), end),
+                isWrite: false,
+                cancellationToken);
+            own.AsSpan(0, count).CopyTo(buffer.Span);
+            ArrayPool<byte>.Shared.Return(own);
+            return count;
+        }
+
+        protected override void Dispose(bool disposing)
+        {
+            // Closing a file may hang too, and no caller needs to wait for it.
+            if (disposing)
+                _ = session.CloseAsync(() => _inner.DisposeAsync()).AsTask();
+            base.Dispose(disposing);
+        }
+    }
+
+    // An abandoned write may still read the caller's buffer, but its object is never completed.
+    private sealed class Writer(IObjectWriter inner, Session session) : IObjectWriter
+    {
+        public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken) =>
+            await session.RunAsync(end => inner.WriteAsync(bytes, end).AsTask(), isWrite: true, cancellationToken);
+
+        public Task CompleteAsync(CancellationToken cancellationToken) =>
+            session.RunAsync(inner.CompleteAsync, isWrite: true, cancellationToken);
+
+        public ValueTask DisposeAsync() => session.CloseAsync(inner.DisposeAsync);
+    }
+}
