@@ -18,7 +18,7 @@ internal static class Program
           PACKAGE  what to make: a name that ends in .msi or .deb
           VERSION  three numbers, 1.2.3; this program's own version without it
 
-        An .msi and the programs in it are signed if SCOUTFS_SIGN_CERTIFICATE is set: see docs/WINDOWS.md, "Signing".
+        An .msi and its programs are signed if SCOUTFS_SIGN_CERTIFICATE is set: see docs/how-to/install-windows.md.
         """;
 
     private static int Main(string[] args)

@@ -3,7 +3,7 @@
 
 $Steps = [ordered] @{}
 
-# docs/WINDOWS.md as written, on two virtual disks.
+# docs/tutorials/first-volume-windows.md as written, on two virtual disks.
 $Steps['guide'] = {
     $null = Get-Download $WinFsp
     Copy-Item -LiteralPath $Package "$Work\ScoutFs.msi"

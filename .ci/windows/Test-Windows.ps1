@@ -50,7 +50,7 @@ if (-not $Package) {
 Assert-That ($NewerPackage -or $skipped -contains 'upgrade') 'Give -NewerPackage, or -Skip upgrade.'
 $Package = (Resolve-Path -LiteralPath $Package).ProviderPath
 if ($NewerPackage) { $NewerPackage = (Resolve-Path -LiteralPath $NewerPackage).ProviderPath }
-$Guide = "$repository\docs\WINDOWS.md"
+$Guide = "$repository\docs\tutorials\first-volume-windows.md"
 $Results = (New-Item "$repository\artifacts\windows" -ItemType Directory -Force).FullName
 Get-ChildItem $Results | Remove-Item -Recurse -Force
 $Work = (New-Item $Work -ItemType Directory).FullName

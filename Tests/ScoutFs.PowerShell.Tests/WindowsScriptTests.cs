@@ -8,12 +8,16 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.PowerShell.Tests;
 
-/// <summary>The scripts of .ci/windows and the code in docs/WINDOWS.md, as far as they can be tested without Windows.
-/// </summary>
+/// <summary>The scripts of .ci/windows and the PowerShell code in the manual, as far as they can be tested without
+/// Windows.</summary>
 [Platform("Linux")]
 internal sealed class WindowsScriptTests
 {
-    private const string Guide = "docs/WINDOWS.md";
+    // The pages with PowerShell code.
+    private const string Guides = """
+        'tutorials/first-volume-windows', 'how-to/install-windows', 'how-to/monitor', 'how-to/prepare-disks',
+        'how-to/share-over-smb', 'how-to/use-powershell'
+        """;
 
     // Commands that only Windows has.
     private const string WindowsCommands = """
@@ -21,7 +25,7 @@ internal sealed class WindowsScriptTests
         Get-Acl Get-Disk Get-DiskImage Get-InitiatorPort Get-IscsiSession Get-NetFirewallApplicationFilter
         Get-NetFirewallPortFilter Get-NetFirewallRule Get-NetIPAddress Get-NetRoute Get-Service Get-WinEvent
         Install-WindowsFeature Mount-DiskImage New-IscsiServerTarget New-IscsiTargetPortal New-IscsiVirtualDisk
-        New-NetFirewallRule New-VHD Remove-IscsiServerTarget Remove-IscsiVirtualDisk Remove-NetFirewallRule
+        New-NetFirewallRule New-SmbShare New-VHD Remove-IscsiServerTarget Remove-IscsiVirtualDisk Remove-NetFirewallRule
         Restart-Service Set-Disk Set-MPIOSetting Set-StorageSetting Start-Service Stop-Service schtasks
         """;
 
@@ -35,7 +39,8 @@ internal sealed class WindowsScriptTests
         .. Scripts.Select(path => Parse(File.ReadAllText(path))),
         Parse(File.ReadAllText(Path.Combine(Shell.Repository, "Installer", "CheckInstallFolder.ps1"))),
         .. _shell.Run($$"""
-            Select-String '^## (.*)' $repository/{{Guide}} -CaseSensitive | ForEach-Object {
+            $pages = {{Guides}} | ForEach-Object { "$repository/docs/$_.md" }
+            Select-String '^## (.*)' -Path $pages -CaseSensitive | ForEach-Object {
                 try { Get-GuideBlock $_.Path $_.Matches[0].Groups[1].Value } catch { }
             }
             """).Select(block => Parse((string)block.BaseObject)),
@@ -141,7 +146,8 @@ internal sealed class WindowsScriptTests
                     if ($PassThru) { @{ ExitCode = $Wait ? $exitCode : $null } }
                 }
                 function Get-Item { @{ Name = 'winfsp.msi' } }
-                $blocks = Get-GuideBlock $repository/docs/WINDOWS.md 'From a bare server to a drive'
+                $page = "$repository/docs/tutorials/first-volume-windows.md"
+                $blocks = Get-GuideBlock $page 'From a bare server to a drive'
                 Invoke-Guide $blocks[$step] @{}
             }
             """;
