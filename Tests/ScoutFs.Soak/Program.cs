@@ -11,6 +11,7 @@ using ScoutFs.Soak.Archiver;
 using ScoutFs.Soak.Archiver.Property;
 using ScoutFs.Soak.Archiver.Walkthrough;
 using ScoutFs.Soak.Faults;
+using ScoutFs.Soak.Guides;
 using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
 using ScoutFs.Soak.Posix;
@@ -120,6 +121,13 @@ internal static class Program
           Runs the commands of docs/ARCHIVER.md as written, from the first steps to the recovery of a lost volume, on
           a private root directory. Linux with FUSE, as root.
 
+        soak manual [SCENARIO] [--dir DIR]
+
+          Runs the commands of the other tutorials and how-to guides as written, on simulated hosts and image files.
+          Fails for a code block that no test runs and that is not marked with the reason. Linux with FUSE, as root.
+
+          SCENARIO     run only this script of Tests/ScoutFs.Soak/Guides/Scenarios; default: all
+
         soak live [--minutes N] [--faults NAME,...] [--load 0|1] [--before PROGRAM] [--seeds SEED] [--dir DIR]
 
           Three nodes, each with a network of its own, unpack, rename, read and remove trees in one directory while
@@ -178,6 +186,10 @@ internal static class Program
                 return PropertySoak.Run(options);
             case [ManualWalkthrough.Verb, .. var rest] when OperatingSystem.IsLinux() && rest is [] or ["--dir", _]:
                 return ManualWalkthrough.Run(rest is [_, var directory] ? directory : Path.GetTempPath());
+            case [GuideSoak.Verb, .. var rest] when OperatingSystem.IsLinux()
+                && rest is [] or [_] or ["--dir", _] or [_, "--dir", _]:
+                return GuideSoak.Run(
+                    rest is [.., "--dir", _] ? rest[^1] : Path.GetTempPath(), rest.Length % 2 == 1 ? rest[0] : null);
             case ["live", .. var rest] when OperatingSystem.IsLinux() && LiveSoakOptions.Parse(rest) is { } options:
                 return LiveSoak.Run(options);
             case ["upgrade", var release, .. var rest]

@@ -1,6 +1,7 @@
 using System;
 using System.IO;
 using System.Linq;
+using ScoutFs.Soak.Guides;
 using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Live;
@@ -12,6 +13,8 @@ namespace ScoutFs.Soak.Live;
 /// <param name="FenceScript">The example of a fence program.</param>
 internal sealed record Manual(string Init, string Join, string FenceScript)
 {
+    private const string Page = "tutorials/three-node-cluster";
+
     /// <summary>The source tree that this program was built in.</summary>
     public static string Sources { get; } = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../.."));
 
@@ -27,15 +30,18 @@ internal sealed record Manual(string Init, string Join, string FenceScript)
     /// <summary>Reads the page.</summary>
     public static Manual Read()
     {
-        string page = Path.Combine(Sources, "docs", "OPERATIONS.md");
-        string[] blocks = [.. File.ReadAllText(page).Split("```").Where(static (_, index) => index % 2 == 1)];
-        return new Manual(Block("scoutfs cluster init "), Block("scoutfs cluster join "), Block("#!/bin/sh") + "\n");
+        string[] commands =
+        [
+            .. CodeBlock.ReadAll(Sources).Where(static block => block.Page == Page)
+                .SelectMany(static block => block.Commands)
+                .Select(static step => step.Command),
+        ];
+        return new Manual(Line("scoutfs cluster init "), Line("scoutfs cluster join "), Find("#!/bin/sh") + "\n");
 
-        // Blocks in numbered lists are indented by three spaces.
-        string Block(string start) => blocks
-            .Select(static block => block.Replace("\n   ", "\n", StringComparison.Ordinal).Trim())
-            .FirstOrDefault(block => block.StartsWith(start, StringComparison.Ordinal))
-            ?? throw new SoakFailure($"{page} has no code block that starts with \"{start}\".");
+        string Find(string start) => commands.FirstOrDefault(text => text.StartsWith(start, StringComparison.Ordinal))
+            ?? throw new SoakFailure($"docs/{Page}.md has no command that starts with \"{start}\".");
+
+        string Line(string start) => string.Join(' ', Find(start).Split("\\\n", StringSplitOptions.TrimEntries));
     }
 
     private string ValueOf(string option) => Init.Split(' ').SkipWhile(word => word != option).ElementAt(1);
