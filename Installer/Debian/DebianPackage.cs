@@ -136,8 +136,9 @@ internal sealed partial class DebianPackage
         Write($"{Documents}/copyright", CopyrightForm + Read("copyright"));
         Write($"{Documents}/changelog", Read("changelog"));
         Compress([Path.Combine(_root, Documents, "changelog")]);
-        foreach (string page in Directory.EnumerateFiles(Path.Combine(AppContext.BaseDirectory, "docs")))
-            File.Copy(page, Place($"{Documents}/{Path.GetFileName(page)}"));
+        string docs = Path.Combine(AppContext.BaseDirectory, "docs");
+        foreach (string page in Directory.EnumerateFiles(docs, "*", SearchOption.AllDirectories))
+            File.Copy(page, Place($"{Documents}/{Path.GetRelativePath(docs, page)}"));
         Write("usr/share/lintian/overrides/scoutfs", Read("lintian-overrides"));
     }
 
