@@ -40,7 +40,7 @@ internal static class IncompatibleLeader
         if (await FindAsync(snapshot, parts, cancellationToken) is { } foreign)
         {
             return await DescribeAsync(foreign, parts, cancellationToken) + (foreign.IsAlone
-                ? " If it is dead, take it over."
+                ? " " + StandaloneNode.TakeOverAdvice
                 : " If no Linux node is running any more, see docs/how-to/join-a-kernel-cluster.md.");
         }
 

@@ -26,6 +26,9 @@ namespace ScoutFs.Cluster.Nodes;
 /// </remarks>
 public sealed class StandaloneNode : IMountedNode
 {
+    /// <summary>Ends each mount error that a takeover can resolve, so that callers can append their option.</summary>
+    public const string TakeOverAdvice = "If every holder is down, take it over.";
+
     private static readonly TimeSpan FarewellTimeout = TimeSpan.FromSeconds(10);
 
     // Limits how long discard delays an unmount; the next mount discards the rest.
@@ -209,7 +212,7 @@ public sealed class StandaloneNode : IMountedNode
             return $"The volume on {name} cannot be mounted: {FsErrorTable.TextOf(error)}.";
         string holders = string.Join("; ", use.Holders.Select(holder => holder.ToString()));
         return $"The volume on {name} is in use or was not cleanly unmounted. Held by: {holders}. Unmount it there. "
-            + "If every holder is down, take it over.";
+            + TakeOverAdvice;
     }
 
     private async ValueTask<(FsError Error, string Message)> StartPartsAsync(

@@ -103,7 +103,7 @@ internal sealed class MountClaim(
             if (proof.TakeOverRefusal.Length > 0)
                 throw new NodeException(proof.TakeOverRefusal);
             string join = _options.IsCluster ? "" : " To join a running cluster, mount with -o cluster.";
-            bool offersTakeOver = message.EndsWith("take it over.", StringComparison.Ordinal);
+            bool offersTakeOver = message.EndsWith(StandaloneNode.TakeOverAdvice, StringComparison.Ordinal);
             throw new NodeException(
                 offersTakeOver ? message + " (Use --take-over. Taking over from a running holder corrupts the "
                     + "volume.)" + join + proof.Refusal
