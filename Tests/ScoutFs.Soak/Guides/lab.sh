@@ -41,7 +41,7 @@ host_init() {
   touch "$host/on"
 
   # The host and all its processes end when something removes this file.
-  while [ -e "$host/on" ]; do sleep 0.2; done
+  while [ -e "$host/on" ]; do sleep 0.5; done
 }
 
 # boot HOST...: installs the hosts if necessary, powers them on, and starts their enabled units.
@@ -50,7 +50,7 @@ boot() {
   for name; do
     host=$LAB/$name
     if [ ! -d "$host" ]; then
-      mkdir -p "$host"/{dev,home,log,mnt,sbin,state}
+      mkdir -p "$host"/{dev,cwd,log,mnt,sbin,state}
       cp -a /etc "$host/etc"
       rm -rf "$host/etc/scoutfs"
       install -D -m 644 "$SOURCES/Installer/Debian/scoutfs.json" "$host/etc/scoutfs/scoutfs.json"
@@ -77,7 +77,7 @@ power_off() {
 # on HOST SCRIPT: runs it there as root.
 on() {
   timeout -k 5 180 nsenter --target "$(cat "$LAB/$1/pid")" --mount --net --uts --pid \
-    bash -e -o pipefail -c "cd '$LAB/$1/home'; $2" </dev/null
+    bash -e -o pipefail -c "cd '$LAB/$1/cwd'; $2" </dev/null
 }
 
 # await HOST SCRIPT: repeats it until it succeeds.
@@ -85,7 +85,7 @@ await() {
   local deadline=$((SECONDS + 180))
   until on "$@" >"$LAB/await.log" 2>&1; do
     [ "$SECONDS" -lt "$deadline" ] || fail "timed out on $1: $2: $(cat "$LAB/await.log")"
-    sleep 0.3
+    sleep 0.7
   done
 }
 
@@ -96,7 +96,8 @@ await_exits() { for name; do await "$name" '! pgrep -x scoutfsd'; done; }
 # status HOST FIELD: prints a field of the node's status. It fails if the field is missing or false.
 status() { on "$1" "{ scoutfs status --json /mnt/archive || true; } | jq -er '[.. | .$2? | values][0]'"; }
 
-await_status() { await "$1" "{ scoutfs status --json /mnt/archive || true; } | jq -e 'any(..; try ($2) catch false)'"; }
+# await_status HOST CONDITION: waits until the jq condition is true of an object in the node's status.
+await_status() { await "$1" "{ scoutfs status --json /mnt/archive || true; } | jq -e 'any(.. | objects; $2)'"; }
 
 # Makes node1 the leader, as in the manual's examples.
 elect_node1() {

@@ -4,7 +4,7 @@ on node1 "scoutfs mkfs -Q 0,10.0.0.1,5000 -Q 1,10.0.0.2,5000 -Q 2,10.0.0.3,5000 
 manual how-to/set-up-tls "Create certificates manually" 1
 manual how-to/set-up-tls "Create certificates manually" 2
 for name in node2 node3; do
-  on "$name" "cp -r ../../node1/home/certs .; mkdir /mnt/archive
+  on "$name" "cp -r ../../node1/cwd/certs .; mkdir /mnt/archive
     scoutfs mount -o cluster,cluster_ca=\$PWD/certs/authority.crt,cluster_certificate=\$PWD/certs/$name.crt \
       /dev/sdb /dev/sdc /mnt/archive" >"$LAB/$name/log/mount.txt" 2>&1 &
 done
