@@ -35,7 +35,7 @@ public static class CSharpRules
     {
         [CoreFolder + "Primitives/LittleEndian.cs"] = "the integers Le16, Le32, Le64 and LeI64",
         [CoreFolder + "Format/"] = "structures that occur together on disk share a file",
-        [CoreFolder + "Offline/CheckContract.cs"] = "what the parts of the checker agree on",
+        [CoreFolder + "Offline/Check/CheckContract.cs"] = "what the parts of the checker agree on",
         ["build.cs"] = "a program without a type",
         ["Benchmarks/compare/report.cs"] = "another one",
     }.ToImmutableDictionary();
