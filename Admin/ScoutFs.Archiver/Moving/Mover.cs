@@ -364,8 +364,28 @@ internal sealed class Mover : IDisposable
         var releaser = MakeReleaser();
         while (true)
         {
+            // The release index and the free space show a change only after a sync, or some seconds later.
+            var recalled = _recalls.Space.TakeRequest();
+            if (recalled is not null)
+            {
+                await releaser.IndexAsync(recalled, cancellationToken);
+                await _volume.SyncAsync(cancellationToken);
+            }
+
             int count = await releaser.ReleaseAsync(_shares, cancellationToken);
-            await Task.Delay(count > 0 ? Pause : BetweenReleases, _time, cancellationToken);
+            if (count > 0)
+            {
+                if (recalled is not null)
+                    await _volume.SyncAsync(cancellationToken);
+                _recalls.Space.NotifyFreed();
+            }
+            else if (recalled is not null)
+            {
+                // Limits the rate of passes while nothing can be released.
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+
+            await _recalls.Space.WaitForRequestAsync(count > 0 ? Pause : BetweenReleases, _time, cancellationToken);
         }
     }
 

@@ -56,6 +56,9 @@ internal sealed class RecallServer : IDisposable
         _time = time;
     }
 
+    /// <summary>Requests for free space, which the releaser serves.</summary>
+    public SpaceRequests Space { get; } = new();
+
     /// <summary>Recalls that wait for their turn, and that are being served.</summary>
     public (int Waiting, int Running) Count
     {
@@ -144,8 +147,21 @@ internal sealed class RecallServer : IDisposable
         ulong offset = request.Piece * ContentsPiece.MaxBytes;
         try
         {
-            for (int attempt = 1; !await TryRecallAsync(request.Ino, offset, attempt, cancellationToken); attempt++)
-                await Task.Delay(Pause, _time, cancellationToken);
+            for (int attempt = 1; ; attempt++)
+            {
+                try
+                {
+                    if (await TryRecallAsync(request.Ino, offset, attempt, cancellationToken))
+                        return;
+                    await Task.Delay(Pause, _time, cancellationToken);
+                }
+                catch (VolumeCallException exception) when (exception.IsNoSpace)
+                {
+                    _report.Say($"The recall of inode {request.Ino} waits for free space: {exception.Message}");
+                    await ExplainAsync(request.Ino, "The volume is full. Waiting for free space.", cancellationToken);
+                    await Space.RequestAsync(Pause, _time, cancellationToken);
+                }
+            }
         }
         catch (OperationCanceledException)
         {
@@ -175,7 +191,11 @@ internal sealed class RecallServer : IDisposable
 
             // That it takes space again is found among the changes, with many others.
             if (recalled > 0)
+            {
                 _report.Recall(recalled);
+                Space.AddRecalled(ino);
+            }
+
             await ExplainAsync(ino, "", cancellationToken);
             await ExplainAsync(AllFiles, "", cancellationToken);
             return true;
@@ -207,7 +227,7 @@ internal sealed class RecallServer : IDisposable
             await ExplainAsync(AllFiles, $"Earlier recalls are being retried: {exception.Message}", cancellationToken);
             return false;
         }
-        catch (VolumeCallException exception)
+        catch (VolumeCallException exception) when (!exception.IsNoSpace)
         {
             _report.Say($"Programs wait for inode {ino}: {exception.Message} It is tried until it works.");
             await ExplainAsync(ino, $"The recall is being retried: {exception.Message}", cancellationToken);

@@ -102,6 +102,28 @@ internal sealed class SpaceReleaser
             async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, check, cancellation));
     }
 
+    /// <summary>Returns recalled files to the release index, without waiting for the change feed to list them.</summary>
+    public async Task IndexAsync(IEnumerable<ulong> recalled, CancellationToken cancellationToken)
+    {
+        foreach (ulong[] batch in recalled.Chunk(ChangeArchiver.BatchInodes))
+        {
+            var changes = new List<TagChange>();
+            foreach (var file in await _volume.GlanceAtEachAsync(
+                batch, (ino, exception) => SayAsync(ino, exception, cancellationToken), cancellationToken))
+            {
+                if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
+                    || file.Inode.OnlineBlocks == 0)
+                    continue;
+                var used = tag with { Used = Math.Max(_time.GetUtcNow().ToUnixTimeSeconds(), tag.Used + 1) };
+                changes.Add(new TagChange(file.Inode.Ino, used, ReleaseIndex.AttributeOf(used), null));
+            }
+
+            // A file that fails here is still in the change feed.
+            if (changes.Count > 0)
+                _ = await _volume.SetTagsAsync(changes, cancellationToken);
+        }
+    }
+
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
     public IAsyncEnumerable<IndexedFile> ListCandidatesAsync(CancellationToken cancellationToken) =>
         ReorderAsync(ListIndexedAsync(_settings, cancellationToken), isDry: true, cancellationToken);

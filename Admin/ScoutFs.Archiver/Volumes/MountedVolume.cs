@@ -462,8 +462,12 @@ internal sealed class MountedVolume : IArchiveVolume
     {
         var array = MemoryMarshal.TryGetArray(contents, out var segment) ? segment : contents.ToArray();
         using var stream = new MemoryStream(array.Array!, array.Offset, array.Count, writable: false);
-        _ = await RunAsync(_volume.StageAsync(
+        long staged = await RunAsync(_volume.StageAsync(
             new FileVersion(ino, version), stream, (long)offset, cancellationToken: cancellationToken));
+
+        // As with write(2), a volume that fills up accepts part of the data without an error.
+        if (staged < contents.Length)
+            throw new VolumeCallException(VolumeFault.Refused, "The volume has no free space.") { IsNoSpace = true };
     }
 
     /// <inheritdoc/>
@@ -681,7 +685,10 @@ internal sealed class MountedVolume : IArchiveVolume
             ScoutFsError.NotMounted or ScoutFsError.Unavailable or ScoutFsError.NodeTooOld => VolumeFault.Lost,
             _ => VolumeFault.Refused,
         };
-        return new VolumeCallException(fault, exception.Message, exception);
+        return new VolumeCallException(fault, exception.Message, exception)
+        {
+            IsNoSpace = exception.Error == ScoutFsError.NoSpace,
+        };
     }
 
     private static async Task<T> RunAsync<T>(Task<T> call)

@@ -27,4 +27,7 @@ internal sealed class VolumeCallException : Exception
 
     /// <summary>What kind of failure it is.</summary>
     public VolumeFault Fault { get; }
+
+    /// <summary>The call was refused because the volume is full.</summary>
+    public bool IsNoSpace { get; init; }
 }

@@ -293,6 +293,33 @@ internal sealed class MoverTests
         Assert.That(archive.KeysIn("catalogue"), Is.EqualTo(parts));
     }
 
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Recall_OnAFullVolume_ReleasesEarlierRecallsWithoutAnyTimer(CancellationToken cancellationToken)
+    {
+        var archive = await BeginAsync();
+        archive.Volume.Write(11, "second", [2]);
+        archive.Volume.Write(12, "third", [3]);
+        await RunOnceAsync(archive);
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(3));
+        await RunOnceAsync(archive);
+        (archive.Volume.TotalBlocks, archive.Volume.CanFillUp) = (1, true);
+        archive.Archive = archive.Archive with { Quiet = TimeSpan.FromHours(1) };
+        archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1), EmergencyPercent = 97 };
+        for (ulong ino = 10; ino <= 12; ino++)
+            archive.Volume.Waiting.Add(new WaitingProgram(ino, 0, "cat", (long)ino));
+
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var mover = MakeMover(archive, new NoTimers());
+        var running = mover.RunAsync(ending.Token);
+        while (archive.Volume.Read(12) is null && !running.IsCompleted)
+            await Task.Delay(10, cancellationToken);
+        await ending.CancelAsync();
+        await running;
+        Assert.That(archive.Volume.Read(12), Is.EqualTo(new byte[] { 3 }));
+        Assert.That(archive.Volume.FailedWaits, Is.Empty);
+    }
+
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -329,7 +356,7 @@ internal sealed class MoverTests
         await mover.RunOnceAsync(None);
     }
 
-    private static Mover MakeMover(SimulatedArchive archive)
+    private static Mover MakeMover(SimulatedArchive archive, TimeProvider? time = null)
     {
         var settings = new ArchiverSettings
         {
@@ -341,7 +368,7 @@ internal sealed class MoverTests
             Recall = new RecallSettings(1, 1, [], []),
             Clean = new CleanSettings(TimeSpan.Zero, TimeSpan.Zero),
         };
-        return new Mover(archive.Volume, archive.Store, settings, archive.Report, new ShortPauses());
+        return new Mover(archive.Volume, archive.Store, settings, archive.Report, time ?? new ShortPauses());
     }
 
     // The records that hold.

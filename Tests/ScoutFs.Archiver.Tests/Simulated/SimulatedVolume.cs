@@ -46,6 +46,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public ulong TotalBlocks { get; set; } = 1000;
 
+    /// <summary>Staging fails with ENOSPC when <see cref="TotalBlocks"/> are in use.</summary>
+    public bool CanFillUp { get; set; }
+
     /// <summary>Done once, when some inodes have been described: what programs do meanwhile.</summary>
     public Action? AfterDescription { get; set; }
 
@@ -554,6 +557,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
         lock (_latch)
         {
             var inode = Get(ino, version);
+            if (CanFillUp && (ulong)_inodes.Values.Sum(other => other.CountBlocks - other.Offline.Count) >= TotalBlocks)
+                throw new VolumeCallException(VolumeFault.Refused, "No space.") { IsNoSpace = true };
             byte[] bytes = [.. inode.Contents];
             contents.CopyTo(bytes.AsMemory((int)offset));
             int first = (int)offset / Block;
