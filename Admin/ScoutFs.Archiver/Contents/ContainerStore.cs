@@ -36,8 +36,19 @@ internal sealed class ContainerStore(IObjectStore store)
 
         async Task CompareAsync()
         {
-            if (!(await ReadAsync(key, cancellationToken)).Bytes.Span.SequenceEqual(image.Bytes.Span))
-                throw new StoreException($"{key} in {store.Name} differs from what was just written. Check the store.");
+            byte[] buffer = ArrayPool<byte>.Shared.Rent(ContainerImage.MaxBytes);
+            try
+            {
+                int length = await FillAsync(key, 0, null, buffer, cancellationToken);
+                if (buffer.AsSpan(0, length).SequenceEqual(image.Bytes.Span))
+                    return;
+            }
+            finally
+            {
+                ArrayPool<byte>.Shared.Return(buffer);
+            }
+
+            throw new StoreException($"{key} in {store.Name} differs from what was just written. Check the store.");
         }
     }
 

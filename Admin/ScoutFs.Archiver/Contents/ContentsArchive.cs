@@ -103,24 +103,39 @@ internal sealed class ContentsArchive
         try
         {
             await using var writer = _store.Create(key, expected);
-            await ReadAhead.RunAsync(
+            var (writing, hashing) = (Task.CompletedTask, Task.CompletedTask);
+            await ReadAhead.OverlapAsync(
                 places,
                 (int)Math.Min(ContentsPiece.MaxBytes, expected),
                 (place, buffer, cancellation) => _volume.ReadAsync(
                     inode.Ino, version, place.Offset, buffer[..(int)place.Length], cancellation),
-                async (place, buffer) =>
+                (place, buffer) =>
                 {
                     var piece = buffer[..(int)place.Length];
-                    var hashing = Task.Run(() => Hash(piece.Span), CancellationToken.None);
-                    await Task.WhenAll(hashing, WritePieceAsync(piece));
-                    pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, await hashing));
-                    bytes += place.Length;
-                    copied?.Invoke(piece.Length);
+                    writing = WritePieceAsync(writing, place, piece);
+
+                    // The checksum of an only piece is that of the whole.
+                    if (places.Count > 1)
+                        hashing = AppendAsync(hashing, whole, piece);
+                    return Task.WhenAll(writing, hashing);
                 },
                 cancellationToken);
             await writer.CompleteAsync(cancellationToken);
 
-            async Task WritePieceAsync(Memory<byte> piece) => await writer.WriteAsync(piece, cancellationToken);
+            async Task WritePieceAsync(Task previous, FileExtent place, Memory<byte> piece)
+            {
+                var sha256 = Task.Run(() => ContentsPiece.HashOf(piece.Span), CancellationToken.None);
+                await Task.WhenAll(sha256, Task.Run(WriteInOrderAsync, CancellationToken.None));
+                pieces.Add(new ContentsPiece(place.Offset, place.Length, bytes, await sha256));
+                bytes += place.Length;
+                copied?.Invoke(piece.Length);
+
+                async Task WriteInOrderAsync()
+                {
+                    await previous;
+                    await writer.WriteAsync(piece, cancellationToken);
+                }
+            }
         }
         catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
         {
@@ -133,7 +148,7 @@ internal sealed class ContentsArchive
             Version = inode.DataVersion,
             Size = inode.Size,
             Bytes = bytes,
-            Sha256 = Convert.ToHexStringLower(whole.GetHashAndReset()),
+            Sha256 = pieces is [var only] ? only.Sha256 : Convert.ToHexStringLower(whole.GetHashAndReset()),
             IsMapped = pieces is not [{ Offset: 0 } single] || single.Length != inode.Size,
         };
         if (copy.IsMapped)
@@ -145,13 +160,12 @@ internal sealed class ContentsArchive
         if (_readsBack && await FindFaultAsync(copy, pieces, cancellationToken) is { } fault)
             throw new StoreException($"{fault} It was written just now: the store is not to be trusted.");
         return copy;
+    }
 
-        // The checksum of an only piece is that of the whole.
-        string Hash(ReadOnlySpan<byte> piece)
-        {
-            whole.AppendData(piece);
-            return places.Count == 1 ? Convert.ToHexStringLower(whole.GetCurrentHash()) : ContentsPiece.HashOf(piece);
-        }
+    private static async Task AppendAsync(Task previous, IncrementalHash hash, Memory<byte> bytes)
+    {
+        await previous;
+        await Task.Run(() => hash.AppendData(bytes.Span), CancellationToken.None);
     }
 
     /// <summary>Gives a file a copy of its own with the data of another copy, without a recall. It is durable after the
@@ -368,7 +382,7 @@ internal sealed class ContentsArchive
             throw Differs(copy);
         await using var stream = await _store.OpenAsync(copy.Key, 0, null, cancellationToken);
         using var whole = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        await ReadAhead.RunAsync(
+        await ReadAhead.OverlapAsync(
             pieces,
             (int)Math.Min(Math.Max(copy.Bytes, copy.Size), ContentsPiece.MaxBytes),
             async (piece, buffer, cancellation) =>
@@ -379,9 +393,13 @@ internal sealed class ContentsArchive
                 if (checksWhole)
                     whole.AppendData(bytes.Span);
             },
-            (piece, buffer) => ContentsPiece.HashOf(buffer.Span[..(int)piece.Length]) == piece.Sha256
-                ? Task.CompletedTask
-                : throw Differs(copy),
+            (piece, buffer) => Task.Run(
+                () =>
+                {
+                    if (ContentsPiece.HashOf(buffer.Span[..(int)piece.Length]) != piece.Sha256)
+                        throw Differs(copy);
+                },
+                CancellationToken.None),
             cancellationToken);
         if (await stream.ReadAsync(new byte[1], cancellationToken) > 0
             || (checksWhole && Convert.ToHexStringLower(whole.GetHashAndReset()) != copy.Sha256))

@@ -53,4 +53,38 @@ internal static class ReadAhead
             ArrayPool<byte>.Shared.Return(next);
         }
     }
+
+    /// <summary>As <see cref="RunAsync"/>, but uses overlap each other. They begin in order; a use that depends on the
+    /// previous one must wait for it.</summary>
+    /// <remarks>A third buffer keeps all stages busy although their speed varies.</remarks>
+    public static async Task OverlapAsync<T>(
+        IReadOnlyList<T> steps,
+        int bufferBytes,
+        Func<T, Memory<byte>, CancellationToken, Task> read,
+        Func<T, Memory<byte>, Task> beginUse,
+        CancellationToken cancellationToken)
+    {
+        const int MaxBuffers = 3;
+        var buffers = new List<byte[]>(MaxBuffers);
+        var uses = new Queue<Task>(MaxBuffers);
+        try
+        {
+            for (int i = 0; i < steps.Count; i++)
+            {
+                if (i < MaxBuffers)
+                    buffers.Add(ArrayPool<byte>.Shared.Rent(bufferBytes));
+                else
+                    await uses.Dequeue();
+                await read(steps[i], buffers[i % MaxBuffers], cancellationToken);
+                uses.Enqueue(beginUse(steps[i], buffers[i % MaxBuffers]));
+            }
+
+            await Task.WhenAll(uses);
+        }
+        finally
+        {
+            await Task.WhenAll(uses).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            buffers.ForEach(buffer => ArrayPool<byte>.Shared.Return(buffer));
+        }
+    }
 }

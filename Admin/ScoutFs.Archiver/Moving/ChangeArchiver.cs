@@ -29,6 +29,12 @@ internal sealed class ChangeArchiver
     // Changes that are read together. Their small files share containers and one part of the catalogue.
     private const int BatchChanges = 2000;
 
+    // Batches that are packed while earlier ones are recorded and tagged, so that node, CPU and store all have work.
+    private const int MaxBatchesInFlight = 3;
+
+    // Bounds the memory of _directories. Forgetting one only costs another record.
+    private const int MaxDirectories = 100_000;
+
     // How old the place of such a directory in the catalogue may become.
     private static readonly TimeSpan DirectoriesAgain = TimeSpan.FromHours(1);
 
@@ -85,28 +91,63 @@ internal sealed class ChangeArchiver
         if (first > lastSeq)
             return 0;
         int count = 0;
-        var batch = new List<ChangedInode>(BatchChanges);
-        await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
+        var changes = new List<ChangedInode>(BatchChanges);
+        var inFlight = new Queue<Task>();
+        var previous = Task.CompletedTask;
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
         {
-            _report.See(1);
-            if (!shares.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
-                continue;
+            await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
+            {
+                _report.See(1);
+                if (!shares.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
+                    continue;
 
-            // A position is a whole seq, so the last one of a batch may come again.
-            if (batch.Count >= BatchChanges)
-                await FinishAsync(change.Seq - 1);
-            batch.Add(change);
+                // A position is a whole seq, so the last one of a batch may come again.
+                if (changes.Count >= BatchChanges)
+                    await BeginAsync(change.Seq - 1);
+                changes.Add(change);
+            }
+
+            await BeginAsync(lastSeq);
+            await previous;
+            return count;
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await previous.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await FinishAsync(lastSeq);
-        return count;
-
-        async Task FinishAsync(ulong position)
+        async Task BeginAsync(ulong position)
         {
-            ulong durableAt = await ArchiveBatchAsync(fsid, positions, batch, null, cancellationToken);
+            var batch = await GlanceAsync(positions, changes, null, ending.Token);
+            count += changes.Count;
+            changes.Clear();
+
+            // A batch with more data runs alone. It is parallel in itself, and containers must not wait long for their
+            // records: cleaning would take them for abandoned.
+            bool isAlone = !FitsOneContainer(batch);
+            await DrainAsync(isAlone ? 0 : Math.Min(MaxBatchesInFlight, _settings.ParallelCount) - 1);
+            var before = previous;
+            inFlight.Enqueue(previous = Task.Run(() => FinishAsync(batch, position, before), CancellationToken.None));
+            if (isAlone)
+                await DrainAsync(0);
+        }
+
+        async Task DrainAsync(int remaining)
+        {
+            while (inFlight.Count > remaining)
+                await inFlight.Dequeue();
+        }
+
+        // Only packing overlaps. Batches are recorded in order, and none after one that has failed.
+        async Task FinishAsync(Batch batch, ulong position, Task before)
+        {
+            var packing = PackAsync(fsid, batch, ending.Token);
+            await Task.WhenAll(before, packing);
+            ulong durableAt = await RecordBatchAsync(fsid, batch, await packing, ending.Token);
             positions.Finish(position, shares, durableAt);
-            count += batch.Count;
-            batch.Clear();
         }
     }
 
@@ -180,7 +221,9 @@ internal sealed class ChangeArchiver
         }
 
         var still = new ChangePositions();
-        ulong durableAt = await ArchiveBatchAsync(fsid, still, now, null, cancellationToken);
+        ulong durableAt = 0;
+        foreach (var batch in now.Chunk(BatchChanges))
+            durableAt = Math.Max(durableAt, await ArchiveBatchAsync(fsid, still, [.. batch], null, cancellationToken));
         foreach (ulong ino in failed.Except(still.ListFailed().Keys))
             positions.Recover(ino);
 
@@ -222,36 +265,23 @@ internal sealed class ChangeArchiver
     private async Task<ulong> ArchiveBatchAsync(
         ulong fsid,
         ChangePositions positions,
-        List<ChangedInode> batch,
+        List<ChangedInode> changes,
         BusyBatch? busy,
         CancellationToken cancellation)
     {
-        if (batch.Count == 0)
-            return 0;
+        var batch = await GlanceAsync(positions, changes, busy, cancellation);
+        return await RecordBatchAsync(fsid, batch, await PackAsync(fsid, batch, cancellation), cancellation);
+    }
 
+    private async Task<Batch> GlanceAsync(
+        ChangePositions positions, List<ChangedInode> changes, BusyBatch? busy, CancellationToken cancellation)
+    {
         // One that changes while the list is read may be in it twice.
-        var seqs = new Dictionary<ulong, ulong>(batch.Count);
-        foreach (var change in batch)
+        var seqs = new Dictionary<ulong, ulong>(changes.Count);
+        foreach (var change in changes)
             seqs[change.Ino] = change.Seq;
-        var seen = await _volume.GlanceAtEachAsync(seqs.Keys, FailAsync, cancellation);
-        var packed = await PackAsync(fsid, seen.Where(IsUnchanged), cancellation);
-        var isKnown = seen.ToLookup(file => !file.HasNewVersion || packed.ContainsKey(file.Inode.Ino));
-        var others = await _volume.DescribeEachAsync(
-            [.. isKnown[false].Select(file => file.Inode.Ino)], FailAsync, cancellation);
-        var unchanged = isKnown[true].Concat(others).Where(IsUnchanged);
-
-        // All members of a container are in the first group, and so in one part: cleaning relies on that.
-        var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
-        var groups = isSlow[true].Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
-        groups[0] = [.. isSlow[false], .. groups[0]];
-        ulong durableAt = 0;
-        foreach (var group in groups)
-        {
-            ulong seq = await ArchiveGroupAsync(fsid, group, packed, busy, FailAsync, cancellation);
-            durableAt = Math.Max(durableAt, seq);
-        }
-
-        return durableAt;
+        var seen = seqs.Count == 0 ? [] : await _volume.GlanceAtEachAsync(seqs.Keys, FailAsync, cancellation);
+        return new Batch(seen, busy, IsUnchanged, FailAsync);
 
         // A later change has a place of its own. Two records of one seq could not be told apart.
         bool IsUnchanged(InodeDescription file) => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino];
@@ -264,16 +294,45 @@ internal sealed class ChangeArchiver
         }
     }
 
+    private static bool FitsOneContainer(Batch batch) => batch.Files
+        .Where(file => NeedsCopy(file) || (file.IsPinned && file.Inode.OfflineBlocks > 0))
+        .Sum(file => (double)file.Inode.Size) <= ContainerImage.MaxBytes;
+
+    // Returns the seq with which the tags of the batch are durable.
+    private async Task<ulong> RecordBatchAsync(
+        ulong fsid, Batch batch, IReadOnlyDictionary<ulong, CopyRecord> packed, CancellationToken cancellation)
+    {
+        if (batch.Files.Count == 0)
+            return 0;
+        var isKnown = batch.Files.ToLookup(file => !file.HasNewVersion || packed.ContainsKey(file.Inode.Ino));
+        var others = await _volume.DescribeEachAsync(
+            [.. isKnown[false].Select(file => file.Inode.Ino)], batch.Fail, cancellation);
+        var unchanged = isKnown[true].Concat(others).Where(batch.IsUnchanged);
+
+        // All members of a container are in the first group, and so in one part: cleaning relies on that.
+        var isSlow = unchanged.ToLookup(file => !packed.ContainsKey(file.Inode.Ino) && NeedsCopy(file));
+        var groups = isSlow[true].Chunk(BatchInodes).DefaultIfEmpty([]).ToList();
+        groups[0] = [.. isSlow[false], .. groups[0]];
+        ulong durableAt = 0;
+        foreach (var group in groups)
+        {
+            ulong seq = await ArchiveGroupAsync(fsid, group, packed, batch.Busy, batch.Fail, cancellation);
+            durableAt = Math.Max(durableAt, seq);
+        }
+
+        return durableAt;
+    }
+
     private static bool NeedsCopy(InodeDescription file) =>
         FilePlan.ForArchiving(file.Inode, InodeRecords.TagOf(file), isExcluded: false).Step
             is FileStep.Copy or FileStep.RecallAndCopy;
 
     // What is left out here is copied by itself, which also reports why it fails.
     private async Task<IReadOnlyDictionary<ulong, CopyRecord>> PackAsync(
-        ulong fsid, IEnumerable<InodeDescription> files, CancellationToken cancellationToken)
+        ulong fsid, Batch batch, CancellationToken cancellationToken)
     {
         var small = new List<InodeDescription>();
-        foreach (var file in files.Where(file => _packer.Takes(file.Inode)))
+        foreach (var file in batch.Files.Where(file => batch.IsUnchanged(file) && _packer.Takes(file.Inode)))
         {
             try
             {
@@ -380,7 +439,7 @@ internal sealed class ChangeArchiver
     // and without it the catalogue would have its files, but not where they belong.
     private async Task AddDirectoriesAsync(List<InodeRecord> records, CancellationToken cancellationToken)
     {
-        if (_time.GetElapsedTime(_directoriesSince) > DirectoriesAgain)
+        if (_time.GetElapsedTime(_directoriesSince) > DirectoriesAgain || _directories.Count > MaxDirectories)
         {
             _directories.Clear();
             _directoriesSince = _time.GetTimestamp();
@@ -505,6 +564,12 @@ internal sealed class ChangeArchiver
     private Task<InodeRecord> DescribeAsync(
         InodeDescription file, CopyRecord? copy, CancellationToken cancellationToken) =>
         InodeRecords.MakeAsync(_volume, file, copy, _time, cancellationToken);
+
+    private sealed record Batch(
+        IReadOnlyList<InodeDescription> Files,
+        BusyBatch? Busy,
+        Func<InodeDescription, bool> IsUnchanged,
+        Func<ulong, Exception, Task> Fail);
 
     private sealed record BusyBatch(Func<CancellationToken, Task> Mark, ConcurrentBag<ulong> Copied);
 }

@@ -28,6 +28,7 @@ internal sealed class DirectoryStore : IObjectStore
 {
     private const string Unfinished = ".unfinished";
     private const int ParallelCount = 16;
+    private const int MaxKnownDirectories = 10_000;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     private readonly string _root;
@@ -277,6 +278,8 @@ internal sealed class DirectoryStore : IObjectStore
         else
             _ = Directory.CreateDirectory(directory);
         _written[above] = true;
+        if (_known.Count >= MaxKnownDirectories)
+            _known.Clear();
         _known[directory] = true;
     }
 

@@ -81,7 +81,7 @@ internal sealed class S3Store : IObjectStore
     {
         const int Unit = 1 << 20;
         long part = Math.Max(MinPartBytes, ((expectedBytes / MaxParts / Unit) + 1) * Unit);
-        return new Writer(this, key, (int)Math.Min(part, Array.MaxLength));
+        return new Writer(this, key, (int)Math.Min(part, Array.MaxLength), expectedBytes);
     }
 
     /// <inheritdoc/>
@@ -346,14 +346,15 @@ internal sealed class S3Store : IObjectStore
         private readonly CancellationTokenSource _ending = new();
         private readonly Queue<(Task<PartETag> Upload, MemoryStream Part)> _sending = new();
         private readonly List<PartETag> _sent = [];
-        private MemoryStream _part = new();
+        private MemoryStream _part;
         private string? _uploadId;
 
-        public Writer(S3Store store, string key, int partBytes)
+        public Writer(S3Store store, string key, int partBytes, long expectedBytes)
         {
             _store = store;
             _key = key;
             _partBytes = partBytes;
+            _part = new MemoryStream((int)Math.Clamp(expectedBytes, 0, partBytes));
         }
 
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
