@@ -61,6 +61,9 @@ internal sealed class AdminChannel : IDisposable
     /// <summary>The invoker for generated clients.</summary>
     public CallInvoker Calls { get; }
 
+    /// <summary>Buffers for file data that bypasses the connection.</summary>
+    public SharedBufferPool SharedBuffers { get; } = new();
+
     /// <summary>Makes a unary call.</summary>
     /// <param name="start">Starts the call.</param>
     /// <param name="timeout">Timeout; null: none.</param>
@@ -119,7 +122,11 @@ internal sealed class AdminChannel : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _channel.Dispose();
+    public void Dispose()
+    {
+        _channel.Dispose();
+        SharedBuffers.Dispose();
+    }
 
     private static CallInvoker WithHeader(CallInvoker calls, string name, ulong? number)
     {

@@ -1,4 +1,5 @@
 using System;
+using System.Buffers;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
@@ -94,6 +95,45 @@ public sealed class ArchiveClient
     public IAsyncEnumerable<ContentsPiece> ReadContentsAsync(
         ReadRequest request, CancellationToken cancellationToken) =>
         _channel.ListAsync(options => _calls.ReadContents(request, options), cancellationToken);
+
+    /// <summary>As <see cref="ReadContentsAsync"/>, through a <see cref="SharedBuffer"/> where that is faster. Each
+    /// chunk is valid until the next one is requested.</summary>
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBytesAsync(
+        ReadRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        // Small enough to stay in the CPU's cache until the caller has copied it.
+        const int ChunkBytes = 1 << 18;
+        var shared = request.Length is >= PieceBytes and <= SharedBuffer.MaxBytes
+            ? _channel.SharedBuffers.Rent()
+            : null;
+        byte[] chunk = ArrayPool<byte>.Shared.Rent(shared is null ? 0 : ChunkBytes);
+        try
+        {
+            long at = 0;
+            await foreach (var piece in ReadContentsAsync(
+                new ReadRequest(request) { SharedBuffer = shared?.Id }, cancellationToken))
+            {
+                yield return piece.Contents.Memory;
+                at += piece.Contents.Length;
+                for (long end = at + piece.SharedBytes; at < end;)
+                {
+                    var bytes = chunk.AsMemory(0, (int)Math.Min(ChunkBytes, end - at));
+                    shared!.Read(bytes.Span, at);
+                    at += bytes.Length;
+                    yield return bytes;
+                }
+            }
+
+            if (shared is not null)
+                _channel.SharedBuffers.Return(shared);
+            shared = null;
+        }
+        finally
+        {
+            shared?.Dispose();
+            ArrayPool<byte>.Shared.Return(chunk);
+        }
+    }
 
     /// <summary>Releases archived file data: frees its blocks and marks them offline.</summary>
     public Task ReleaseAsync(

@@ -83,6 +83,9 @@ internal sealed class ContentsStream(
     public override async ValueTask DisposeAsync()
     {
         await _ending.CancelAsync();
+
+        // Its buffer goes back to a pool.
+        _piece = default;
         if (_pieces is not null)
             await _pieces.DisposeAsync();
         await base.DisposeAsync();

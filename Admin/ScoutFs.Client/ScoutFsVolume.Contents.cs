@@ -37,7 +37,7 @@ public sealed partial class ScoutFsVolume
         return length == 0
             ? Stream.Null
             : new ContentsStream(token => ListAsync(
-                _node.Archive.ReadContentsAsync(request, token), static piece => piece.Contents.Memory, token));
+                _node.Archive.ReadBytesAsync(request, token), static bytes => bytes, token));
     }
 
 #pragma warning disable RS0026 // The numbers tell these two apart, in every call.

@@ -529,6 +529,43 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task ReadBytes_AfterLongerAndAbandonedReads_ReturnsExactlyItsRange(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var archive = service.Client.Archive;
+        byte[] contents = new byte[(3 << 20) + 9000];
+        new Random(3).NextBytes(contents);
+        ulong ino = await MakeFileAsync(service, "a file", contents, cancellationToken);
+        foreach (int offset in new[] { 0, 5000, 3 << 20, contents.Length })
+        {
+            var abandoned = new ReadRequest { Ino = ino, IsAnyVersion = true, Offset = 1, Length = 3 << 20 };
+            _ = await archive.ReadBytesAsync(abandoned, cancellationToken).FirstAsync(cancellationToken);
+            using var copy = new MemoryStream();
+            var request = new ReadRequest { Ino = ino, IsAnyVersion = true, Offset = (ulong)offset, Length = 4 << 20 };
+            await foreach (var bytes in archive.ReadBytesAsync(request, cancellationToken))
+                copy.Write(bytes.Span);
+            Assert.That(copy.ToArray().AsSpan().SequenceEqual(contents.AsSpan(offset)), Is.True);
+        }
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public async Task ReadContents_WithASharedBuffer_UsesItOnlyIfTheTokenMatches(
+        [Values] bool matches, CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        ulong ino = await MakeFileAsync(service, "a file", [1, 2, 3], cancellationToken);
+        using var shared = SharedBuffer.TryCreate()!;
+        var id = new SharedBufferId(shared.Id) { Token = matches ? shared.Id.Token : "other" };
+        var piece = await service.Client.Archive
+            .ReadContentsAsync(new ReadRequest { Ino = ino, IsAnyVersion = true, SharedBuffer = id }, cancellationToken)
+            .SingleAsync(cancellationToken);
+        Assert.That((piece.SharedBytes, piece.Contents.Length), Is.EqualTo(matches ? (3U, 0) : (0U, 3)));
+        if (!matches)
+            _ = Assert.Throws<IOException>(() => shared.Read(new byte[1], 0));
+    }
+
+    [Test]
     public async Task Xattrs_SetByNumber_AreFoundByTheirTags(CancellationToken cancellationToken)
     {
         const string name = "scoutfs.hide.srch.test";

@@ -1,8 +1,10 @@
 using System;
+using System.Collections.Concurrent;
 using System.Linq;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
+using ScoutFs.AdminApi;
 using ScoutFs.AdminApi.Archive;
 using ScoutFs.Driver;
 using ScoutFs.Volume.Blocks;
@@ -20,7 +22,12 @@ internal sealed partial class ArchiveService
     // A .NET client allocates each message, and from 85,000 bytes on that is on the large object heap.
     private const int MessageBytes = 1 << 16;
 
+    private const int MaxIdleBuffers = 4;
+
     private static readonly WriteOptions Buffered = new(WriteFlags.BufferHint);
+
+    // Pinned buffers of ContentsPieceBytes. Only a full garbage collection would free them.
+    private static readonly ConcurrentQueue<Memory<byte>> IdleBuffers = new();
 
     /// <inheritdoc/>
     public override Task ReadContents(
@@ -32,7 +39,9 @@ internal sealed partial class ArchiveService
             ulong size = RequireVersion(before.Error, before.Item, request);
             ulong at = Math.Min(request.Offset, size);
             ulong end = request.Length == 0 ? size : at + Math.Min(request.Length, size - at);
-            var buffer = BufferFor(end - at);
+            ulong start = at;
+            var buffer = IdleBuffers.TryDequeue(out var idle) ? idle : BufferFor(end - at);
+            using var shared = end - at <= SharedBuffer.MaxBytes ? SharedBuffer.TryOpen(request.SharedBuffer) : null;
             while (at < end)
             {
                 // Every read but the first starts at a chunk boundary, so the device reads directly into the buffer.
@@ -45,17 +54,16 @@ internal sealed partial class ArchiveService
                 if (read == 0)
                     break;
 
-                // The buffer can be reused once the message is written.
-                for (int sent = 0; sent < read; sent += MessageBytes)
-                {
-                    var bytes = buffer[sent..Math.Min(read, sent + MessageBytes)];
-                    responseStream.WriteOptions = sent + MessageBytes < read ? Buffered : null;
-                    await responseStream.WriteAsync(
-                        new ContentsPiece { Contents = UnsafeByteOperations.UnsafeWrap(bytes) }, volume.Cancelled);
-                }
-
+                if (shared?.TryWrite(buffer.Span[..read], (long)(at - start)) == true)
+                    await responseStream.WriteAsync(new ContentsPiece { SharedBytes = (uint)read }, volume.Cancelled);
+                else
+                    await SendAsync(volume, buffer[..read], responseStream);
                 at += (ulong)read;
             }
+
+            // Not after a failure, when a canceled device read may still be in flight.
+            if (buffer.Length == ContentsPieceBytes && IdleBuffers.Count < MaxIdleBuffers)
+                IdleBuffers.Enqueue(buffer);
 
             // Data read during a write may belong to neither version. Checking for mmap changes takes time proportional
             // to the file size, so only the read that reaches EOF does it.
@@ -97,6 +105,19 @@ internal sealed partial class ArchiveService
 
             return true;
         }));
+
+    // The buffer can be reused once the messages are written.
+    private static async Task SendAsync(
+        MountedVolume volume, Memory<byte> data, IServerStreamWriter<ContentsPiece> responseStream)
+    {
+        for (int sent = 0; sent < data.Length; sent += MessageBytes)
+        {
+            var bytes = data[sent..Math.Min(data.Length, sent + MessageBytes)];
+            responseStream.WriteOptions = sent + MessageBytes < data.Length ? Buffered : null;
+            await responseStream.WriteAsync(
+                new ContentsPiece { Contents = UnsafeByteOperations.UnsafeWrap(bytes) }, volume.Cancelled);
+        }
+    }
 
     private static Memory<byte> BufferFor(ulong bytes)
     {
