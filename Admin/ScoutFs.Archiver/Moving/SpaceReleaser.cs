@@ -102,7 +102,7 @@ internal sealed class SpaceReleaser
             async (some, cancellation) => _ = await ReleaseAsync(some, settings: null, check, cancellation));
     }
 
-    /// <summary>Returns recalled files to the release index, without waiting for the change feed to list them.</summary>
+    /// <summary>Returns recalled files to the release index before the change feed lists them.</summary>
     public async Task IndexAsync(IEnumerable<ulong> recalled, CancellationToken cancellationToken)
     {
         foreach (ulong[] batch in recalled.Chunk(ChangeArchiver.BatchInodes))
