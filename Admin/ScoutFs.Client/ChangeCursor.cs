@@ -3,8 +3,8 @@ using System.Globalization;
 
 namespace ScoutFs.Client;
 
-/// <summary>A place in a volume's change feed, to go on from after a restart.</summary>
-/// <remarks>Store its text. It knows the volume and the feed that it is of, and no other takes it.</remarks>
+/// <summary>A position in a volume's change feed, used to resume after a restart.</summary>
+/// <remarks>Store its string form. A cursor is valid only for the volume and feed that it came from.</remarks>
 public sealed record ChangeCursor
 {
     private const int Parts = 4;
@@ -23,14 +23,14 @@ public sealed record ChangeCursor
     /// <summary>The feed.</summary>
     public ChangeKind Kind { get; }
 
-    /// <summary>All changes before this place have been given.</summary>
+    /// <summary>All changes with a lower sequence number have been returned.</summary>
     public ulong Seq { get; }
 
-    /// <summary>Of that place those files are still to come that have this number or a greater one.</summary>
+    /// <summary>Within that sequence number, the lowest inode number that has not been returned yet.</summary>
     internal ulong Ino { get; }
 
-    /// <summary>Reads what <see cref="ToString"/> has written.</summary>
-    /// <exception cref="FormatException">It is something else.</exception>
+    /// <summary>Parses the output of <see cref="ToString"/>.</summary>
+    /// <exception cref="FormatException">The text is not a cursor.</exception>
     public static ChangeCursor Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -42,10 +42,10 @@ public sealed record ChangeCursor
             && ulong.TryParse(parts[2], NumberStyles.None, CultureInfo.InvariantCulture, out ulong seq)
             && ulong.TryParse(parts[3], NumberStyles.None, CultureInfo.InvariantCulture, out ulong ino)
             ? new ChangeCursor(fsid, kind, seq, ino)
-            : throw new FormatException($"'{text}' is no place in a change feed.");
+            : throw new FormatException($"'{text}' is not a change feed cursor.");
     }
 
-    /// <summary>One line without blanks.</summary>
+    /// <summary>Formats the cursor as one line without spaces.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Fsid:x16}-{Kind}-{Seq}-{Ino}");
 }

@@ -6,7 +6,7 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Client;
 
-/// <summary>Pieces that come one after the other, as a stream.</summary>
+/// <summary>A read-only stream over an asynchronous sequence of chunks.</summary>
 internal sealed class ContentsStream(
     Func<CancellationToken, IAsyncEnumerable<ReadOnlyMemory<byte>>> start) : Stream
 {
@@ -61,7 +61,7 @@ internal sealed class ContentsStream(
 
     /// <inheritdoc/>
     public override int Read(byte[] buffer, int offset, int count) =>
-#pragma warning disable VSTHRD002 // Whoever reads like this wants to wait. On the pool nothing needs his thread.
+#pragma warning disable VSTHRD002 // Synchronous by contract. Task.Run avoids a deadlock on the caller's context.
         Task.Run(() => ReadAsync(buffer.AsMemory(offset, count)).AsTask()).GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 

@@ -2,9 +2,9 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Client;
 
-/// <summary>Everything of a file but its contents.</summary>
-/// <param name="State">What it is.</param>
-/// <param name="Names">Its names.</param>
-/// <param name="Xattrs">Its extended attributes, hidden ones too, by their full names.</param>
+/// <summary>All metadata of a file.</summary>
+/// <param name="State">Its inode attributes.</param>
+/// <param name="Names">Its directory entries.</param>
+/// <param name="Xattrs">Its extended attributes by full name, including hidden ones.</param>
 public sealed record FileDescription(
     FileState State, IReadOnlyList<FileName> Names, IReadOnlyDictionary<string, byte[]> Xattrs);

@@ -6,7 +6,7 @@ using NodeChange = ScoutFs.AdminApi.Archive.FileChange;
 
 namespace ScoutFs.Client;
 
-/// <summary>One of many changes for <see cref="ScoutFsVolume.ChangeFilesAsync"/>.</summary>
+/// <summary>One operation in a batch for <see cref="ScoutFsVolume.ChangeFilesAsync"/>.</summary>
 public sealed class FileEdit
 {
     private FileEdit(NodeChange change) => Change = change;
@@ -33,9 +33,9 @@ public sealed class FileEdit
     public static FileEdit RemoveXattr(ulong ino, string name) =>
         new(new NodeChange { RemoveXattr = new XattrRequest { Ino = ino, Name = ArchiveClient.ToName(name) } });
 
-    /// <summary>Frees blocks of a file whose contents the archive has.</summary>
-    /// <param name="version">Contents that the archive has.</param>
-    /// <param name="length">From the beginning, in whole blocks.</param>
+    /// <summary>Frees the blocks of an archived file and marks them offline.</summary>
+    /// <param name="version">The version that the archive holds.</param>
+    /// <param name="length">Bytes from the start of the file, a multiple of 4096.</param>
     public static FileEdit Release(FileVersion version, long length) => new(new NodeChange
     {
         Release = new ReleaseRequest
@@ -46,10 +46,10 @@ public sealed class FileEdit
         },
     });
 
-    /// <summary>Brings contents back.</summary>
-    /// <param name="version">Contents that they are of.</param>
-    /// <param name="offset">First byte, the start of a block.</param>
-    /// <param name="contents">Up to 1 MiB; they end with a block or with the file.</param>
+    /// <summary>Writes archived data into offline blocks.</summary>
+    /// <param name="version">The version that the data belongs to.</param>
+    /// <param name="offset">Byte offset, a multiple of 4096.</param>
+    /// <param name="contents">Up to 1 MiB, ending at a block boundary or at EOF.</param>
     public static FileEdit Stage(FileVersion version, long offset, ReadOnlySpan<byte> contents) => new(new NodeChange
     {
         Stage = new StagePiece

@@ -1,9 +1,8 @@
 namespace ScoutFs.Client;
 
-/// <summary>A range of a file that has blocks, here or in the archive. What lies between ranges reads as
-/// zeros.</summary>
+/// <summary>An online or offline extent of a file. Gaps between extents are holes and read as zeros.</summary>
 /// <param name="Offset">First byte in the file.</param>
-/// <param name="Length">Bytes, whole blocks: the last range may reach past the end of the file.</param>
-/// <param name="IsOffline">It is in the archive alone.</param>
-/// <param name="IsUnwritten">It has blocks that were never written, and reads as zeros.</param>
+/// <param name="Length">Length in bytes, in whole blocks. The last extent may extend past EOF.</param>
+/// <param name="IsOffline">The data exists only in the archive.</param>
+/// <param name="IsUnwritten">The blocks are allocated but unwritten, and read as zeros.</param>
 public readonly record struct FileExtent(long Offset, long Length, bool IsOffline, bool IsUnwritten);

@@ -1,8 +1,8 @@
 namespace ScoutFs.Client;
 
-/// <summary>One name of a file.</summary>
-/// <param name="DirectoryIno">Inode number of the directory that has it.</param>
-/// <param name="Name">The name. Bytes that are no UTF-8 are lone surrogates, U+DC00 and the byte.</param>
-/// <param name="VolumePath">Path from the root of the volume, "/" between names: the same on all machines.</param>
-/// <param name="FullPath">Path on this machine, for programs.</param>
+/// <summary>A hard link of a file, with its paths.</summary>
+/// <param name="DirectoryIno">Inode number of the parent directory.</param>
+/// <param name="Name">The name. Bytes that are not UTF-8 are lone surrogates, U+DC00 plus the byte.</param>
+/// <param name="VolumePath">Path from the volume root, separated by "/". It is the same on all hosts.</param>
+/// <param name="FullPath">Absolute path on this host.</param>
 public sealed record FileLink(ulong DirectoryIno, string Name, string VolumePath, string FullPath);

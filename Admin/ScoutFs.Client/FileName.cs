@@ -1,6 +1,6 @@
 namespace ScoutFs.Client;
 
-/// <summary>A name of a file in its directory.</summary>
+/// <summary>A directory entry that refers to a file.</summary>
 /// <param name="DirectoryIno">Inode number of the directory.</param>
-/// <param name="Name">The name. Bytes that are no UTF-8 are lone surrogates, U+DC00 and the byte.</param>
+/// <param name="Name">The name. Bytes that are not UTF-8 are lone surrogates, U+DC00 plus the byte.</param>
 public readonly record struct FileName(ulong DirectoryIno, string Name);

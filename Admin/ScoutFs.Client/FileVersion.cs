@@ -3,17 +3,17 @@ using System.Globalization;
 
 namespace ScoutFs.Client;
 
-/// <summary>One state of a file's contents: no other one, of this or any other file of the volume, ever gets the same
-/// two numbers.</summary>
-/// <remarks>Take it from <see cref="FileState.Version"/> before a file is copied, store it with the copy, and give it
-/// to each call that frees or brings back contents: when the file has other contents by then, the call does nothing and
-/// throws <see cref="ScoutFsError.ContentsChanged"/>. As text it is "1042.3", fit for the name of a copy.</remarks>
-/// <param name="Ino">Inode number of the file. It is never used again.</param>
-/// <param name="DataVersion">Number of the contents; means nothing but itself.</param>
+/// <summary>Identifies one version of a file's data. The pair of numbers is never reused within a volume.</summary>
+/// <remarks>Read <see cref="FileState.Version"/> before copying a file, store it with the copy, and pass it to every
+/// call that releases or stages data. If the file has changed since, the call does nothing and fails with
+/// <see cref="ScoutFsError.ContentsChanged"/>. The string form, such as "1042.3", is suitable for naming a
+/// copy.</remarks>
+/// <param name="Ino">Inode number of the file. Inode numbers are never reused.</param>
+/// <param name="DataVersion">Opaque version of the data; compare it only for equality.</param>
 public readonly record struct FileVersion(ulong Ino, ulong DataVersion)
 {
-    /// <summary>Reads what <see cref="ToString"/> has written.</summary>
-    /// <exception cref="FormatException">It is something else.</exception>
+    /// <summary>Parses the output of <see cref="ToString"/>.</summary>
+    /// <exception cref="FormatException">The text is not a file version.</exception>
     public static FileVersion Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -22,9 +22,9 @@ public readonly record struct FileVersion(ulong Ino, ulong DataVersion)
             && ulong.TryParse(text.AsSpan(0, dot), NumberStyles.None, CultureInfo.InvariantCulture, out ulong ino)
             && ulong.TryParse(text.AsSpan(dot + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ulong version)
             ? new FileVersion(ino, version)
-            : throw new FormatException($"'{text}' is no version of a file, like \"1042.3\".");
+            : throw new FormatException($"'{text}' is not a file version, such as \"1042.3\".");
     }
 
-    /// <summary>"1042.3".</summary>
+    /// <summary>Formats the version as "INO.VERSION", such as "1042.3".</summary>
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Ino}.{DataVersion}");
 }

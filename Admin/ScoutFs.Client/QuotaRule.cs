@@ -1,43 +1,44 @@
 namespace ScoutFs.Client;
 
-/// <summary>What a quota rule allows or refuses.</summary>
+/// <summary>The operation that a quota rule limits.</summary>
 public enum QuotaOperation
 {
-    /// <summary>Making files and directories.</summary>
+    /// <summary>Creating files and directories.</summary>
     CreateFiles = 0,
 
-    /// <summary>Writing contents.</summary>
+    /// <summary>Writing file data.</summary>
     Write = 1,
 }
 
-/// <summary>Where a number of a rule's total comes from.</summary>
+/// <summary>The source of one component of the total's name in a quota rule.</summary>
 public enum QuotaSource
 {
-    /// <summary>The rule itself.</summary>
+    /// <summary>The literal value in the rule.</summary>
     Literal = 0,
 
     /// <summary>The project of the file.</summary>
     Project = 1,
 
-    /// <summary>The user who asks for space.</summary>
+    /// <summary>The UID that the operation is charged to.</summary>
     User = 2,
 
-    /// <summary>The group of who asks for space.</summary>
+    /// <summary>The GID that the operation is charged to.</summary>
     Group = 3,
 }
 
-/// <summary>One number of the name of the total that a rule looks at.</summary>
-/// <param name="Source">Where it comes from.</param>
-/// <param name="Value">The number, if it is literal or selects.</param>
-/// <param name="IsSelecting">The rule counts only where the source has this value.</param>
+/// <summary>One component of the name of the total that a rule checks.</summary>
+/// <param name="Source">The source of the component.</param>
+/// <param name="Value">The literal value, or the value to match if the component is selecting.</param>
+/// <param name="IsSelecting">The rule applies only when the source has this value.</param>
 public readonly record struct QuotaNumber(QuotaSource Source, ulong Value = 0, bool IsSelecting = false);
 
-/// <summary>A limit of space or files. Of those that match, the one of the greatest priority decides.</summary>
-/// <remarks>The volume compares it with a total of attributes (<see cref="XattrName.InTotal"/>), which your program
-/// keeps up to date. Rules are compared as a whole: to change one, add the new one and delete the old.</remarks>
+/// <summary>A limit on space or file count. If several rules match, the highest priority applies.</summary>
+/// <remarks>The volume compares the limit with a total of extended attributes (<see cref="XattrName.InTotal"/>) that
+/// your application maintains. A rule is identified by all its fields: to change one, add the new rule and delete the
+/// old one.</remarks>
 public sealed record QuotaRule
 {
-    /// <summary>The greatest that matches decides.</summary>
+    /// <summary>The matching rule with the highest priority applies.</summary>
     public required byte Priority { get; init; }
 
     /// <summary>What is refused when the total has reached the limit.</summary>
@@ -52,7 +53,7 @@ public sealed record QuotaRule
     /// <summary>Third number.</summary>
     public required QuotaNumber Third { get; init; }
 
-    /// <summary>Refused from here on.</summary>
+    /// <summary>The operation is refused once the total reaches this value.</summary>
     public required ulong Limit { get; init; }
 
     /// <summary>The total's count is compared, not its sum.</summary>

@@ -3,61 +3,61 @@ using System.IO;
 
 namespace ScoutFs.Client;
 
-/// <summary>What kept a call from doing what it was asked.</summary>
+/// <summary>The reason why a call failed.</summary>
 public enum ScoutFsError
 {
-    /// <summary>Something that this version of the library has no name for; the message says what.</summary>
+    /// <summary>An error that this version of the library does not classify; see the message.</summary>
     Other = 0,
 
-    /// <summary>The path lies in no mounted scoutfs volume, or the volume is not there at the moment: unmounted, its
-    /// node killed, or cut off from its devices. Try again later.</summary>
+    /// <summary>The path is not on a mounted scoutfs volume, or the volume is currently unavailable: it is unmounted,
+    /// its daemon has exited, or the mount is fenced or isolated. Retry later.</summary>
     NotMounted,
 
-    /// <summary>The file, rule or name does not exist (any more).</summary>
+    /// <summary>The file, rule or name does not exist.</summary>
     NotFound,
 
-    /// <summary>The file has other contents than the <see cref="FileVersion"/> that was given. Nothing was done. Its
-    /// new contents come in the change feed.</summary>
+    /// <summary>The file's data no longer matches the given <see cref="FileVersion"/>. Nothing was changed. The file
+    /// will appear in the change feed again.</summary>
     ContentsChanged,
 
-    /// <summary>Contents that are needed are in the archive alone.</summary>
+    /// <summary>The call needs data that is offline.</summary>
     Offline,
 
-    /// <summary>The request makes no sense, or not for this file.</summary>
+    /// <summary>The request is invalid, or invalid for this file.</summary>
     Invalid,
 
-    /// <summary>There is one already.</summary>
+    /// <summary>The name or rule already exists.</summary>
     AlreadyExists,
 
     /// <summary>The file is under retention, the mount is read-only, or the node belongs to another user.</summary>
     NotPermitted,
 
-    /// <summary>No space is left, or a quota is used up.</summary>
+    /// <summary>The volume is full, or a quota is exceeded.</summary>
     NoSpace,
 
-    /// <summary>The format of the volume is too old for that, or changes of the file wait for the archive.</summary>
+    /// <summary>The volume's format version is too old, or changes to the file are waiting for a recall.</summary>
     Unavailable,
 
-    /// <summary>A device fails, or the volume is damaged.</summary>
+    /// <summary>A device I/O error occurred, or corruption was detected on the volume.</summary>
     Damaged,
 
     /// <summary>The node is older than this library and lacks the call.</summary>
     NodeTooOld,
 }
 
-/// <summary>A call to a volume failed. The message is a full sentence for people.</summary>
+/// <summary>A call to a volume failed. The message is a human-readable sentence.</summary>
 public sealed class ScoutFsException : IOException
 {
-    /// <summary>Made by this library; public for tests of programs that use it.</summary>
-    /// <param name="error">What happened.</param>
-    /// <param name="message">The same for people.</param>
-    /// <param name="inner">What it came from.</param>
+    /// <summary>Creates the exception. It is public so that applications can use it in their tests.</summary>
+    /// <param name="error">The error code.</param>
+    /// <param name="message">The human-readable message.</param>
+    /// <param name="inner">The underlying exception.</param>
     public ScoutFsException(ScoutFsError error, string message, Exception? inner = null)
         : base(message, inner) => Error = error;
 
-    /// <summary>What happened, for programs.</summary>
+    /// <summary>The error code, for programmatic handling.</summary>
     public ScoutFsError Error { get; }
 
-    /// <summary>Number that the same failure has on Linux (2 for ENOENT, 116 for ESTALE); 0: it has none.</summary>
+    /// <summary>The equivalent Linux errno (2 for ENOENT, 116 for ESTALE), or 0 if there is none.</summary>
     public int Errno { get; init; }
 }

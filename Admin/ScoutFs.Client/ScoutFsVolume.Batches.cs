@@ -10,31 +10,39 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 
-/// <content>Many files in one call, which is many times as fast as calls for each.</content>
+/// <content>Batch calls, which are many times faster than one call per file.</content>
 public sealed partial class ScoutFsVolume
 {
-    /// <summary>State, names and extended attributes of many files, in the order of the list.</summary>
-    /// <param name="inos">Inode numbers, some hundreds. Those that are gone are left out.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns the attributes, links and extended attributes of many files, in input order.</summary>
+    /// <param name="inos">Up to a few hundred inode numbers. Deleted inodes are omitted.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileDescription> DescribeFilesAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
         ListAsync(_node.Archive.DescribeFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
 
-    /// <summary>As <see cref="DescribeFilesAsync"/>, and much faster: it waits neither for programs that write nor for
-    /// a commit.</summary>
-    /// <remarks>What programs have changed in mappings may be missing. A version is good only for comparing it with one
-    /// that another call has told: no copy may be named by it.</remarks>
-    /// <param name="inos">Inode numbers, some hundreds. Those that are gone are left out.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    public IAsyncEnumerable<FileDescription> GlanceAtFilesAsync(
+    /// <summary>Like <see cref="DescribeFilesAsync"/>, but much faster: it waits neither for writers nor for a
+    /// commit.</summary>
+    /// <remarks>Changes made through memory mappings may be missing. Use the returned versions only for comparison with
+    /// versions from other calls; never name a copy after one.</remarks>
+    /// <param name="inos">Up to a few hundred inode numbers. Deleted inodes are omitted.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public IAsyncEnumerable<FileDescription> DescribeFilesRelaxedAsync(
         IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
         ListAsync(_node.Archive.GlanceAtFilesAsync(inos, cancellationToken), ToDescription, cancellationToken);
 
-    /// <summary>All data of many small files, in the order of the list. Each is exactly that of its version.</summary>
-    /// <remarks>A file is left out if it is longer than 1 MiB or cannot be read in that version, and all are if the
-    /// node is older than this call. Read those with <see cref="OpenContents"/>, which says why it fails.</remarks>
-    /// <param name="versions">Some hundreds. They may be from <see cref="GlanceAtFilesAsync"/>: the version of a file
-    /// that is returned may name a copy.</param>
+    /// <summary>The earlier name of <see cref="DescribeFilesRelaxedAsync"/>.</summary>
+    /// <param name="inos">Up to a few hundred inode numbers. Deleted inodes are omitted.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public IAsyncEnumerable<FileDescription> GlanceAtFilesAsync(
+        IEnumerable<ulong> inos, CancellationToken cancellationToken = default) =>
+        DescribeFilesRelaxedAsync(inos, cancellationToken);
+
+    /// <summary>Reads many small files, in input order. The data of each is exactly that of its version.</summary>
+    /// <remarks>A file is omitted if it is larger than 1 MiB or cannot be read in that version, and all are omitted if
+    /// the node does not implement this call. Read those with <see cref="OpenContents"/>, which reports the
+    /// cause.</remarks>
+    /// <param name="versions">Up to a few hundred. They may come from <see cref="DescribeFilesRelaxedAsync"/>: the
+    /// version of a returned file is safe to name a copy after.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     public async IAsyncEnumerable<(FileVersion Version, ReadOnlyMemory<byte> Data)> ReadFilesAsync(
         IEnumerable<FileVersion> versions, [EnumeratorCancellation] CancellationToken cancellationToken = default)
@@ -62,11 +70,11 @@ public sealed partial class ScoutFsVolume
         }
     }
 
-    /// <summary>Makes many changes in their order. When one fails, the others are made all the same, but for later ones
-    /// of the same file.</summary>
-    /// <param name="changes">Some hundreds, and 3 MB of values and contents at most.</param>
-    /// <param name="cancellationToken">Gives up; some may have been made.</param>
-    /// <returns>What failed, by its place in the list.</returns>
+    /// <summary>Applies a batch of changes in order. A failed change skips later changes to the same file, but not
+    /// changes to other files.</summary>
+    /// <param name="changes">Up to a few hundred, with at most 3 MB of values and data.</param>
+    /// <param name="cancellationToken">Cancels the call; some changes may already have been applied.</param>
+    /// <returns>The failures, keyed by index in the batch.</returns>
     public async Task<IReadOnlyDictionary<int, ScoutFsException>> ChangeFilesAsync(
         IEnumerable<FileEdit> changes, CancellationToken cancellationToken = default)
     {

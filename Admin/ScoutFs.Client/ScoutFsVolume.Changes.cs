@@ -9,19 +9,19 @@ namespace ScoutFs.Client;
 /// <content>The change feed.</content>
 public sealed partial class ScoutFsVolume
 {
-    /// <summary>Files that have changed, in the order of their last change, without a walk through the tree.</summary>
+    /// <summary>Lists changed files in the order of their last change, without scanning the directory tree.</summary>
     /// <remarks>
-    /// <para>No change is missed when you store <see cref="ChangeBatch.Next"/> after you have dealt with a batch, and
-    /// give the last one that was stored after a restart. A file comes again after each later change, so that one which
-    /// changes all the time comes now and then, not each time.</para>
-    /// <para>Changes come when they are durable: some seconds after a program has made them.</para>
+    /// <para>To miss no change, store <see cref="ChangeBatch.Next"/> after processing each batch, and pass the stored
+    /// cursor after a restart. A file appears again after later changes, but changes are coalesced: a busy file does
+    /// not appear once per write.</para>
+    /// <para>Changes appear once they are durable, a few seconds after an application makes them.</para>
     /// </remarks>
-    /// <param name="kind">Which changes.</param>
-    /// <param name="after">Where to go on; null: at the beginning, with every file that there is.</param>
-    /// <param name="follows">Go on with what changes later, until it is cancelled; else end with what is durable now.
-    /// </param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <exception cref="ArgumentException">The place is one of another volume or feed.</exception>
+    /// <param name="kind">The feed to read.</param>
+    /// <param name="after">The cursor to resume from; null to start at the beginning and list every file.</param>
+    /// <param name="follows">True to keep returning new changes until canceled; false to end at the last durable
+    /// change.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="ArgumentException">The cursor belongs to another volume or feed.</exception>
     public IAsyncEnumerable<ChangeBatch> ReadChangesAsync(
         ChangeKind kind,
         ChangeCursor? after = null,
@@ -31,7 +31,7 @@ public sealed partial class ScoutFsVolume
         if (!Enum.IsDefined(kind))
             throw new ArgumentOutOfRangeException(nameof(kind), kind, "There is no such feed.");
         if (after is not null && (after.Fsid != Fsid || after.Kind != kind))
-            throw new ArgumentException($"{after} is a place in the feed of another volume or kind.", nameof(after));
+            throw new ArgumentException($"The cursor {after} belongs to another volume or feed.", nameof(after));
         var request = new WalkRequest
         {
             Index = kind == ChangeKind.Contents ? InodeIndex.DataSeq : InodeIndex.MetaSeq,
@@ -50,7 +50,7 @@ public sealed partial class ScoutFsVolume
     /// and never in the feed.</summary>
     /// <remarks>A call may miss some. In a cluster the other nodes commit first, so do not call it often.</remarks>
     /// <param name="committedSeq">A recent <see cref="VolumeState.CommittedSeq"/>; later changes are listed.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<IReadOnlyList<FileChange>> ListUncommittedChangesAsync(
         ulong committedSeq, CancellationToken cancellationToken = default)
     {

@@ -6,19 +6,18 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 
-/// <content>Contents of files on their way to the archive and back.</content>
+/// <content>Reading, releasing and staging file data.</content>
 public sealed partial class ScoutFsVolume
 {
-    /// <summary>Opens the contents of a file, to be copied to the archive.</summary>
-    /// <remarks>The copy is good when the stream has been read to its end. When the file is changed meanwhile, a read
-    /// at the end at the latest throws <see cref="ScoutFsError.ContentsChanged"/>: throw the copy away, the file comes
-    /// again in the change feed. No read waits for the archive: what is in it alone throws
-    /// <see cref="ScoutFsError.Offline"/>.
-    /// </remarks>
+    /// <summary>Opens one version of a file's data, to copy it to the archive.</summary>
+    /// <remarks>The copy is valid only once the stream has been read to its end. If the file changes during that time,
+    /// a read (at the latest the final one) fails with <see cref="ScoutFsError.ContentsChanged"/>: discard the copy,
+    /// and the file will appear in the change feed again. Reads never wait for a recall; offline data fails with
+    /// <see cref="ScoutFsError.Offline"/>.</remarks>
     /// <param name="version">From <see cref="FileState.Version"/>.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; null: to the end of the file.</param>
-    /// <returns>A stream to read once, from its beginning; the caller's to dispose.</returns>
+    /// <returns>A forward-only stream, which the caller disposes.</returns>
     public Stream OpenContents(FileVersion version, long offset = 0, long? length = null) =>
         OpenStream(new ReadRequest { Ino = version.Ino, DataVersion = version.DataVersion }, offset, length);
 
@@ -40,20 +39,20 @@ public sealed partial class ScoutFsVolume
                 _node.Archive.ReadBytesAsync(request, token), static bytes => bytes, token));
     }
 
-#pragma warning disable RS0026 // The numbers tell these two apart, in every call.
-    /// <summary>Frees the blocks of a file whose contents the archive has. Its size, times and names stay; who reads it
-    /// waits until it is staged.</summary>
-    /// <param name="version">What the archive has a good copy of.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+#pragma warning disable RS0026 // The required parameters make these overloads unambiguous.
+    /// <summary>Frees the blocks of an archived file. Its size, times and links are unchanged; reads block until it is
+    /// staged.</summary>
+    /// <param name="version">The version of which the archive holds a valid copy.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: nothing was freed.</exception>
     public Task ReleaseAsync(FileVersion version, CancellationToken cancellationToken = default) =>
         ReleaseAsync(version, 0, WholeFile, cancellationToken);
 
     /// <summary>Frees the blocks of a part of a file.</summary>
-    /// <param name="version">What the archive has a good copy of.</param>
-    /// <param name="offset">First byte, the start of a block of 4096 bytes.</param>
-    /// <param name="length">Bytes, whole blocks. May reach past the end of the file.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="version">The version of which the archive holds a valid copy.</param>
+    /// <param name="offset">Byte offset, a multiple of 4096.</param>
+    /// <param name="length">Length in bytes, a multiple of 4096. May extend past EOF.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: nothing was freed.</exception>
     public Task ReleaseAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
@@ -65,14 +64,13 @@ public sealed partial class ScoutFsVolume
             cancellationToken));
 #pragma warning restore RS0026
 
-    /// <summary>Makes a part of a file that is in the archive alone a hole, as when a sparse file is
-    /// restored.</summary>
-    /// <param name="version">The file as it is.</param>
-    /// <param name="offset">First byte, the start of a block of 4096 bytes.</param>
-    /// <param name="length">Bytes, whole blocks.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Turns an offline range into a hole, for example to restore a sparse file.</summary>
+    /// <param name="version">The current version of the file.</param>
+    /// <param name="offset">Byte offset, a multiple of 4096.</param>
+    /// <param name="length">Length in bytes, a multiple of 4096.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>;
-    /// <see cref="ScoutFsError.Invalid"/>: something of it is on the volume.</exception>
+    /// <see cref="ScoutFsError.Invalid"/>: part of the range is online.</exception>
     public Task PunchOfflineAsync(
         FileVersion version, long offset, long length, CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.PunchOfflineAsync(
@@ -82,16 +80,16 @@ public sealed partial class ScoutFsVolume
             Unsigned(length, nameof(length)),
             cancellationToken));
 
-    /// <summary>Brings contents back from the archive. Whoever waits for a part goes on as soon as it is
-    /// there.</summary>
-    /// <param name="version">What the contents are a copy of.</param>
-    /// <param name="contents">Read to its end, which is that of a block or of the file.</param>
-    /// <param name="offset">Where its first byte belongs in the file, the start of a block of 4096 bytes.</param>
-    /// <param name="staged">Told how many bytes were sent so far.</param>
-    /// <param name="cancellationToken">Gives up; what was brought back stays.</param>
-    /// <returns>Bytes that were brought back.</returns>
-    /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: nothing was written over what the
-    /// file has now.</exception>
+    /// <summary>Writes archived data into offline blocks. Blocked operations resume as soon as their range is
+    /// online.</summary>
+    /// <param name="version">The version that the data is a copy of.</param>
+    /// <param name="contents">Read to its end, which must be at a block boundary or at the file's EOF.</param>
+    /// <param name="offset">File offset of the first byte, a multiple of 4096.</param>
+    /// <param name="staged">Receives the number of bytes sent so far.</param>
+    /// <param name="cancellationToken">Cancels the call; data that was already staged stays online.</param>
+    /// <returns>The number of bytes staged.</returns>
+    /// <exception cref="ScoutFsException"><see cref="ScoutFsError.ContentsChanged"/>: the file's current data was not
+    /// overwritten.</exception>
     public async Task<long> StageAsync(
         FileVersion version,
         Stream contents,
@@ -110,7 +108,7 @@ public sealed partial class ScoutFsVolume
             progress));
     }
 
-    // Whole blocks, and more than any file has.
+    // Block-aligned, and larger than any file.
     private const long WholeFile = long.MaxValue - (BlockBytes - 1);
 
     private sealed class SentBytes(IProgress<long> staged) : IProgress<ulong>

@@ -8,33 +8,33 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 
-/// <content>Attributes, names and ranges of files.</content>
+/// <content>Attributes, links and extents of files.</content>
 public sealed partial class ScoutFsVolume
 {
     /// <summary>Inode number of a path.</summary>
-    /// <param name="path">As any program gives it, below <see cref="MountPoint"/>. Symbolic links are followed.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="path">An OS path under <see cref="MountPoint"/>. Symbolic links are followed.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
-    /// <exception cref="ArgumentException">It lies elsewhere.</exception>
+    /// <exception cref="ArgumentException">The path is outside the mount point.</exception>
     public Task<ulong> FindFileAsync(string path, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         return MountPointPath.Below(MountPoint, MountPointPath.Resolve(path)) is { } inside
             ? RunAsync(_node.Archive.FindFileAsync(inside, cancellationToken))
-            : throw new ArgumentException($"{path} does not lie in {MountPoint}.", nameof(path));
+            : throw new ArgumentException($"{path} is not under {MountPoint}.", nameof(path));
     }
 
-    /// <summary>What a file is now, with all that programs have written before the call.</summary>
-    /// <param name="ino">Inode number of anything.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns the current attributes of a file, reflecting all writes made before the call.</summary>
+    /// <param name="ino">Inode number, of any type.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public async Task<FileState> GetFileAsync(ulong ino, CancellationToken cancellationToken = default) =>
         ToState(await RunAsync(_node.Archive.GetFileAsync(ino, cancellationToken)));
 
-    /// <summary>Sets attributes of a file: all that are given, or none.</summary>
+    /// <summary>Sets attributes of a file atomically.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="changes">What to set.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.Invalid"/>, <see cref="ScoutFsError.NotPermitted"/>.
     /// </exception>
     public Task SetFileAsync(ulong ino, FileChanges changes, CancellationToken cancellationToken = default)
@@ -58,9 +58,9 @@ public sealed partial class ScoutFsVolume
         return RunAsync(_node.Archive.SetFileAsync(request, cancellationToken));
     }
 
-    /// <summary>Names and paths of a file, or of anything else but the root.</summary>
+    /// <summary>Lists the hard links and paths of any inode except the root.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileLink> ListLinksAsync(ulong ino, CancellationToken cancellationToken = default) =>
         ListAsync(
             _node.Archive.ListLinksAsync(ino, withPaths: true, cancellationToken),
@@ -81,26 +81,26 @@ public sealed partial class ScoutFsVolume
             static entry => new DirectoryEntry(entry),
             cancellationToken);
 
-    /// <summary>Inode numbers that are in use, of the 1024 that a number is among: which files of a list exist still.
-    /// </summary>
-    /// <param name="first">The least that is wanted.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Lists the allocated inode numbers in a group of 1024, to check which files still exist.</summary>
+    /// <param name="first">The lowest number to return; it also selects the group.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Ascending.</returns>
     public Task<IReadOnlyList<ulong>> ListInodesAsync(ulong first, CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.ListInodesAsync(first, cancellationToken));
 
-    /// <summary>Ranges of a file that have blocks, in their order.</summary>
+#pragma warning disable RS0026, RS0027 // The required parameters make these overloads unambiguous.
+    /// <summary>Lists the extents of a file in offset order.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<FileExtent> ListExtentsAsync(ulong ino, CancellationToken cancellationToken = default) =>
-        ListExtentsOfPartAsync(ino, 0, 0, cancellationToken);
+        ListExtentsAsync(ino, 0, 0, cancellationToken);
 
-    /// <summary>Ranges that have blocks in a part of a file, in their order.</summary>
+    /// <summary>Lists the extents in a range of a file, in offset order.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="offset">First byte of the part.</param>
-    /// <param name="length">Its bytes; 0: to the end of the file.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    public IAsyncEnumerable<FileExtent> ListExtentsOfPartAsync(
+    /// <param name="offset">First byte of the range.</param>
+    /// <param name="length">Length in bytes; 0 means to EOF.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public IAsyncEnumerable<FileExtent> ListExtentsAsync(
         ulong ino, long offset, long length, CancellationToken cancellationToken = default) =>
         ListAsync(
             _node.Archive.ListExtentsAsync(
@@ -108,6 +108,16 @@ public sealed partial class ScoutFsVolume
             static extent => new FileExtent(
                 (long)extent.Offset, (long)extent.Length, extent.IsOffline, extent.IsUnwritten),
             cancellationToken);
+#pragma warning restore RS0026, RS0027
+
+    /// <summary>The earlier name of <see cref="ListExtentsAsync(ulong, long, long, CancellationToken)"/>.</summary>
+    /// <param name="ino">Inode number.</param>
+    /// <param name="offset">First byte of the range.</param>
+    /// <param name="length">Length in bytes; 0 means to EOF.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    public IAsyncEnumerable<FileExtent> ListExtentsOfPartAsync(
+        ulong ino, long offset, long length, CancellationToken cancellationToken = default) =>
+        ListExtentsAsync(ino, offset, length, cancellationToken);
 
     private static FileState ToState(AdminApi.Archive.FileState file) => new()
     {
@@ -135,7 +145,7 @@ public sealed partial class ScoutFsVolume
         ? new Time { Seconds = given.Seconds, Nanoseconds = given.Nanoseconds }
         : null;
 
-    // A drive alone would mean the current directory on it.
+    // "X:" without a separator would mean the drive's current directory.
     private string FullPathOf(string volumePath) =>
         MountPoint.TrimEnd(Path.DirectorySeparatorChar) + Path.DirectorySeparatorChar
         + volumePath.Replace('/', Path.DirectorySeparatorChar);

@@ -10,8 +10,8 @@ namespace ScoutFs.Client;
 /// <content>Quota rules.</content>
 public sealed partial class ScoutFsVolume
 {
-    /// <summary>All quota rules, in no order that means anything.</summary>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Lists all quota rules, in unspecified order.</summary>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken = default) => ListAsync(
         _node.Archive.ListQuotaRulesAsync(cancellationToken),
         static rule => new QuotaRule
@@ -28,15 +28,15 @@ public sealed partial class ScoutFsVolume
 
     /// <summary>Adds a rule.</summary>
     /// <param name="rule">The rule.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.AlreadyExists"/>, <see cref="ScoutFsError.Invalid"/>.
     /// </exception>
     public Task AddQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.AddQuotaRuleAsync(ToNode(rule), cancellationToken));
 
     /// <summary>Deletes a rule.</summary>
-    /// <param name="rule">Equal to it in all parts.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="rule">Must match the existing rule in every field.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotFound"/>.</exception>
     public Task DeleteQuotaRuleAsync(QuotaRule rule, CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.DeleteQuotaRuleAsync(ToNode(rule), cancellationToken));

@@ -7,12 +7,12 @@ using NodeOperation = ScoutFs.AdminApi.Archive.WaitingOperation;
 
 namespace ScoutFs.Client;
 
-/// <content>The queue of those who wait for the archive.</content>
+/// <content>Operations that are blocked on offline data.</content>
 public sealed partial class ScoutFsVolume
 {
-    /// <summary>Who waits for contents that are in the archive alone, on this machine.</summary>
-    /// <param name="follows">Go on with those who begin to wait later, at once, until it is cancelled.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Lists the operations on this mount that are blocked on offline data.</summary>
+    /// <param name="follows">True to also report new operations as soon as they block, until canceled.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<WaitingReader> ListWaitingAsync(
         bool follows = false, CancellationToken cancellationToken = default) => ListAsync(
         _node.Archive.ListWaitingAsync(follows, cancellationToken),
@@ -37,7 +37,7 @@ public sealed partial class ScoutFsVolume
         },
         cancellationToken);
 
-    /// <summary>Says why the waits for a file take long; "scoutfs recalls" shows it for 3 minutes.</summary>
+    /// <summary>Reports why a recall is delayed; "scoutfs recalls" shows the reason for 3 minutes.</summary>
     /// <param name="ino">Inode number; 0: all files that have no reason of their own.</param>
     /// <param name="reason">One line for the user; empty: the reason no longer applies.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
@@ -47,11 +47,11 @@ public sealed partial class ScoutFsVolume
         return RunAsync(_node.Archive.ExplainWaitingAsync(ino, reason, cancellationToken));
     }
 
-    /// <summary>Ends the waits for a file with an error, as when the archive cannot be read.</summary>
+    /// <summary>Fails the operations that are blocked on a file, for example when the archive is unreadable.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="errno">What those programs get: a number of Linux, 5 for EIO ("Input/output error").</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <returns>How many there were.</returns>
+    /// <param name="errno">The Linux errno that they fail with; the default is 5 (EIO).</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The number of operations that were failed.</returns>
     public Task<int> FailWaitingAsync(ulong ino, int errno = 5, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(errno);

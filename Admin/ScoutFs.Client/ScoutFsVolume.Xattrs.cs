@@ -7,13 +7,13 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Client;
 
-/// <content>Extended attributes, and what the volume knows by their tags.</content>
+/// <content>Extended attributes, and the search, totals and index that their tags enable.</content>
 public sealed partial class ScoutFsVolume
 {
     /// <summary>Value of an extended attribute.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="name">Full name: from <see cref="XattrName"/>, or like "user.comment".</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Null: the file has none of that name.</returns>
     public async Task<byte[]?> GetXattrAsync(ulong ino, string name, CancellationToken cancellationToken = default)
     {
@@ -28,11 +28,11 @@ public sealed partial class ScoutFsVolume
         }
     }
 
-    /// <summary>Sets an extended attribute, whether the file has one of that name or not.</summary>
+    /// <summary>Creates or replaces an extended attribute.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="name">Full name: from <see cref="XattrName"/>, or like "user.comment".</param>
     /// <param name="value">Up to 65535 bytes.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public Task SetXattrAsync(
         ulong ino, string name, ReadOnlyMemory<byte> value, CancellationToken cancellationToken = default)
     {
@@ -43,7 +43,7 @@ public sealed partial class ScoutFsVolume
     /// <summary>Removes an extended attribute.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="name">Full name.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>False: the file had none of that name.</returns>
     public async Task<bool> RemoveXattrAsync(ulong ino, string name, CancellationToken cancellationToken = default)
     {
@@ -61,17 +61,16 @@ public sealed partial class ScoutFsVolume
 
     /// <summary>Names of all extended attributes of a file, hidden ones too.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<string> ListXattrsAsync(ulong ino, CancellationToken cancellationToken = default) =>
         ListAsync(_node.Archive.ListXattrsAsync(ino, cancellationToken), static name => name, cancellationToken);
 
-    /// <summary>Files that have an attribute tagged <see cref="XattrTags.Searchable"/>, without a walk through the
-    /// tree.</summary>
-    /// <remarks>Candidates: now and then one comes that has no such attribute (any more); ask it with
-    /// <see cref="GetXattrAsync"/> where it matters. Attributes are found when they are durable, some seconds after
-    /// they were set.</remarks>
+    /// <summary>Finds the files that have an attribute tagged <see cref="XattrTags.Searchable"/>, without scanning the
+    /// directory tree.</summary>
+    /// <remarks>The results may include false positives; verify them with <see cref="GetXattrAsync"/> where it matters.
+    /// An attribute is found once it is durable, a few seconds after it is set.</remarks>
     /// <param name="name">Full name.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Inode numbers, ascending.</returns>
     public IAsyncEnumerable<ulong> SearchXattrsAsync(string name, CancellationToken cancellationToken = default)
     {
@@ -81,17 +80,17 @@ public sealed partial class ScoutFsVolume
     }
 
     /// <summary>All totals of the volume, ascending by name. Up to ten seconds old.</summary>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<XattrTotal> ListTotalsAsync(CancellationToken cancellationToken = default) => ListAsync(
         _node.Archive.ListTotalsAsync(cancellationToken),
         static total => new XattrTotal(
             new TotalName(total.Name[0], total.Name[1], total.Name[2]), total.Sum, total.Count),
         cancellationToken);
 
-    /// <summary>Files in the order of their places in the volume's index. Up to ten seconds old.</summary>
-    /// <param name="first">First place wanted.</param>
-    /// <param name="last">Last place wanted; null: all.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <summary>Lists the xattr index in key order. It can be up to ten seconds old.</summary>
+    /// <param name="first">The first key to return.</param>
+    /// <param name="last">The last key to return; null for no limit.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public IAsyncEnumerable<ScoutFs.Client.XattrIndexPlace> ListXattrIndexAsync(
         ScoutFs.Client.XattrIndexPlace first = default,
         ScoutFs.Client.XattrIndexPlace? last = null,

@@ -9,14 +9,14 @@ using ScoutFs.AdminApi;
 
 namespace ScoutFs.Client;
 
-/// <summary>A scoutfs volume that is mounted on this machine, as archive agents use it.</summary>
+/// <summary>The archive agent interface of a scoutfs volume that is mounted on this host.</summary>
 /// <remarks>
-/// <para>One object serves any number of calls from any threads at a time; keep it as long as the program runs. It may
-/// be used by whoever runs the volume's node, and by administrators.</para>
-/// <para>Files are named by inode numbers, which are never used again; their contents by <see cref="FileVersion"/>. All
-/// failures are <see cref="ScoutFsException"/>. After an unmount calls fail with
-/// <see cref="ScoutFsError.NotMounted"/>, and work again when the same volume is mounted there again; another volume is
-/// never taken for it.</para>
+/// <para>Thread-safe, with any number of concurrent calls; keep one instance for the life of the application. The
+/// caller must be an administrator or the user who runs the volume's daemon.</para>
+/// <para>Files are identified by inode numbers, which are never reused, and their data by <see cref="FileVersion"/>.
+/// All failures are <see cref="ScoutFsException"/>. After an unmount, calls fail with
+/// <see cref="ScoutFsError.NotMounted"/> until the same volume is mounted there again. They never reach a different
+/// volume.</para>
 /// </remarks>
 public sealed partial class ScoutFsVolume : IDisposable
 {
@@ -29,15 +29,15 @@ public sealed partial class ScoutFsVolume : IDisposable
         Fsid = fsid;
     }
 
-    /// <summary>Where it is mounted: an absolute path, or a drive of Windows ("X:").</summary>
+    /// <summary>The mount point: an absolute path, or a Windows drive ("X:").</summary>
     public string MountPoint { get; }
 
-    /// <summary>Names the volume, on all machines.</summary>
+    /// <summary>The filesystem ID, which is the same on all hosts.</summary>
     public ulong Fsid { get; }
 
-    /// <summary>Finds the volume that a path lies in.</summary>
+    /// <summary>Opens the volume that contains a path.</summary>
     /// <param name="path">The mount point, or anything below it.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotMounted"/>.</exception>
     public static async Task<ScoutFsVolume> OpenAsync(string path, CancellationToken cancellationToken = default)
     {
@@ -53,14 +53,14 @@ public sealed partial class ScoutFsVolume : IDisposable
         string silent = string.Concat(nodes.Where(node => node.Status is null).Select(node => " " + node.Failure));
         throw new ScoutFsException(
             ScoutFsError.NotMounted,
-            $"{path} lies in no scoutfs volume that this user may administer on this machine. \"scoutfs status\" lists "
-            + $"those that are mounted.{silent}");
+            $"{path} is not on a scoutfs volume that this user can administer on this host. \"scoutfs status\" lists "
+            + $"the mounted volumes.{silent}");
     }
 
-    /// <summary>Connects to a node by its socket or pipe, for programs that see that one only: in a container, say.
-    ///</summary>
-    /// <param name="socketPath">Where it listens: what <c>scoutfsd --socket</c> was given.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Connects to a node by its socket or pipe, for example from a container that sees only that
+    /// socket.</summary>
+    /// <param name="socketPath">The value of <c>scoutfsd --socket</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScoutFsException"><see cref="ScoutFsError.NotMounted"/>.</exception>
     public static async Task<ScoutFsVolume> ConnectAsync(
         string socketPath, CancellationToken cancellationToken = default)
@@ -74,7 +74,7 @@ public sealed partial class ScoutFsVolume : IDisposable
                 ScoutFsError.NotMounted, $"The node at {socketPath} has no volume yet. {status.Message}".TrimEnd());
     }
 
-    /// <summary>Sizes of the volume, and up to where changes are durable.</summary>
+    /// <summary>Returns the volume's capacity, free space and last committed sequence number.</summary>
     public async Task<VolumeState> GetStateAsync(CancellationToken cancellationToken = default)
     {
         const long metaBlock = 1 << 16;
@@ -93,20 +93,20 @@ public sealed partial class ScoutFsVolume : IDisposable
         };
     }
 
-    /// <summary>Returns when everything that was changed through this mount before is durable.</summary>
+    /// <summary>Waits until all earlier changes made through this mount are durable.</summary>
     public Task SyncAsync(CancellationToken cancellationToken = default) =>
         RunAsync(_node.Archive.SyncAsync(cancellationToken));
 
-    /// <summary>The same volume for as long as one mount lasts: afterwards all calls fail with
-    /// <see cref="ScoutFsError.NotMounted"/>, also when it is mounted again.</summary>
-    /// <remarks>Between two mounts the devices may have been set back to a snapshot. Then inode numbers, versions and
-    /// seqs are given out a second time, and those that a program still has mean something else.</remarks>
+    /// <summary>Returns an instance that is bound to one mount. After that mount ends, all calls fail with
+    /// <see cref="ScoutFsError.NotMounted"/>, even if the volume is mounted again.</summary>
+    /// <remarks>The devices may be rolled back to a snapshot between two mounts. Inode numbers, versions and sequence
+    /// numbers are then reused, and values that the application still holds refer to something else.</remarks>
     /// <param name="mountId">The mount's <see cref="VolumeState.MountId"/>.</param>
-    /// <returns>An object of its own, which the caller disposes.</returns>
+    /// <returns>A new instance, which the caller disposes.</returns>
     public ScoutFsVolume ForMount(ulong mountId) =>
         new(NodeAdminClient.Connect(_node.SocketPath, Fsid, mountId), MountPoint, Fsid);
 
-    /// <summary>Ends all calls that are still running.</summary>
+    /// <summary>Closes the connection and cancels calls in progress.</summary>
     public void Dispose() => _node.Dispose();
 
     private const long BlockBytes = 4096;
@@ -158,7 +158,7 @@ public sealed partial class ScoutFsVolume : IDisposable
 
     private static ScoutFsException Failure(NodeAdminException exception)
     {
-        // ENODATA, and ENOLINK for a volume that is not there at the moment.
+        // ENODATA, and ENOLINK for a volume that is currently unavailable.
         const int noData = 61;
         const int noLink = 67;
         var error = exception.Code switch

@@ -1,30 +1,30 @@
 namespace ScoutFs.Client;
 
-/// <summary>Sizes of a volume, and up to where changes are durable.</summary>
+/// <summary>The capacity, free space and last committed sequence number of a volume.</summary>
 public sealed class VolumeState
 {
-    /// <summary>Names the volume.</summary>
+    /// <summary>The filesystem ID.</summary>
     public required ulong Fsid { get; init; }
 
-    /// <summary>Names this mount of it: another one each time. What the last one had not made durable is lost when its
-    /// node has crashed.</summary>
+    /// <summary>The mount ID (rid), which differs for every mount. If the previous mount crashed, its uncommitted
+    /// changes are lost.</summary>
     public required ulong MountId { get; init; }
 
-    /// <summary>Changes up to this place are durable, and no other change comes to stand there any more.</summary>
+    /// <summary>Changes up to this sequence number are durable, and no new change will get a number this low.</summary>
     public required ulong CommittedSeq { get; init; }
 
-    /// <summary>Version of the format on its devices.</summary>
+    /// <summary>The on-disk format version.</summary>
     public required ulong FormatVersion { get; init; }
 
-    /// <summary>Bytes for contents of files.</summary>
+    /// <summary>Capacity of the data device, in bytes.</summary>
     public required long TotalDataBytes { get; init; }
 
-    /// <summary>Free ones of these.</summary>
+    /// <summary>Free bytes on the data device.</summary>
     public required long FreeDataBytes { get; init; }
 
-    /// <summary>Bytes for everything else.</summary>
+    /// <summary>Capacity of the metadata device, in bytes.</summary>
     public required long TotalMetaBytes { get; init; }
 
-    /// <summary>Free ones of these that files can have.</summary>
+    /// <summary>Free bytes on the metadata device, excluding the reserve.</summary>
     public required long FreeMetaBytes { get; init; }
 }

@@ -2,55 +2,56 @@ using System;
 
 namespace ScoutFs.Client;
 
-/// <summary>What somebody does who waits for the archive.</summary>
+/// <summary>The kind of operation that is blocked on offline data.</summary>
 public enum WaitingOperation
 {
-    /// <summary>Something that this version of the library has no name for.</summary>
+    /// <summary>An operation that this version of the library does not know.</summary>
     Other = 0,
 
-    /// <summary>Reads.</summary>
+    /// <summary>A read.</summary>
     Read = 1,
 
-    /// <summary>Writes a part of a block.</summary>
+    /// <summary>A write to part of a block.</summary>
     Write = 2,
 
-    /// <summary>Truncates the file, or makes it longer.</summary>
+    /// <summary>Truncating or extending the file.</summary>
     ChangeSize = 4,
 }
 
-/// <summary>Somebody who waits for contents that are in the archive alone.</summary>
-/// <remarks>He goes on when <see cref="ScoutFsVolume.StageAsync"/> has brought them, or gets an error by
-/// <see cref="ScoutFsVolume.FailWaitingAsync"/>. A program that reads a long range may wait for one part of it after
-/// the other, each time with a new <see cref="Id"/>.</remarks>
+/// <summary>A blocked operation: a read, write or size change that is waiting for offline data.</summary>
+/// <remarks>It resumes when <see cref="ScoutFsVolume.StageAsync"/> stages the data, or fails through
+/// <see cref="ScoutFsVolume.FailWaitingAsync"/>. A long read may block on several ranges in turn, each time with a new
+/// <see cref="Id"/>.</remarks>
 public sealed class WaitingReader
 {
-    /// <summary>Number of this wait; greater ones began later.</summary>
+    /// <summary>Identifies this wait; later waits have higher IDs.</summary>
     public required ulong Id { get; init; }
 
     /// <summary>Inode number of the file.</summary>
     public required ulong Ino { get; init; }
 
-    /// <summary>First byte that is missing.</summary>
+    /// <summary>Offset of the first offline byte that it needs.</summary>
     public required long Offset { get; init; }
 
-    /// <summary>What he does.</summary>
+    /// <summary>The kind of operation.</summary>
     public required WaitingOperation Operation { get; init; }
 
-    /// <summary>Since when.</summary>
+    /// <summary>When it began to wait.</summary>
     public required DateTimeOffset Since { get; init; }
 
-    /// <summary>His process; 0: the system does not tell.</summary>
+    /// <summary>PID of the caller; 0 if the OS does not report it.</summary>
     public required int ProcessId { get; init; }
 
-    /// <summary>Name of his program; empty: the system does not tell.</summary>
+    /// <summary>Process name of the caller; empty if the OS does not report it.</summary>
     public required string Program { get; init; }
 
-    /// <summary>First byte of all that he has asked for.</summary>
+    /// <summary>Offset of the caller's whole request.</summary>
     public required long RequestOffset { get; init; }
 
-    /// <summary>Bytes of all that he has asked for; 0: unknown.</summary>
+    /// <summary>Length in bytes of the caller's whole request; 0 if unknown.</summary>
     public required long RequestLength { get; init; }
 
-    /// <summary>Why it takes long, from <see cref="ScoutFsVolume.ExplainWaitingAsync"/>; empty: unknown.</summary>
+    /// <summary>Why the recall is delayed, from <see cref="ScoutFsVolume.ExplainWaitingAsync"/>; may be
+    /// empty.</summary>
     public string Reason { get; init; } = "";
 }

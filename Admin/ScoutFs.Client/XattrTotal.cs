@@ -1,6 +1,6 @@
 namespace ScoutFs.Client;
 
-/// <summary>Name of a total: three numbers that mean what you want them to.</summary>
+/// <summary>The name of a total: three numbers whose meaning the application defines.</summary>
 /// <param name="First">First number.</param>
 /// <param name="Second">Second number.</param>
 /// <param name="Third">Third number.</param>
@@ -12,8 +12,8 @@ public readonly record struct TotalName(ulong First, ulong Second, ulong Third);
 /// <param name="Count">Number of them.</param>
 public readonly record struct XattrTotal(TotalName Name, long Sum, long Count);
 
-/// <summary>A place in the volume's index of extended attributes; see <see cref="XattrName.InIndex"/>.</summary>
-/// <param name="Major">First number of the place.</param>
-/// <param name="Minor">Second number.</param>
-/// <param name="Ino">Inode number of the file that stands there.</param>
+/// <summary>An index key in the volume's xattr index; see <see cref="XattrName.InIndex"/>.</summary>
+/// <param name="Major">Major part of the key.</param>
+/// <param name="Minor">Minor part of the key.</param>
+/// <param name="Ino">Inode number of the indexed file.</param>
 public readonly record struct XattrIndexPlace(byte Major, ulong Minor, ulong Ino);

@@ -10,15 +10,15 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>What the commands of scoutfs(8) on mounts have in common (archive §12.1).</summary>
+/// <summary>Shared helpers for the scoutfs(8) commands that operate on a mounted volume.</summary>
 internal static class ArchiveCommand
 {
     private const string MissingPath = "must provide file path";
 
-    // Where a command without --path looks for its volume.
+    // Environment variable that supplies the default for --path.
     private const string PathVariable = "SCOUTFS_MOUNT_PATH";
 
-    /// <summary>A command.</summary>
+    /// <summary>Creates a command that mirrors one of Linux scoutfs.</summary>
     public static CliCommand Create(string name, string description, params CliExample[] examples)
     {
         var command = new CliCommand(name, description) { IsOfLinux = true };
@@ -29,8 +29,8 @@ internal static class ArchiveCommand
     /// <summary>Adds an operand.</summary>
     /// <param name="command">The command.</param>
     /// <param name="name">Name in help.</param>
-    /// <param name="description">What it is.</param>
-    /// <param name="missing">What is said when it is missing; null: it need not be there.</param>
+    /// <param name="description">Help text.</param>
+    /// <param name="missing">Error message if the operand is missing; null if it is optional.</param>
     public static Argument<string?> AddOperand(
         this CliCommand command, string name, string description, string? missing = MissingPath)
     {
@@ -64,7 +64,7 @@ internal static class ArchiveCommand
     }
 
     /// <summary>Adds the option that names a volume.</summary>
-    /// <returns>Reads it.</returns>
+    /// <returns>A function that reads the path from the parse result.</returns>
     public static Func<ParseResult, string> AddPath(this CliCommand command)
     {
         var option = command.AddOption(
@@ -77,17 +77,17 @@ internal static class ArchiveCommand
             : Environment.GetEnvironmentVariable(PathVariable) is { Length: > 0 } usual ? usual : ".";
     }
 
-    /// <summary>Adds the option for JSON.</summary>
-    /// <returns>Makes the command's output.</returns>
+    /// <summary>Adds the --json option.</summary>
+    /// <returns>A function that creates the command's output writer.</returns>
     public static Func<ParseResult, CliConsole, ArchiveOutput> AddJson(this CliCommand command)
     {
-        var option = CliJson.Option("Print JSON, an object a line.");
+        var option = CliJson.Option("Print JSON, one object per line.");
         command.Add(option);
         return (parse, console) => new ArchiveOutput(console, parse.GetValue(option));
     }
 
-    /// <summary>Reads a number, or a size with a suffix.</summary>
-    /// <exception cref="LinuxFailureException">It is none.</exception>
+    /// <summary>Parses a number, or a size with a suffix.</summary>
+    /// <exception cref="LinuxFailureException">The text is not a valid number.</exception>
     public static ulong ToNumber(string text)
     {
         if (NumberParser.TryParseSize(text, out ulong value) is not { } fault)
@@ -96,21 +96,21 @@ internal static class ArchiveCommand
         throw new LinuxFailureException(isSuffix ? CliErrno.OutOfRange : CliErrno.Invalid, fault);
     }
 
-    /// <summary>Reads an option's number; null when it is not there.</summary>
+    /// <summary>Parses a numeric option; returns null if it was not given.</summary>
     public static ulong? GetNumber(this ParseResult parse, Option<string?> option) =>
         parse.GetValue(option) is { } text ? ToNumber(text) : null;
 
-    /// <summary>Reads an option's number that must be there.</summary>
-    /// <exception cref="CliUsageException">It is not.</exception>
+    /// <summary>Parses a required numeric option.</summary>
+    /// <exception cref="CliUsageException">The option is missing.</exception>
     public static ulong RequireNumber(this ParseResult parse, Option<string?> option, string what) =>
         parse.GetNumber(option) ?? throw new CliUsageException($"must provide {what} with {option.Name}");
 
-    /// <summary>Reads a data_version that must be there.</summary>
+    /// <summary>Parses a required data_version option.</summary>
     public static ulong RequireVersion(this ParseResult parse, Option<string?> option) =>
         parse.RequireNumber(option, "data version");
 
-    /// <summary>Reads a time, "SECONDS.NANOSECONDS" with plain numbers.</summary>
-    /// <exception cref="LinuxFailureException">It is none.</exception>
+    /// <summary>Parses "SECONDS.NANOSECONDS", where both parts are integers.</summary>
+    /// <exception cref="LinuxFailureException">The value is not a valid time.</exception>
     public static Time? GetTime(this ParseResult parse, Option<string?> option)
     {
         if (parse.GetValue(option) is not { } text)
@@ -127,10 +127,10 @@ internal static class ArchiveCommand
                 CliErrno.Invalid, $"invalid time '{text}', try SECONDS.NANOSECONDS, for example 1500000000.5");
     }
 
-    /// <summary>Makes a call; when it fails, so does the command, in the words of Linux.</summary>
-    /// <param name="what">What Linux says before the error: "release ioctl failed".</param>
+    /// <summary>Runs a call and reports a failure in the format of Linux scoutfs.</summary>
+    /// <param name="what">Prefix of the error message, such as "release ioctl failed".</param>
     /// <param name="call">The call.</param>
-    /// <param name="errno">What the command ends with; null: what the call did.</param>
+    /// <param name="errno">The errno that the command fails with; null for that of the call.</param>
     public static async Task<T> CallAsync<T>(string what, Func<Task<T>> call, int? errno = null)
     {
         try
@@ -144,15 +144,15 @@ internal static class ArchiveCommand
         }
     }
 
-    /// <summary>Makes a call without a result.</summary>
+    /// <summary>Runs a call that has no result.</summary>
     public static Task CallAsync(string what, Func<Task> call) => CallAsync(what, async () =>
     {
         await call();
         return true;
     });
 
-    /// <summary>Prints a list while it comes.</summary>
-    /// <param name="what">What Linux says before the error.</param>
+    /// <summary>Prints the entries of a list as they arrive.</summary>
+    /// <param name="what">Prefix of the error message.</param>
     /// <param name="list">The list.</param>
     /// <param name="print">Prints an entry.</param>
     /// <returns>0, the exit code.</returns>

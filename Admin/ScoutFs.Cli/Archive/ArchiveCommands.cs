@@ -3,10 +3,10 @@ using System.CommandLine;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>All commands of Linux's scoutfs(8) that work on mounts, in the order of help.</summary>
+/// <summary>The scoutfs(8) commands that operate on a mounted volume, in help order.</summary>
 internal static class ArchiveCommands
 {
-    /// <summary>Makes them.</summary>
+    /// <summary>Creates the commands.</summary>
     public static IEnumerable<Command> Create() =>
     [
         StatCommands.CreateStat(),

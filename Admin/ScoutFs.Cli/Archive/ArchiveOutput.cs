@@ -7,10 +7,9 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>Standard output of a command of scoutfs(8): lines as Linux prints them, or JSON objects, a line
-/// each.</summary>
-/// <remarks>Names go out as the bytes that they are, as scripts need them; on a terminal they are made harmless. Lists
-/// may be long, so it is written in large pieces; what is left when this is disposed.</remarks>
+/// <summary>Standard output of a scoutfs(8) command: text in the Linux format, or one JSON object per line.</summary>
+/// <remarks>Names are written as raw bytes for scripts, and escaped on a terminal. Output is buffered because lists can
+/// be long; disposing flushes it.</remarks>
 internal sealed class ArchiveOutput(CliConsole console, bool isJson) : IDisposable
 {
     private const int PieceBytes = 1 << 16;
@@ -18,7 +17,7 @@ internal sealed class ArchiveOutput(CliConsole console, bool isJson) : IDisposab
     private readonly StringBuilder _text = new();
     private readonly JsonLine _json = new();
 
-    /// <summary>JSON is wanted.</summary>
+    /// <summary>Whether the output is JSON.</summary>
     public bool IsJson => isJson;
 
     /// <summary>Prints a line.</summary>
@@ -56,8 +55,8 @@ internal sealed class ArchiveOutput(CliConsole console, bool isJson) : IDisposab
         }
     });
 
-    /// <summary>Prints an entry of a list, in the form that is wanted.</summary>
-    /// <param name="line">Makes its line.</param>
+    /// <summary>Prints a list entry as text or JSON.</summary>
+    /// <param name="line">Formats its text line.</param>
     /// <param name="write">Writes the members of its JSON object.</param>
     public void PrintEntry(Func<string> line, Action<JsonLine> write)
     {

@@ -7,25 +7,25 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>get-attr-x</c>, <c>set-attr-x</c> and the older <c>setattr</c>: what agents know and set of
-/// files.</summary>
+/// <summary><c>get-attr-x</c>, <c>set-attr-x</c> and the older <c>setattr</c>: the inode attributes that archive agents
+/// use.</summary>
 internal static class AttributeCommands
 {
     private const string VersionIsZero = "data version must not be 0";
 
-    // In the order in which they are printed, with their letters.
+    // In output order, with their short options.
     private static readonly (ArchiveFields Field, string Name, char Letter, string Description)[] Fields =
     [
-        (ArchiveFields.MetaSeq, "meta_seq", 'm', "Seq of the last change of anything."),
-        (ArchiveFields.DataSeq, "data_seq", 'd', "Seq of the last change of contents."),
-        (ArchiveFields.DataVersion, "data_version", 'v', "Version of the contents."),
-        (ArchiveFields.OnlineBlocks, "online_blocks", 'n', "Blocks that are here."),
-        (ArchiveFields.OfflineBlocks, "offline_blocks", 'f', "Blocks that are in the archive alone."),
-        (ArchiveFields.Ctime, "ctime", 'c', "Time of the last change."),
-        (ArchiveFields.Crtime, "crtime", 'r', "Time of creation."),
+        (ArchiveFields.MetaSeq, "meta_seq", 'm', "Sequence number of the last change to the inode."),
+        (ArchiveFields.DataSeq, "data_seq", 'd', "Sequence number of the last change to the file data."),
+        (ArchiveFields.DataVersion, "data_version", 'v', "Version of the file data."),
+        (ArchiveFields.OnlineBlocks, "online_blocks", 'n', "Number of online blocks."),
+        (ArchiveFields.OfflineBlocks, "offline_blocks", 'f', "Number of offline blocks."),
+        (ArchiveFields.Ctime, "ctime", 'c', "Inode change time."),
+        (ArchiveFields.Crtime, "crtime", 'r', "Creation time."),
         (ArchiveFields.Size, "size", 's', "Size in bytes."),
-        (ArchiveFields.Retention, "retention", 't', "1: nobody can change or remove the file."),
-        (ArchiveFields.Project, "project_id", 'p', "Project id, which new files have from their directory."),
+        (ArchiveFields.Retention, "retention", 't', "1 if the file is protected from changes and deletion."),
+        (ArchiveFields.Project, "project_id", 'p', "Project ID. New files inherit it from their directory."),
     ];
 
     /// <summary>Prints attributes.</summary>
@@ -33,9 +33,9 @@ internal static class AttributeCommands
     {
         var command = ArchiveCommand.Create(
             "get-attr-x",
-            "Shows what archive agents know of a file: versions, blocks, times, retention, project.",
-            new CliExample("get-attr-x /mnt/archive/film", "All of it"),
-            new CliExample("get-attr-x -t /mnt/archive/film", "Whether it is under retention"));
+            "Shows a file's archive attributes: versions, block counts, times, retention and project ID.",
+            new CliExample("get-attr-x /mnt/archive/film", "Show all attributes"),
+            new CliExample("get-attr-x -t /mnt/archive/film", "Show whether the file is under retention"));
         var options = Fields.Select(
             field => command.AddFlag(field.Description, $"--{field.Name}", $"-{field.Letter}")).ToList();
         var file = command.AddOperand("FILE", "A file or directory of a mounted volume.");
@@ -74,10 +74,10 @@ internal static class AttributeCommands
     {
         var command = ArchiveCommand.Create(
             "set-attr-x",
-            "Sets what archive agents know of a file: retention, project, times; of a new file version and size, too.",
-            new CliExample("set-attr-x -t 1 /mnt/archive/film", "Nobody can change or remove it any more"),
-            new CliExample("set-attr-x -p 42 /mnt/archive/films", "New files in it belong to project 42"));
-        command.Notes.Add("Needs an administrator. Seqs and blocks are the volume's own: what is given is ignored.");
+            "Sets a file's retention flag, project ID and times, and the data version and size of a new file.",
+            new CliExample("set-attr-x -t 1 /mnt/archive/film", "Protect the file from changes and deletion"),
+            new CliExample("set-attr-x -p 42 /mnt/archive/films", "Assign new files in the directory to project 42"));
+        command.Notes.Add("Requires administrator privileges. Sequence numbers and block counts are ignored.");
         var options = Fields.Select(
             field => command.AddOption("VALUE", field.Description, $"--{field.Name}", $"-{field.Letter}")).ToList();
         var file = command.AddOperand("FILE", "A file or directory of a mounted volume.");
@@ -115,15 +115,15 @@ internal static class AttributeCommands
     {
         var command = ArchiveCommand.Create(
             "setattr",
-            "Gives a new file the version, size and times of one that is in the archive.",
-            new CliExample("setattr -V 5 -s 1048576 -o /mnt/archive/film", "Readers wait until it is brought back"));
-        command.Notes.Add("Needs an administrator. Size and both times are always set, to 0 when they are not given.");
-        var ctime = command.AddOption("SECS.NSECS", "Time of the last change.", "--ctime", "-t");
-        var crtime = command.AddOption("SECS.NSECS", "Time of creation.", "--crtime", "-r");
-        var version = command.AddOption("VERSION", "Version of the contents, not 0.", "--data-version", "-V");
-        var size = command.AddOption("SIZE", "Size in bytes; suffixes K, M, G, T, P.", "--size", "-s");
-        var offline = command.AddFlag("All of that size is in the archive.", "--offline", "-o");
-        var file = command.AddOperand("FILE", "A file of a mounted volume that never had contents.");
+            "Sets the data version, size and times of a new file, to restore it from an archive.",
+            new CliExample("setattr -V 5 -s 1048576 -o /mnt/archive/film", "Make it an offline file of 1 MiB"));
+        command.Notes.Add("Requires administrator privileges. The size and both times are always set.");
+        var ctime = command.AddOption("SECS.NSECS", "Inode change time. [default: 0]", "--ctime", "-t");
+        var crtime = command.AddOption("SECS.NSECS", "Creation time. [default: 0]", "--crtime", "-r");
+        var version = command.AddOption("VERSION", "Data version; must not be 0.", "--data-version", "-V");
+        var size = command.AddOption("SIZE", "Size in bytes; suffixes K, M, G, T, P. [default: 0]", "--size", "-s");
+        var offline = command.AddFlag("Mark the whole file offline.", "--offline", "-o");
+        var file = command.AddOperand("FILE", "A file of a mounted volume that has never been written.");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             ulong? dataVersion = parse.GetNumber(version);

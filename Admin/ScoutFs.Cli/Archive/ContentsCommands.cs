@@ -13,7 +13,7 @@ using ScoutFs.Volume.Offline.Read;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>Commands that free contents of files, bring them back, move them, and show where they lie.</summary>
+/// <summary>Commands that release, stage and move file data, and list extents.</summary>
 internal static class ContentsCommands
 {
     /// <summary>Printed after a release on a volume that allows kernel-module nodes.</summary>
@@ -24,18 +24,18 @@ internal static class ContentsCommands
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
     private const int PieceBytes = 1 << 20;
     private const string VersionNote =
-        "The data version is that of the contents which the archive has (\"scoutfs stat -s data_version\", read before "
-        + "and after copying). When the file has another one by now, nothing is done.";
+        "VERSION is the data version of the archived copy: read it with \"scoutfs stat -s data_version\" before and "
+        + "after copying. If the file has a different version now, the command fails and changes nothing.";
 
-    /// <summary>Frees what the archive has.</summary>
+    /// <summary>Creates <c>release</c>.</summary>
     public static Command CreateRelease()
     {
         var command = ArchiveCommand.Create(
             "release",
-            "Frees the blocks of a file whose contents the archive has.",
-            new CliExample("release -V 5 /mnt/archive/film", "All of it; readers wait from now on"));
+            "Frees the blocks of an archived file and marks them offline.",
+            new CliExample("release -V 5 /mnt/archive/film", "Release the whole file; reads block until it is staged"));
         command.Notes.Add(VersionNote);
-        var (version, offset, length) = AddRange(command, "[default: to the end of the file]");
+        var (version, offset, length) = AddRange(command, "[default: 0]", "[default: to the end of the file]");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -60,19 +60,19 @@ internal static class ContentsCommands
         return command;
     }
 
-    /// <summary>Brings it back.</summary>
+    /// <summary>Creates <c>stage</c>.</summary>
     public static Command CreateStage()
     {
         var command = ArchiveCommand.Create(
             "stage",
-            "Brings archived contents of a file back; whoever waits for them goes on.",
-            new CliExample("stage -V 5 /archive/film.copy /mnt/archive/film", "All of the file"),
-            new CliExample("stage -V 5 -o 1M -l 64K part /mnt/archive/film", "A part, which lies alone in \"part\""));
+            "Writes archived data into the offline blocks of a file and resumes blocked readers.",
+            new CliExample("stage -V 5 /archive/film.copy /mnt/archive/film", "Stage the whole file"),
+            new CliExample("stage -V 5 -o 1M -l 64K part /mnt/archive/film", "Stage 64 KiB from \"part\" at 1 MiB"));
         command.Notes.Add(VersionNote);
         command.Notes.Add(
-            "ARCHIVE is read from its beginning, wherever its contents go in the file. Blocks have 4096 bytes.");
-        var (version, offset, length) = AddRange(command, "[default: the size of ARCHIVE]");
-        var archive = command.AddOperand("ARCHIVE", "File with the contents.", "must provide archive file path");
+            "ARCHIVE is always read from its start; --offset applies to FILE. The block size is 4096 bytes.");
+        var (version, offset, length) = AddRange(command, "[default: 0]", "[default: the size of ARCHIVE]");
+        var archive = command.AddOperand("ARCHIVE", "File with the archived data.", "must provide archive file path");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -107,15 +107,15 @@ internal static class ContentsCommands
         return command;
     }
 
-    /// <summary>Makes archived blocks holes.</summary>
+    /// <summary>Creates <c>punch-offline</c>.</summary>
     public static Command CreatePunch()
     {
         var command = ArchiveCommand.Create(
             "punch-offline",
-            "Makes archived blocks of a file holes, as when a sparse file is restored.",
-            new CliExample("punch-offline -V 5 -o 4K -l 8K /mnt/archive/film", "The second and third block"));
+            "Turns offline blocks of a file into holes, for example to restore a sparse file.",
+            new CliExample("punch-offline -V 5 -o 4K -l 8K /mnt/archive/film", "Punch the second and third block"));
         command.Notes.Add(VersionNote);
-        var (version, offset, length) = AddRange(command, "");
+        var (version, offset, length) = AddRange(command, "Required.", "Required.");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -136,16 +136,16 @@ internal static class ContentsCommands
     {
         var command = ArchiveCommand.Create(
             "move-blocks",
-            "Moves blocks from one file into a hole of another, or behind its end, without copying them.",
+            "Moves blocks from one file into a hole of another, or past its end, without copying them.",
             new CliExample(
-                "move-blocks -f 0 -l 1M -t 1M /mnt/archive/part2 /mnt/archive/film", "What part2 has is film's now"));
-        command.Notes.Add("The source keeps a hole. Offsets and length are multiples of 4096, except where it ends.");
+                "move-blocks -f 0 -l 1M -t 1M /mnt/archive/part2 /mnt/archive/film", "Move 1 MiB from part2 to film"));
+        command.Notes.Add("Leaves a hole in FROM. Offsets and length must be multiples of 4096, except at its end.");
         var from = command.AddOption("OFFSET", "First byte in FROM. [default: 0]", "--from-offset", "-f");
         var length = command.AddOption("LENGTH", "Bytes to move.", "--length", "-l");
         var to = command.AddOption("OFFSET", "First byte in TO. [default: 0]", "--to-offset", "-t");
-        var source = command.AddOperand("FROM", "File that has the blocks.", "must provide source file path");
+        var source = command.AddOperand("FROM", "Source file.", "must provide source file path");
         var target = command.AddOperand(
-            "TO", "File of the same volume that gets them.", "must provide destination file path");
+            "TO", "Destination file, on the same volume.", "must provide destination file path");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             ulong fromOffset = parse.GetNumber(from) ?? 0;
@@ -162,18 +162,18 @@ internal static class ContentsCommands
         return command;
     }
 
-    /// <summary>Shows where a file lies.</summary>
+    /// <summary>Creates <c>get-fiemap</c>.</summary>
     public static Command CreateExtents()
     {
         var command = ArchiveCommand.Create(
             "get-fiemap",
-            "Shows where the contents of a file lie, and which of them are in the archive alone.",
-            new CliExample("get-fiemap /mnt/archive/film", "Offsets in the file and on the device, in blocks"),
-            new CliExample("get-fiemap -L -b /mnt/archive/film", "In the file alone, in bytes"));
-        command.Notes.Add("Flags are O for archived (offline), U for reserved, but not written, L for the last one.");
-        var physical = command.AddFlag("Only offsets on the device.", "--physical", "-P");
-        var logical = command.AddFlag("Only offsets in the file.", "--logical", "-L");
-        var inBytes = command.AddFlag("Bytes instead of blocks of 4096 bytes.", "--byte", "-b");
+            "Lists the extents of a file and shows which are offline.",
+            new CliExample("get-fiemap /mnt/archive/film", "Logical and physical offsets, in blocks"),
+            new CliExample("get-fiemap -L -b /mnt/archive/film", "Logical offsets only, in bytes"));
+        command.Notes.Add("Flags: O is offline, U is unwritten (preallocated), L is the last extent.");
+        var physical = command.AddFlag("Show only physical (device) offsets.", "--physical", "-P");
+        var logical = command.AddFlag("Show only logical (file) offsets.", "--logical", "-L");
+        var inBytes = command.AddFlag("Show bytes instead of 4096-byte blocks.", "--byte", "-b");
         var file = command.AddOperand("FILE", "A file of a mounted volume.");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -204,12 +204,12 @@ internal static class ContentsCommands
     }
 
     private static (Option<string?> Version, Option<string?> Offset, Option<string?> Length) AddRange(
-        CliCommand command, string lengthDefault) =>
+        CliCommand command, string offsetDefault, string lengthDefault) =>
     (
-        command.AddOption("VERSION", "Version of the contents.", "--data-version", "-V"),
+        command.AddOption("VERSION", "Expected data version of the file.", "--data-version", "-V"),
         command.AddOption(
-            "OFFSET", "First byte, a multiple of 4096; suffixes K, M, G, T, P.", "--offset", "-o"),
-        command.AddOption("LENGTH", $"Bytes. {lengthDefault}".TrimEnd(), "--length", "-l"));
+            "OFFSET", $"First byte, a multiple of 4096; suffixes K, M, G, T, P. {offsetDefault}", "--offset", "-o"),
+        command.AddOption("LENGTH", $"Length in bytes. {lengthDefault}", "--length", "-l"));
 
     private static FileStream OpenContents(string path)
     {

@@ -13,7 +13,7 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>counters</c>: what a mount has done since it was mounted.</summary>
+/// <summary><c>counters</c>: prints the event counters of a mount.</summary>
 internal static class CountersCommand
 {
     private const string Mounts = "/sys/fs/scoutfs";
@@ -24,15 +24,15 @@ internal static class CountersCommand
     {
         var command = ArchiveCommand.Create(
             "counters",
-            "Shows what a mount has done since it was mounted, by more than 200 counters.",
-            new CliExample("counters /mnt/archive", "A line for each"),
-            new CliExample("counters -t /mnt/archive", "As many beside each other as fit"));
+            "Shows the event counters of a mount, accumulated since it was mounted.",
+            new CliExample("counters /mnt/archive", "One counter per line"),
+            new CliExample("counters -t /mnt/archive", "In as many columns as fit"));
         command.Notes.Add(
-            "docs/internals/architecture.md says which of them stay 0. What a mount has done in all, and how it does now, is in "
-            + "\"scoutfs status\".");
+            "docs/internals/architecture.md lists the counters that are always 0. For a summary and the current "
+            + "state, run \"scoutfs status\".");
         var isTable = command.AddFlag("Fill the terminal's width.", "--table", "-t");
         var place = command.AddOperand(
-            "DIR", "Where a volume is mounted; for Linux's own module also its directory below /sys/fs/scoutfs.",
+            "DIR", "Mount point, or for a kernel-module mount its directory under /sys/fs/scoutfs.",
             "must provide sysfs dir path");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -72,7 +72,7 @@ internal static class CountersCommand
     private static int Width(CliConsole console) =>
         console.IsOutputTerminal && Console.WindowWidth > 0 ? Console.WindowWidth : UsualColumns;
 
-    // By name.
+    // Sorted by name.
     private static async Task<SortedDictionary<string, ulong>> ReadAsync(
         string place, CancellationToken cancellationToken)
     {
@@ -106,7 +106,7 @@ internal static class CountersCommand
     private static SortedDictionary<string, ulong> Sort(IEnumerable<KeyValuePair<string, ulong>> counters) =>
         new(new Dictionary<string, ulong>(counters), StringComparer.Ordinal);
 
-    // A mount of Linux's module has a directory that is named after volume and mount.
+    // The sysfs directory of a kernel-module mount is named after its fsid and rid.
     private static async Task<string?> FindOfModuleAsync(string place, CancellationToken cancellationToken)
     {
         if (!OperatingSystem.IsLinux())

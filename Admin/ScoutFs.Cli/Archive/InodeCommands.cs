@@ -10,10 +10,10 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>Commands about inodes by their numbers: which have changed, which exist, what they are called.</summary>
+/// <summary>Commands that list changed or allocated inodes and resolve inode numbers to names.</summary>
 internal static class InodeCommands
 {
-    // So many lines have one above them that says what they are.
+    // The header is repeated after this many lines.
     private const int HeadedLines = 25;
 
     /// <summary>Prints an inode number.</summary>
@@ -23,20 +23,20 @@ internal static class InodeCommands
     /// <summary>The change feed.</summary>
     public static Command CreateWalk()
     {
-        const string position = "a seq, or SEQ.0.INO; -1 is the greatest.";
+        const string position = "a sequence number, or SEQ.0.INO; -1 is the maximum.";
         var command = ArchiveCommand.Create(
             "walk-inodes",
-            "Lists files in the order of their last change: how archive agents find what is new.",
-            new CliExample("walk-inodes -p /mnt/archive -- data_seq 0 -1", "Everything with contents"),
-            new CliExample("walk-inodes -p /mnt/archive -- meta_seq 1187 -1", "What has changed since seq 1187"));
+            "Lists inodes in the order of their last change. Archive agents use it to find changed files.",
+            new CliExample("walk-inodes -p /mnt/archive -- data_seq 0 -1", "List all files that have data"),
+            new CliExample("walk-inodes -p /mnt/archive -- meta_seq 1187 -1", "List inodes changed since seq 1187"));
         command.Notes.Add(
-            "Only what is durable is listed (committed_seq of \"scoutfs statfs\"). A lone -- has to stand before "
-            + "operands that begin with a dash.");
+            "Only committed changes are listed (committed_seq in \"scoutfs statfs\"). Put -- before operands that "
+            + "begin with a dash.");
         var path = command.AddPath();
         var index = command.AddOperand(
-            "INDEX", "meta_seq: any change; data_seq: changes of contents.", "must provide index name");
-        var first = command.AddOperand("FIRST", $"First place: {position}", "must provide first position");
-        var last = command.AddOperand("LAST", $"Last place, included: {position}", "must provide last position");
+            "INDEX", "meta_seq for any change, data_seq for changes to file data.", "must provide index name");
+        var first = command.AddOperand("FIRST", $"First position: {position}", "must provide first position");
+        var last = command.AddOperand("LAST", $"Last position, inclusive: {position}", "must provide last position");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -79,9 +79,9 @@ internal static class InodeCommands
     {
         var command = ArchiveCommand.Create(
             "ino-path",
-            "Shows every path of an inode number, from the root of the volume.",
-            new CliExample("ino-path -p /mnt/archive 11286", "A line for each hard link"));
-        command.Notes.Add("Needs an administrator. The root, and numbers of no file, have no path.");
+            "Shows every path of an inode, relative to the volume root.",
+            new CliExample("ino-path -p /mnt/archive 11286", "One line per hard link"));
+        command.Notes.Add("Requires administrator privileges. Prints nothing for the root or an unused inode number.");
         var path = command.AddPath();
         var ino = AddIno(command);
         var output = command.AddJson();
@@ -103,9 +103,9 @@ internal static class InodeCommands
     {
         var command = ArchiveCommand.Create(
             "get-referring-entries",
-            "Lists the directory entries that name an inode number.",
-            new CliExample("get-referring-entries -p /mnt/archive 11286", "Directory, position in it, type and name"));
-        command.Notes.Add("Needs an administrator. Types are those of readdir(3): 4 directory, 8 file, 10 link.");
+            "Lists the directory entries that refer to an inode.",
+            new CliExample("get-referring-entries -p /mnt/archive 11286", "Directory inode, position, type and name"));
+        command.Notes.Add("Requires administrator privileges. Types are d_type: 4 directory, 8 file, 10 symlink.");
         var path = command.AddPath();
         var ino = AddIno(command);
         var output = command.AddJson();
@@ -136,18 +136,18 @@ internal static class InodeCommands
         return command;
     }
 
-    /// <summary>Numbers that are in use.</summary>
+    /// <summary>Lists allocated inode numbers.</summary>
     public static Command CreateAllocated()
     {
         var command = ArchiveCommand.Create(
             "get-allocated-inos",
-            "Lists the inode numbers in use, from one on to the end of its group of 1024.",
-            new CliExample("get-allocated-inos -p /mnt/archive -i 1024", "Those of 1024 to 2047"),
-            new CliExample("get-allocated-inos -p /mnt/archive -s -i 1042", "1042, if there is such a file"));
-        command.Notes.Add("Needs an administrator.");
+            "Lists allocated inode numbers, from a given number to the end of its group of 1024.",
+            new CliExample("get-allocated-inos -p /mnt/archive -i 1024", "List allocated inodes from 1024 to 2047"),
+            new CliExample("get-allocated-inos -p /mnt/archive -s -i 1042", "Print 1042 if it is allocated"));
+        command.Notes.Add("Requires administrator privileges.");
         var path = command.AddPath();
-        var ino = command.AddOption("INO", "First number.", "--ino", "-i");
-        var single = command.AddFlag("Only this number.", "--single", "-s");
+        var ino = command.AddOption("INO", "First inode number.", "--ino", "-i");
+        var single = command.AddFlag("Check only this inode number.", "--single", "-s");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -166,7 +166,7 @@ internal static class InodeCommands
     private static Argument<string?> AddIno(CliCommand command) =>
         command.AddOperand("INO", "Inode number, as ls -i shows it.", "must provide inode number");
 
-    // Linux takes one number or three. Its complaint about others names them as far as it has read them.
+    // Linux scoutfs accepts one number or three. Its error message quotes the input only as far as it was parsed.
     private static InodePlace ParsePlace(string text, string which, ulong rest)
     {
         string[] parts = text.Split('.');

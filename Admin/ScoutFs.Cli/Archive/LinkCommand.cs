@@ -8,21 +8,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>link</c>: gives a file another name, which programs cannot do on drives of Windows.</summary>
+/// <summary><c>link</c>: creates a hard link, which applications cannot do on a Windows mount.</summary>
 internal static class LinkCommand
 {
     /// <summary>The command.</summary>
     public static Command Create()
     {
         var file = new Argument<string>("FILE") { Description = "A file of a mounted volume." };
-        var name = new Argument<string>("NAME") { Description = "Its new path, in the same volume." };
+        var name = new Argument<string>("NAME") { Description = "Path of the new link, on the same volume." };
         var command = new CliCommand(
-            "link", "Gives a file one more name: a hard link. On Windows nothing else makes them on a volume.")
+            "link", "Creates a hard link to a file. On Windows, applications cannot create them on a volume.")
         {
             Examples = { new("link /mnt/archive/film /mnt/archive/2026/film", "The same file in two directories") },
             Notes =
             {
-                "Contents are there once, whichever name they are changed by; they go with the last name.",
+                "All links share the same file data, which is freed when the last link is removed.",
             },
         };
         command.Add(file);
@@ -46,8 +46,8 @@ internal static class LinkCommand
                 {
                     throw new VolumeException(
                         FsError.OtherVolume,
-                        $"{name} is not in the volume of {file}, {mountPoint}: a file has all its names in one "
-                        + "volume.");
+                        $"{name} is not on the same volume as {file} ({mountPoint}). A hard link cannot cross "
+                        + "volumes.");
                 }
 
                 ulong ino = await node.Archive.FindFileAsync(inside, cancellationToken);
@@ -57,7 +57,7 @@ internal static class LinkCommand
             catch (NodeAdminException exception)
             {
                 throw new VolumeException(
-                    CliErrors.ErrorOf(exception), $"{file} does not get the name {name}. {exception.Message}");
+                    CliErrors.ErrorOf(exception), $"Cannot link {file} as {name}. {exception.Message}");
             }
         }
     }

@@ -10,29 +10,29 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>quota-add</c>, <c>quota-del</c>, <c>quota-list</c>, <c>quota-wipe</c>, <c>quota-restore</c>: rules that
-/// limit how much may be in a volume.</summary>
+/// <summary><c>quota-add</c>, <c>quota-del</c>, <c>quota-list</c>, <c>quota-wipe</c> and <c>quota-restore</c>: manage
+/// quota rules.</summary>
 internal static class QuotaCommands
 {
     private const string Listing = "GET_QUOTA_RULES ioctl failed";
     private const string Changing = "MOD_QUOTA_RULE ioctl failed";
 
     private const string RuleNote =
-        "A rule is a line \"PRIO NAME NAME NAME OP LIMIT FLAG\". The names, each VALUE,SOURCE,SELECT, say which total "
-        + "(xattrs tagged totl) is compared with the limit: SOURCE is L for the value itself, P, U or G for project, "
-        + "user or group of who asks; with SELECT S the rule counts for that value of the source alone, else -. OP is "
-        + "I for creating files, D for writing. FLAG is C to compare the total's count, else -. Of the rules that "
-        + "match, the greatest counts, PRIO first.";
+        "A rule has the form \"PRIO NAME NAME NAME OP LIMIT FLAG\". The three names, each VALUE,SOURCE,SELECT, "
+        + "identify the total (of xattrs tagged totl) that is compared with LIMIT. SOURCE is L for the literal value, "
+        + "or P, U or G for the project, user or group ID of the operation. SELECT is S to match only when that ID "
+        + "equals VALUE, otherwise -. OP is I for creating inodes or D for writing data. FLAG is C to compare the "
+        + "total's count instead of its sum, otherwise -. If several rules match, the highest applies, by PRIO first.";
 
     private const string Example = "\"7 0,L,- 0,U,- 0,L,- D 1073741824 -\"";
 
-    /// <summary>All five.</summary>
+    /// <summary>Creates the five commands.</summary>
     public static IEnumerable<Command> Create()
     {
         yield return CreateChange(
-            "quota-add", "Adds a quota rule.", "Whoever has a total of 1 GiB under 0.UID.0 writes no more", true);
+            "quota-add", "Adds a quota rule.", "Deny writes by users whose total 0.UID.0 reaches 1 GiB", true);
         yield return CreateChange(
-            "quota-del", "Deletes a quota rule, named in full.", "The rule, as quota-list shows it", false);
+            "quota-del", "Deletes a quota rule.", "Give the whole rule, as quota-list prints it", false);
         yield return CreateList();
         yield return CreateWipe();
         yield return CreateRestore();
@@ -43,7 +43,7 @@ internal static class QuotaCommands
         var command = Create(name, description, new CliExample($"{name} -p /mnt/archive -r {Example}", meaning));
         command.Notes.Add(RuleNote);
         var path = AddRequiredPath(command);
-        var line = command.AddOption("RULE", "The rule, one word for the shell.", "--rule", "-r");
+        var line = command.AddOption("RULE", "The rule, quoted as one argument.", "--rule", "-r");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             string volume = path(parse);
@@ -60,11 +60,11 @@ internal static class QuotaCommands
     {
         var command = Create(
             "quota-list",
-            "Lists the quota rules of a volume, those first that decide.",
-            new CliExample("quota-list -p /mnt/archive > rules", "Also to give them to quota-restore later"));
+            "Lists the quota rules of a volume, highest precedence first.",
+            new CliExample("quota-list -p /mnt/archive > rules", "Save the rules for quota-restore"));
         command.Notes.Add(RuleNote);
         var path = AddRequiredPath(command);
-        var unsorted = command.AddFlag("In the order in which they are stored.", "--unsorted", "-U");
+        var unsorted = command.AddFlag("List the rules in storage order.", "--unsorted", "-U");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -89,7 +89,7 @@ internal static class QuotaCommands
         var command = Create(
             "quota-wipe",
             "Deletes all quota rules of a volume.",
-            new CliExample("quota-wipe -p /mnt/archive", "Nothing limits its users any more"));
+            new CliExample("quota-wipe -p /mnt/archive", "Remove all limits"));
         var path = AddRequiredPath(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -109,15 +109,15 @@ internal static class QuotaCommands
     {
         var command = Create(
             "quota-restore",
-            "Adds the quota rules that it reads, a line each, as quota-list has printed them.",
-            new CliExample("quota-restore -p /mnt/archive < rules", "All of a file"));
+            "Adds quota rules from standard input, one per line, in the format of quota-list.",
+            new CliExample("quota-restore -p /mnt/archive < rules", "Restore saved rules"));
         var path = AddRequiredPath(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             using var opened = await ArchiveFile.OpenAsync(path(parse), false, cancellationToken);
             using var lines = new StreamReader(console.OpenInput());
 
-            // All of them or none: half the rules limit other people than all do.
+            // Parse every rule before adding any: a partial rule set would limit the wrong users.
             var rules = new List<QuotaRule>();
             while (await lines.ReadLineAsync(cancellationToken) is { } line)
             {
@@ -139,11 +139,11 @@ internal static class QuotaCommands
     private static CliCommand Create(string name, string description, CliExample example)
     {
         var command = ArchiveCommand.Create(name, description, example);
-        command.Notes.Add("Needs an administrator, and a volume of format version 2.");
+        command.Notes.Add("Requires administrator privileges and a volume of format version 2.");
         return command;
     }
 
-    // These must not be meant for another volume by mistake.
+    // The path has no default, so that quotas are not changed on the wrong volume by accident.
     private static Func<ParseResult, string> AddRequiredPath(CliCommand command)
     {
         var option = command.AddOption("PATH", "Any file or directory of the mounted volume.", "--path", "-p");

@@ -7,23 +7,23 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>Quota rules as lines: "  7 13,L,- 15,L,- 17,L,- I 33 -" (archive §12.4).</summary>
+/// <summary>The text form of quota rules: "  7 13,L,- 15,L,- 17,L,- I 33 -".</summary>
 internal static class QuotaRuleText
 {
     private const int Names = 3;
     private const int Words = Names + 4;
 
-    // By their numbers: literal, project, user, group.
+    // Indexed by source number: literal, project, user, group.
     private const string Sources = "LPUG";
 
     // Inodes, data.
     private const string Operations = "ID";
 
-    /// <summary>The rule that decides when several match comes first.</summary>
+    /// <summary>Sorts rules by precedence, highest first.</summary>
     public static IComparer<QuotaRule> Order { get; } = Comparer<QuotaRule>.Create(static (left, right) =>
         KeyOf(right).Zip(KeyOf(left), static (a, b) => a.CompareTo(b)).FirstOrDefault(static order => order != 0));
 
-    /// <summary>The line of a rule.</summary>
+    /// <summary>Formats a rule as a line.</summary>
     public static string Format(QuotaRule rule)
     {
         var names = rule.Names.Select(static name => string.Create(
@@ -35,10 +35,10 @@ internal static class QuotaRuleText
             + $"{(rule.IsOfCount ? 'C' : '-')}");
     }
 
-    /// <summary>Reads a line.</summary>
-    /// <param name="line">Words with any white space between them.</param>
+    /// <summary>Parses a line.</summary>
+    /// <param name="line">Fields separated by white space.</param>
     /// <param name="rule">The rule.</param>
-    /// <returns>Null, or what is wrong with it.</returns>
+    /// <returns>Null on success, otherwise an error message.</returns>
     public static string? TryParse(string line, out QuotaRule rule)
     {
         rule = new QuotaRule();

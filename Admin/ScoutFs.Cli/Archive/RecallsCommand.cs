@@ -15,7 +15,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>recalls</c>: which programs wait for the archive, and an end to it.</summary>
+/// <summary><c>recalls</c>: lists, requests, fails or disables recalls of offline files.</summary>
 internal static class RecallsCommand
 {
     private static readonly FrozenDictionary<string, uint> Errors = new Dictionary<string, uint>
@@ -32,44 +32,44 @@ internal static class RecallsCommand
     {
         var path = new Argument<string>("PATH")
         {
-            Description = "Where a volume is mounted, or anything in it; with --ask and --fail the file.",
+            Description = "A mount point or any path under it. With --ask and --fail, the file.",
         };
         var ask = new Option<bool>("--ask")
         {
-            Description = "Ask for all contents of the file before a program needs them. The request stays until they "
-                + "are there or the volume is unmounted.",
+            Description = "Request a recall of the whole file. The request remains until the file is online or the "
+                + "volume is unmounted.",
         };
-        var wait = new Option<bool>("--wait") { Description = "With --ask: return when they are there." };
+        var wait = new Option<bool>("--wait") { Description = "With --ask: wait until the file is online." };
         var fail = new Option<string?>("--fail")
         {
             HelpName = "ERROR",
-            Description = $"End the waits for the file with an error: {string.Join(", ", Errors.Keys.Order())}, or a "
-                + "number of Linux.",
+            Description = $"Fail the operations that wait for the file, with {string.Join(", ", Errors.Keys.Order())} "
+                + "or a Linux errno number.",
         };
         var never = new Option<string?>("--never")
         {
             HelpName = "PROGRAM:PROGRAM...",
-            Description = "From now on bring nothing for these programs, by name: they get an error at once.",
+            Description = "Disable recalls for these process names. Their reads of offline data fail immediately.",
         };
-        var off = new Option<bool>("--off") { Description = "From now on bring nothing for any program." };
-        var on = new Option<bool>("--on") { Description = "From now on bring contents for all programs again." };
+        var off = new Option<bool>("--off") { Description = "Disable recalls for all processes." };
+        var on = new Option<bool>("--on") { Description = "Enable recalls for all processes." };
         var json = CliJson.Option("Print a JSON array.");
         var command = new CliCommand(
-            "recalls", "Shows which programs wait for contents from the archive, and can end or prevent that.")
+            "recalls", "Lists processes that are waiting for offline data, and requests, fails or disables recalls.")
         {
             Examples =
             {
-                new("recalls /mnt/archive", "Who waits, for which part of which file, and for how long"),
-                new("recalls --ask --wait /mnt/archive/film", "Go on when the film is there"),
-                new("recalls --fail EIO /mnt/archive/film", "The tape is lost: who reads the film gets an error"),
-                new("recalls --never clamd:updatedb /mnt/archive", "Scanners do not empty the archive"),
+                new("recalls /mnt/archive", "Show each waiting process, its file, offset and wait time"),
+                new("recalls --ask --wait /mnt/archive/film", "Recall a file and wait until it is online"),
+                new("recalls --fail EIO /mnt/archive/film", "Fail the blocked reads, for example if the tape is lost"),
+                new("recalls --never clamd:updatedb /mnt/archive", "Prevent scanners from recalling files"),
             },
             Notes =
             {
-                "Root sees the volumes of all users, others their own. Each node lists the programs on it.",
+                "Root sees all volumes; other users see their own. Each node lists only its local processes.",
                 "Any user can --ask for a file that they may read. Without access to the node it always waits.",
-                "What --never, --off and --on set holds for this mount until it ends; the mount options recall and "
-                + "never_recall set it from the start. Programs that wait already go on waiting.",
+                "--never, --off and --on apply to this mount until it is unmounted; the mount options recall and "
+                + "never_recall set the same at mount time. Processes that are already blocked keep waiting.",
             },
         };
         command.Add(path);
@@ -85,7 +85,7 @@ internal static class RecallsCommand
             if (all.Count(option => result.GetResult(option) is { Implicit: false }) > 1)
                 result.AddError("only one of --ask, --fail, --never, --off and --on can be given");
             if (result.GetValue(wait) && !result.GetValue(ask))
-                result.AddError("--wait belongs to --ask");
+                result.AddError("--wait requires --ask");
         });
         command.Add(json);
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -137,7 +137,7 @@ internal static class RecallsCommand
             ? (uint)other
             : throw new VolumeException(
                 FsError.Invalid,
-                $"'{error}' is no error: there are {string.Join(", ", Errors.Keys.Order())}, and 1 to 4095.");
+                $"'{error}' is not a valid error. Use {string.Join(", ", Errors.Keys.Order())}, or 1 to 4095.");
     }
 
     private static async Task<int> AskAsync(
@@ -159,8 +159,10 @@ internal static class RecallsCommand
         };
         int count = await archive.FailWaitingAsync(request, cancellationToken);
         console.Print(count == 0
-            ? "Nobody waits for it."
-            : string.Create(CultureInfo.InvariantCulture, $"{count} waits ended: {CliErrno.Describe((int)errno)}."));
+            ? "No operations are waiting for this file."
+            : string.Create(
+                CultureInfo.InvariantCulture,
+                $"Failed {count} waiting operation{(count == 1 ? "" : "s")}: {CliErrno.Describe((int)errno)}."));
         return 0;
     }
 
@@ -190,7 +192,7 @@ internal static class RecallsCommand
         }
 
         if (waits.Count == 0)
-            console.Print("Nobody waits for the archive.");
+            console.Print("No operations are waiting for offline data.");
         foreach (var wait in waits.OrderBy(static wait => wait.SinceMs))
             console.Print(NameText.Escape(LineOf(wait, paths[wait.Ino], console.Time.GetUtcNow())));
         return 0;
@@ -199,7 +201,7 @@ internal static class RecallsCommand
     private static string LineOf(Waiting wait, string path, DateTimeOffset now)
     {
         string who = wait.ProcessId == 0
-            ? "somebody"
+            ? "an unknown process"
             : string.Create(CultureInfo.InvariantCulture, $"{wait.Program} (process {wait.ProcessId})");
         string what = wait.Operation switch
         {
@@ -212,7 +214,7 @@ internal static class RecallsCommand
         string reason = wait.Reason.Length == 0 ? "" : $". {wait.Reason}";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"{who} {what} {path}, and waits for what begins at byte {wait.Offset}, for {seconds:f0} s{reason}");
+            $"{who} {what} {path}, waiting for offset {wait.Offset} for {seconds:f0} s{reason}");
     }
 
     private static void Write(System.Text.Json.Utf8JsonWriter writer, Waiting wait, string path)

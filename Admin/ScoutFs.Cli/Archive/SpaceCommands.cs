@@ -8,7 +8,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>df</c> and <c>resize-devices</c>: how large the devices of a volume are, and how full.</summary>
+/// <summary><c>df</c> and <c>resize-devices</c>: device size and usage.</summary>
 internal static class SpaceCommands
 {
     private const ulong MetaBlockBytes = FormatConstants.LargeBlockBytes;
@@ -19,16 +19,16 @@ internal static class SpaceCommands
     {
         var command = ArchiveCommand.Create(
             "df",
-            "Shows how full the metadata and the data device of a volume are.",
-            new CliExample("df -h -p /mnt/archive", "In megabytes and the like"));
+            "Shows the space usage of a volume's metadata and data devices.",
+            new CliExample("df -h -p /mnt/archive", "Show sizes in KB, MB, GB and so on"));
         var path = command.AddPath();
-        var isHuman = command.AddFlag("Sizes instead of blocks.", "--human-readable", "-h");
+        var isHuman = command.AddFlag("Show sizes instead of block counts.", "--human-readable", "-h");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             using var opened = await ArchiveFile.OpenAsync(path(parse), false, cancellationToken);
 
-            // Whatever a call fails with, the command ends with an input or output error, as on Linux.
+            // Like Linux scoutfs, exit with EIO regardless of the ioctl's errno.
             var volume = await ArchiveCommand.CallAsync(
                 "statfs_more ioctl failed", () => opened.GetVolumeAsync(cancellationToken), CliErrno.Io);
             var allocators = await ArchiveCommand.CallAsync(
@@ -87,9 +87,9 @@ internal static class SpaceCommands
     {
         var command = ArchiveCommand.Create(
             "resize-devices",
-            "Makes a mounted volume use more of its devices, after they have grown.",
-            new CliExample("resize-devices -p /mnt/archive -d 40T", "The data device has 40 TiB now"));
-        command.Notes.Add("Needs an administrator. A volume cannot shrink. Sizes that are not given stay.");
+            "Grows a mounted volume after its devices have been enlarged.",
+            new CliExample("resize-devices -p /mnt/archive -d 40T", "Grow the data device to 40 TiB"));
+        command.Notes.Add("Requires administrator privileges. A volume cannot shrink. An omitted size is unchanged.");
         var path = command.AddPath();
         var meta = command.AddOption(
             "SIZE", "New size of the metadata device in bytes; suffixes K, M, G, T, P.", "--meta-size", "-m");
@@ -131,7 +131,7 @@ internal static class SpaceCommands
         }
     }
 
-    // "1.50GB", by 1024.
+    // For example "1.50GB"; the units are powers of 1024.
     private static string SizeOf(ulong blocks, ulong blockBytes)
     {
         string[] units = ["B", "KB", "MB", "GB", "TB", "PB", "EB"];

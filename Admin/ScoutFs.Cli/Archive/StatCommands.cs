@@ -22,22 +22,22 @@ internal static class StatCommands
 {
     private const ulong BlockBytes = 4096;
 
-    /// <summary>Of a file.</summary>
+    /// <summary>Creates <c>stat</c>.</summary>
     public static Command CreateStat()
     {
         var command = ArchiveCommand.Create(
             "stat",
-            "Shows versions of a file, and how much of it is in the archive alone.",
-            new CliExample("stat /mnt/archive/film", "All that there is"),
-            new CliExample("stat -s data_version /mnt/archive/film", "What stage and release ask for"));
+            "Shows the sequence numbers, data version, and online and offline block counts of a file.",
+            new CliExample("stat /mnt/archive/film", "Show all fields"),
+            new CliExample("stat -s data_version /mnt/archive/film", "Show the version that stage and release need"));
         command.Notes.Add(
-            "Blocks have 4096 bytes. Offline blocks are in the archive alone; whoever reads them waits until they are "
-            + "brought back.");
+            "The block size is 4096 bytes. Offline blocks exist only in the archive; reading them blocks until they "
+            + "are staged.");
         var file = command.AddOperand("FILE", "A file or directory of a mounted volume.", "missing operand");
         var single = AddSingle(command);
         var ranges = command.AddFlag(
-            "Also list the ranges that are in the archive alone: first byte and bytes. Of a directory, the files in it "
-            + "that have such: bytes and name.",
+            "Also list the offline ranges (offset and length in bytes). For a directory, list its files that have "
+            + "offline data (offline bytes and name).",
             "--offline",
             "-o");
         var output = command.AddJson();
@@ -52,7 +52,7 @@ internal static class StatCommands
             }
             catch (ArchiveCallException exception)
             {
-                // Success, as on Linux.
+                // Linux scoutfs also exits with status 0 here.
                 if (exception.Message.Length > 0)
                     console.Note(exception.Message);
                 console.Note($"ioctl failed: {CliErrno.Describe(exception.Errno)}");
@@ -70,14 +70,14 @@ internal static class StatCommands
         return command;
     }
 
-    /// <summary>Of a volume.</summary>
+    /// <summary>Creates <c>statfs</c>.</summary>
     public static Command CreateStatFs()
     {
         var command = ArchiveCommand.Create(
             "statfs",
-            "Shows the volume's id, its size, and up to where changes are durable.",
-            new CliExample("statfs -p /mnt/archive", "All that there is"),
-            new CliExample("statfs -p /mnt/archive -s committed_seq", "Up to where the change feed goes"));
+            "Shows the fsid, mount ID (rid), last committed sequence number and size of a volume.",
+            new CliExample("statfs -p /mnt/archive", "Show all fields"),
+            new CliExample("statfs -p /mnt/archive -s committed_seq", "Show where the change feed ends"));
         var path = command.AddPath();
         var single = AddSingle(command);
         var output = command.AddJson();
@@ -105,7 +105,7 @@ internal static class StatCommands
                 json.Member("offline_length", extent.Length);
             }));
 
-    // Nothing for a file. What cannot be looked at is named, and makes the command fail when all others are listed.
+    // Does nothing for a file. Unreadable entries are reported, and fail the command after the rest are listed.
     private static async Task<int> PrintOfflineFilesAsync(
         ArchiveOutput print,
         CliConsole console,
@@ -147,7 +147,7 @@ internal static class StatCommands
         }
     }
 
-    // Links, fifos and devices have no contents; opening some of them would wait for a partner.
+    // Only regular files have data. Opening a FIFO or a device could block.
     private static async Task<ulong> CountOfflineAsync(
         ImportFolder folder, byte[] name, Func<Task<FileState>> read)
     {
@@ -164,7 +164,7 @@ internal static class StatCommands
         catch (Exception exception) when (exception is ImportException
             or LinuxFailureException { Errno: CliErrno.NoEntry })
         {
-            // Removed meanwhile.
+            // The file was deleted after the directory was read.
             return 0;
         }
     }
@@ -187,7 +187,7 @@ internal static class StatCommands
         throw new LinuxFailureException(
             CliErrno.Invalid,
             $"unknown field: '{name}'",
-            $"There are {string.Join(", ", fields.Select(field => field.Name))}.");
+            $"Valid fields: {string.Join(", ", fields.Select(field => field.Name))}.");
     }
 
     private static void Print(ArchiveOutput output, IEnumerable<(string Name, object Value)> fields, string? single)

@@ -7,23 +7,23 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary><c>data-waiting</c> and <c>data-wait-err</c>: programs that wait for contents from the archive.</summary>
+/// <summary><c>data-waiting</c> and <c>data-wait-err</c>: operations that are blocked on offline data.</summary>
 internal static class WaitingCommands
 {
-    // By their bits.
+    // Indexed by bit number.
     private static readonly string[] Operations = ["read", "write", "change_size"];
 
-    /// <summary>Lists what is waited for.</summary>
+    /// <summary>Creates <c>data-waiting</c>.</summary>
     public static Command CreateList()
     {
         var command = ArchiveCommand.Create(
             "data-waiting",
-            "Lists the blocks of files that programs wait for, so that an archive agent can bring them back.",
-            new CliExample("data-waiting -p /mnt/archive -I 0 -B 0", "All of this mount"));
-        command.Notes.Add("Blocks have 4096 bytes. Programs on other nodes are listed there.");
+            "Lists the offline blocks that processes are waiting for, so that an archive agent can stage them.",
+            new CliExample("data-waiting -p /mnt/archive -I 0 -B 0", "List all waiters on this mount"));
+        command.Notes.Add("The block size is 4096 bytes. Each node lists only its local waiters.");
         var path = command.AddPath();
-        var ino = command.AddOption("INO", "Only what comes behind this inode number and block.", "--inode", "-I");
-        var block = command.AddOption("BLOCK", "The block of that place.", "--block", "-B");
+        var ino = command.AddOption("INO", "Start after this inode number and --block.", "--inode", "-I");
+        var block = command.AddOption("BLOCK", "Block number of the starting position.", "--block", "-B");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -52,23 +52,23 @@ internal static class WaitingCommands
         return command;
     }
 
-    /// <summary>Ends waits with an error.</summary>
+    /// <summary>Creates <c>data-wait-err</c>.</summary>
     public static Command CreateFail()
     {
         var command = ArchiveCommand.Create(
             "data-wait-err",
-            "Ends waits for archived contents with an error, as when the archive cannot be read.",
+            "Fails operations that are waiting for offline data, for example when the archive is unreadable.",
             new CliExample(
                 "data-wait-err -p /mnt/archive -I 1042 -V 5 -F 0 -C 4096 -O read -E -5",
-                "Who reads the first block of inode 1042 gets \"Input/output error\""));
-        command.Notes.Add("Needs an administrator. All options but --path must be there.");
+                "Fail reads of the first block of inode 1042 with EIO"));
+        command.Notes.Add("Requires administrator privileges. All options except --path are required.");
         var path = command.AddPath();
         var ino = command.AddOption("INO", "Inode number of the file.", "--inode", "-I");
-        var version = command.AddOption("VERSION", "Its data version; not compared.", "--version", "-V");
+        var version = command.AddOption("VERSION", "Data version of the file; not checked.", "--version", "-V");
         var offset = command.AddOption("OFFSET", "First byte.", "--offset", "-F");
-        var count = command.AddOption("COUNT", "Bytes.", "--count", "-C");
-        var op = command.AddOption("OP", "What is waited with: read, write or change_size.", "--op", "-O");
-        var err = command.AddOption("ERROR", "Number of an error of Linux, -4095 to -1.", "--err", "-E");
+        var count = command.AddOption("COUNT", "Length in bytes.", "--count", "-C");
+        var op = command.AddOption("OP", "Operation to fail: read, write or change_size.", "--op", "-O");
+        var err = command.AddOption("ERROR", "Negative Linux errno, -4095 to -1.", "--err", "-E");
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             const long greatestErrno = 4095;
@@ -79,7 +79,7 @@ internal static class WaitingCommands
             string name = parse.GetValue(op) ?? throw new CliUsageException("must provide operation with --op");
             int bit = System.Array.IndexOf(Operations, name);
             if (bit < 0)
-                throw new CliUsageException($"invalid operation '{name}', there are {string.Join(", ", Operations)}");
+                throw new CliUsageException($"invalid operation '{name}', try {string.Join(", ", Operations)}");
             long error = (long)parse.RequireNumber(err, "error");
             if (error is >= 0 or < -greatestErrno)
                 throw new CliUsageException("error must be -4095 to -1");

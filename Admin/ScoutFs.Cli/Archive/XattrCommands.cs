@@ -8,7 +8,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Archive;
 
-/// <summary>Commands about extended attributes whose names have tags (archive §10.3).</summary>
+/// <summary>Commands for extended attributes whose names have scoutfs tags.</summary>
 internal static class XattrCommands
 {
     /// <summary>Finds files by a tagged name.</summary>
@@ -18,10 +18,10 @@ internal static class XattrCommands
             "search-xattrs",
             "Finds the files that have an extended attribute tagged srch, without walking the tree.",
             new CliExample(
-                "search-xattrs -p /mnt/archive scoutfs.hide.srch.project7", "Inode numbers; ino-path has their paths"));
+                "search-xattrs -p /mnt/archive scoutfs.hide.srch.project7", "Print inode numbers; see ino-path"));
         command.Notes.Add(
-            "Needs an administrator. Files whose attribute is not durable yet may be missing, and some may not have it "
-            + "any more.");
+            "Requires administrator privileges. Files whose attribute is not yet committed may be missing, and "
+            + "listed files may no longer have it.");
         var path = command.AddPath();
         var name = command.AddOperand(
             "NAME", "Name of the attribute.", "must provide xattr containing .srch. scoutfs tag");
@@ -38,13 +38,13 @@ internal static class XattrCommands
         return command;
     }
 
-    /// <summary>Names that ordinary listings leave out.</summary>
+    /// <summary>Lists the xattrs that listxattr(2) omits.</summary>
     public static Command CreateListHidden()
     {
         var command = ArchiveCommand.Create(
             "list-hidden-xattrs",
             "Lists the extended attributes of a file that are tagged hide.",
-            new CliExample("list-hidden-xattrs /mnt/archive/film", "Names; getfattr -n has their values"));
+            new CliExample("list-hidden-xattrs /mnt/archive/film", "List names; read values with getfattr -n"));
         var file = command.AddOperand("FILE", "A file or directory of a mounted volume.");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -64,9 +64,9 @@ internal static class XattrCommands
     {
         var command = ArchiveCommand.Create(
             "read-xattr-totals",
-            "Shows the totals that extended attributes tagged totl add up to.",
+            "Shows the totals of the extended attributes tagged totl.",
             new CliExample("read-xattr-totals -p /mnt/archive", "NAME = SUM, COUNT"));
-        command.Notes.Add("Needs an administrator. Totals are up to 10 seconds old.");
+        command.Notes.Add("Requires administrator privileges. Totals can be up to 10 seconds old.");
         var path = command.AddPath();
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
@@ -93,19 +93,19 @@ internal static class XattrCommands
         return command;
     }
 
-    /// <summary>Inodes by numbers in names of attributes.</summary>
+    /// <summary>Lists the xattr index.</summary>
     public static Command CreateIndex()
     {
-        const string description = "MAJOR.MINOR.INO; -1 is the greatest number.";
+        const string description = "MAJOR.MINOR.INO; -1 is the maximum.";
         var command = ArchiveCommand.Create(
             "read-xattr-index",
-            "Lists files in the order of the numbers in their extended attributes tagged indx.",
-            new CliExample("read-xattr-index -p /mnt/archive", "All"),
-            new CliExample("read-xattr-index -p /mnt/archive 3.0.0 5.4000.-1", "From 3.0 to 5.4000"));
-        command.Notes.Add("Needs an administrator. The index is up to 10 seconds old.");
+            "Lists inodes sorted by the keys of their extended attributes tagged indx.",
+            new CliExample("read-xattr-index -p /mnt/archive", "List the whole index"),
+            new CliExample("read-xattr-index -p /mnt/archive 3.0.0 5.4000.-1", "List keys from 3.0 to 5.4000"));
+        command.Notes.Add("Requires administrator privileges. The index can be up to 10 seconds old.");
         var path = command.AddPath();
-        var first = command.AddOperand("FIRST", $"First place. {description} [default: all]", missing: null);
-        var last = command.AddOperand("LAST", $"Last place, included. {description}", missing: null);
+        var first = command.AddOperand("FIRST", $"First key: {description} [default: 0.0.0]", missing: null);
+        var last = command.AddOperand("LAST", $"Last key, inclusive: {description} [default: 255.-1.-1]", null);
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
@@ -144,7 +144,7 @@ internal static class XattrCommands
         return new XattrIndexPlace { Major = (uint)numbers[0], Minor = numbers[1], Ino = numbers[2] };
     }
 
-    // A question mark for each byte that is not printable, as on Linux.
+    // Like Linux scoutfs, print a question mark for each unprintable byte.
     private static string ToAscii(string name) => NameText.TryEncode(name, out byte[] bytes)
         ? string.Concat(bytes.Select(static letter => letter is >= 0x20 and < 0x7f ? (char)letter : '?'))
         : name;

@@ -14,10 +14,10 @@ using ScoutFs.Volume.Offline;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>cert</c>: certificates, by which the nodes of a volume know each other.</summary>
+/// <summary><c>cert</c>: creates the TLS certificates that authenticate the nodes of a volume.</summary>
 internal static class CertCommands
 {
-    // An authority is as hard to replace as all certificates of a cluster together.
+    // The CA is long-lived because replacing it means replacing every certificate in the cluster.
     private const ulong AuthorityDays = 30 * 365;
     private const ulong NodeDays = 10 * 365;
     private const ulong MaxDays = 100 * 365;
@@ -33,19 +33,19 @@ internal static class CertCommands
     {
         var group = new CliCommand(
             "cert",
-            "Makes the certificates by which the nodes of a volume know each other. Nodes on several machines need "
-            + "them.")
+            "Creates the TLS certificates that authenticate the nodes of a volume. A cluster that spans hosts "
+            + "requires them.")
         {
             Examples =
             {
-                new("cert authority ./certs /dev/sdb", "Once for the volume"),
+                new("cert authority ./certs /dev/sdb", "Create the certificate authority (CA), once per volume"),
                 new("cert node ./certs node1 10.0.0.1", "For each node, with the address of its quorum slot"),
             },
             Notes =
             {
                 "\"cluster init\" and \"cluster join\" create and install certificates without these commands.",
-                "Each node gets authority.crt and its own two files. authority.key goes to none: whoever has it can "
-                + "let machines in. Keep it where you keep passwords.",
+                "Copy authority.crt and the node's own two files to each node. Do not copy authority.key: anyone who "
+                + "has it can admit hosts to the cluster. Store it like a password.",
             },
         };
         group.Add(CreateAuthority());
@@ -58,13 +58,13 @@ internal static class CertCommands
         var folder = Folder();
         var meta = CliArguments.Meta();
         var days = Days(AuthorityDays);
-        var json = CliJson.Option("Print what was made as a JSON object.");
+        var json = CliJson.Option("Print the result as a JSON object.");
         var command = new CliCommand(
-            "authority", "Makes the authority of a volume, which signs the certificates of its nodes.")
+            "authority", "Creates the certificate authority (CA) of a volume, which signs its node certificates.")
         {
             IsTextOnly = true,
             Examples = { new("cert authority ./certs /dev/sdb", "authority.crt and authority.key in ./certs") },
-            Notes = { "Only reads the volume, which may be mounted. An authority that is there is never replaced." },
+            Notes = { "The volume is only read and may be mounted. An existing CA is never replaced." },
         };
         command.Add(days);
         command.Add(json);
@@ -77,7 +77,7 @@ internal static class CertCommands
             using var authority = certificates.CreateAuthority(
                 fsid, console.Time.GetUtcNow(), LifeOf(parse.GetValue(days) ?? AuthorityDays));
             var made = new MadeCertificate(authority, certificates.AuthorityPath, certificates.AuthorityKeyPath);
-            Print(console, parse.GetValue(json), "Made the authority of a volume:", made);
+            Print(console, parse.GetValue(json), "Created the certificate authority (CA):", made);
             if (!parse.GetValue(json))
             {
                 console.Print(
@@ -93,13 +93,13 @@ internal static class CertCommands
     private static CliCommand CreateNode()
     {
         var folder = Folder();
-        var name = new Argument<string>("NAME") { Description = "Name of the node, which its files get." };
+        var name = new Argument<string>("NAME") { Description = "Name of the node, used for its file names." };
         var addresses = CliArguments.Addresses(
-            "Addresses that other nodes reach it at: that of its quorum slot. A node without a slot needs none.");
+            "IP addresses of the node, including that of its quorum slot. A node without a slot needs none.");
         var days = Days(NodeDays);
-        var force = new Option<bool>("--force", "-f") { Description = "Replace the node's files if they are there." };
-        var json = CliJson.Option("Print what was made as a JSON object.");
-        var command = new CliCommand("node", "Makes the certificate of one node, signed by the authority in a folder.")
+        var force = new Option<bool>("--force", "-f") { Description = "Overwrite the node's existing files." };
+        var json = CliJson.Option("Print the result as a JSON object.");
+        var command = new CliCommand("node", "Creates a node certificate, signed by the CA in DIR.")
         {
             IsTextOnly = true,
             Examples =
@@ -126,11 +126,11 @@ internal static class CertCommands
                 parse.GetValue(force));
             var made = new MadeCertificate(
                 certificate, certificates.CertificatePathOf(node), certificates.KeyPathOf(node));
-            Print(console, parse.GetValue(json), $"Made the certificate of {node}:", made);
+            Print(console, parse.GetValue(json), $"Created the certificate of {node}:", made);
             if (!parse.GetValue(json))
             {
                 console.Print("Next, copy both files and authority.crt into one folder DIR on that node, and mount:");
-                console.Print($"  -o cluster,cluster_authority=DIR/authority.crt,cluster_certificate=DIR/{node}.crt");
+                console.Print($"  -o cluster,cluster_ca=DIR/authority.crt,cluster_certificate=DIR/{node}.crt");
             }
 
             return Task.FromResult(0);
@@ -139,16 +139,16 @@ internal static class CertCommands
     }
 
     private static Argument<string> Folder() =>
-        new("DIR") { Description = "Folder with the certificates of one volume; made if it is not there." };
+        new("DIR") { Description = "Directory for the certificates of one volume; created if necessary." };
 
     private static Option<ulong?> Days(ulong usual)
     {
         var days = CliNumbers.NumberOption("N", "--days");
-        days.Description = $"How long it is valid. [default: {usual}]";
+        days.Description = $"Validity period in days. [default: {usual}]";
         days.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<ulong?>() is 0 or > MaxDays)
-                result.AddError($"--days is 1 to {MaxDays}");
+                result.AddError($"--days must be 1 to {MaxDays}");
         });
         return days;
     }

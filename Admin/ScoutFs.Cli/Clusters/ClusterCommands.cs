@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>cluster</c>: all nodes of a volume together.</summary>
+/// <summary><c>cluster</c>: the command group for cluster setup and membership.</summary>
 internal static class ClusterCommands
 {
     /// <summary>Creates the group.</summary>
@@ -24,8 +24,8 @@ internal static class ClusterCommands
                 new("cluster init --node 10.0.0.1,10.0.0.2,10.0.0.3 /dev/sdb /dev/sdc /mnt/a", "On the first host"),
                 new("cluster join --token-file token /dev/sdb /dev/sdc /mnt/a", "On each other host"),
                 new("cluster test /dev/sdb /dev/sdc", "Only the preflight checks"),
-                new("cluster sessions /mnt/archive", "Which machines have the volume mounted"),
-                new("cluster move-leader /mnt/archive", "Before the machine that leads is switched off"),
+                new("cluster sessions /mnt/archive", "List the hosts that have the volume mounted"),
+                new("cluster move-leader /mnt/archive", "Transfer leadership before shutting down the leader"),
             },
         };
         group.Add(ClusterSetupCommands.CreateInit(ClusterHost.OfMachine));
@@ -40,11 +40,11 @@ internal static class ClusterCommands
     {
         var directory = Directory();
         var json = CliJson.Option("Print a JSON array.");
-        var command = new CliCommand("sessions", "Shows all mounts of a volume, on whatever machine.")
+        var command = new CliCommand("sessions", "Lists the mounts of a volume on all hosts.")
         {
             IsTextOnly = true,
-            Examples = { new("cluster sessions /mnt/archive", "Number, address and part of each") },
-            Notes = { "Only the node that leads knows which of the others are connected at the moment." },
+            Examples = { new("cluster sessions /mnt/archive", "Show the mount ID, address and role of each") },
+            Notes = { "Only the leader knows which other nodes are currently connected." },
         };
         command.Add(json);
         command.Add(directory);
@@ -69,20 +69,20 @@ internal static class ClusterCommands
     {
         var directory = Directory();
         var to = CliNumbers.NumberOption("SLOT", "--to");
-        to.Description = "Quorum slot of the node that is to lead. [default: any other one]";
+        to.Description = "Quorum slot of the new leader. [default: any other slot]";
         var command = new CliCommand(
-            "move-leader", "Has another node lead the volume, and returns when it does.")
+            "move-leader", "Transfers leadership to another node and waits until it has taken over.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("cluster move-leader /mnt/archive", "Any other node"),
-                new("cluster move-leader --to 2 /mnt/archive", "That of quorum slot 2"),
+                new("cluster move-leader /mnt/archive", "Transfer to any other node"),
+                new("cluster move-leader --to 2 /mnt/archive", "Transfer to the node in quorum slot 2"),
             },
             Notes =
             {
-                "To be run on the machine whose node leads; \"status\" shows that, and \"cluster sessions\" where it "
-                + "is. Programs go on. What needs the leader waits for the next one, mostly less than a second.",
+                "Run it on the leader's host, which \"cluster sessions\" shows. Applications keep running. Operations "
+                + "that need the leader block until the new one takes over, usually in less than a second.",
             },
         };
         command.Add(to);
@@ -94,9 +94,9 @@ internal static class ClusterCommands
             var leader = await node.MoveLeaderAsync(slot, cancellationToken);
             string line = string.Create(
                 CultureInfo.InvariantCulture,
-                $"The node of quorum slot {leader.Slot} at {leader.Address} leads in term {leader.Term}.");
+                $"The leader is quorum slot {leader.Slot} at {leader.Address}, in term {leader.Term}.");
             if (slot is not null && leader.Slot != slot)
-                throw new VolumeException(FsError.WouldBlock, $"Slot {slot} did not begin to lead in time. {line}");
+                throw new VolumeException(FsError.WouldBlock, $"Slot {slot} did not become leader in time. {line}");
             console.Print(line);
             return 0;
         });
@@ -104,7 +104,7 @@ internal static class ClusterCommands
     }
 
     private static Argument<string> Directory() =>
-        new("DIR") { Description = "Where the volume is mounted on this machine." };
+        new("DIR") { Description = "Mount point of the volume on this host." };
 
     private static async Task<NodeAdminClient> FindAsync(string directory, CancellationToken cancellationToken) =>
         await StatusCommand.ConnectAsync(MountPointPath.Resolve(directory), cancellationToken);

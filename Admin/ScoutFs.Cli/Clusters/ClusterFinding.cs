@@ -1,21 +1,21 @@
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary>How a machine stands with what a cluster needs.</summary>
+/// <summary>The outcome of a preflight check.</summary>
 internal enum ClusterVerdict
 {
-    /// <summary>It is as it should be.</summary>
+    /// <summary>The check passed.</summary>
     Good,
 
-    /// <summary>The volume works, but not as well as it could; or only an attempt tells.</summary>
+    /// <summary>The volume will work with limitations, or the check was inconclusive.</summary>
     Warning,
 
-    /// <summary>The machine cannot join before it is mended.</summary>
+    /// <summary>The host cannot join until this is fixed.</summary>
     Fault,
 }
 
-/// <summary>One thing that was looked at before a machine joins a cluster.</summary>
-/// <param name="Check">What it is about, one word.</param>
+/// <summary>The result of one preflight check.</summary>
+/// <param name="Check">One-word name of the check.</param>
 /// <param name="Target">The device, address or file.</param>
-/// <param name="Verdict">How it is.</param>
-/// <param name="Text">What was found and what to do, full sentences.</param>
+/// <param name="Verdict">The outcome.</param>
+/// <param name="Text">The finding and the next step, in full sentences.</param>
 internal sealed record ClusterFinding(string Check, string Target, ClusterVerdict Verdict, string Text);

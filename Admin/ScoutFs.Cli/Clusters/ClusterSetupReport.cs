@@ -57,7 +57,7 @@ internal sealed class ClusterSetupReport(CliConsole console, ClusterHost host, C
     public async Task<ClusterSetupState> WaitForNodeAsync(CancellationToken cancellationToken)
     {
         var progress = new MountProgressNotes(console);
-        string message = "The node does not answer.";
+        string message = "The node is not responding.";
         for (long start = console.Time.GetTimestamp(); console.Time.GetElapsedTime(start) < StartTimeout;)
         {
             var status = await FindStatusAsync(cancellationToken);
@@ -68,7 +68,7 @@ internal sealed class ClusterSetupReport(CliConsole console, ClusterHost host, C
             if (status is { State: NodeState.Starting, Cluster: { } cluster } && membership.CountMissing > 0
                 && (cluster.Role.Length > 0 || !membership.IsQuorumMember))
                 return ClusterSetupState.Waiting;
-            message = status?.Message ?? "The node does not answer.";
+            message = status?.Message ?? "The node is not responding.";
             progress.Show(message);
             await Task.Delay(PollInterval, console.Time, cancellationToken);
         }

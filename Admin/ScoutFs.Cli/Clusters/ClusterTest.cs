@@ -20,22 +20,22 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary>Looks whether this machine has what it needs to join the cluster of a volume. It changes nothing.</summary>
+/// <summary>Runs the read-only preflight checks for joining this host to a volume's cluster.</summary>
 /// <param name="metaPath">Metadata device.</param>
 /// <param name="dataPath">Data device.</param>
-/// <param name="files">Certificates of the node; null: the caller is about to install them. Then what only may be wrong
-/// is a warning.</param>
+/// <param name="files">The node's certificates, or null if the caller is about to install them. With null, inconclusive
+/// findings are warnings.</param>
 internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertificateFiles? files)
 {
     private const string NoCertificate =
-        "Nodes on several machines know each other by certificates. \"scoutfs cluster join\" installs them. Name those "
-        + "that \"scoutfs cert\" made with -o cluster_authority=FILE,cluster_certificate=FILE.";
+        "A cluster that spans hosts requires TLS certificates. \"scoutfs cluster join\" installs them. To use "
+        + "certificates from \"scoutfs cert\", pass -o cluster_ca=FILE,cluster_certificate=FILE.";
 
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly List<ClusterFinding> _findings = [];
 
-    // A node of this machine has the volume, and with it disks and ports.
+    // A node on this host has the volume mounted, so its disks and port are expected to be in use.
     private bool _isMounted;
 
     /// <summary>The node's <c>fence</c> option; null: that of the volume, if it has one.</summary>
@@ -50,7 +50,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     /// <summary>Where this host's node mounts the volume, if that is known. It may still be starting.</summary>
     public string? MountPoint { get; init; }
 
-    /// <summary>Looks at everything, as far as one thing can be looked at without the other.</summary>
+    /// <summary>Runs every check whose prerequisites are met.</summary>
     public async Task<IReadOnlyList<ClusterFinding>> RunAsync(CancellationToken cancellationToken)
     {
         Add("mounting", "this machine", FuseSupport.FindFault(), "Volumes can be mounted.");
@@ -69,7 +69,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
 
             var super = await OfflineVolume.ReadSupersAsync(
                 meta, data, AlignedBuffer.Create(FormatConstants.SmallBlockBytes), cancellationToken);
-            Good("devices", metaPath, $"They have volume {super.Header.Fsid.Value:x16}.");
+            Good("devices", metaPath, $"The devices hold volume {super.Header.Fsid.Value:x16}.");
             var slots = QuorumSlot.Of(super.QuorumConfig);
             _isMounted = (await NodeAdminClient.FindAllAsync(cancellationToken))
                 .Any(node => node.Status is { } status
@@ -105,7 +105,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         : new ClusterFinding(check, target, ClusterVerdict.Fault, fault));
 
     // A member that is down, or shared storage that is not listed as a disk, must not keep a host from joining.
-    private void Doubt(string check, string target, string text) => _findings.Add(
+    private void AddInconclusive(string check, string target, string text) => _findings.Add(
         new ClusterFinding(check, target, files is null ? ClusterVerdict.Warning : ClusterVerdict.Fault, text));
 
     private async Task CheckDisksAsync(
@@ -115,16 +115,16 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         await CheckDiskAsync(dataPath, data, AreLocal(slots), fence);
     }
 
-    // All machines must find the same disk, and be able to keep one that is gone from writing to it.
+    // Every host must be able to identify the same disk, and to fence a failed node from it.
     private async Task CheckDiskAsync(string path, IBlockDevice device, bool isLocal, string? fence)
     {
         if (await MachineDisks.FindAsync(path) is not [var disk, ..])
         {
-            string text = "It is no disk that machines could share.";
+            string text = "The device is not a shareable disk.";
             if (isLocal)
-                Good("disk", path, $"{text} All quorum slots are on this machine, which has it.");
+                Good("disk", path, $"{text} That is sufficient, because all quorum slots are on this host.");
             else
-                Doubt("disk", path, $"{text} \"{CliTyping.Program} disks\" shows those that are there.");
+                AddInconclusive("disk", path, $"{text} \"{CliTyping.Program} disks\" lists the available disks.");
             if (fence == "scsi")
                 CheckFencing(path, device, fence);
             return;
@@ -133,9 +133,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         if (disk.Fault is not null && !_isMounted)
             Add("disk", path, disk.Fault, "");
         else if (disk.Ids.Count == 0)
-            Warn("disk", path, "It has no id: make sure that its path means the same disk on every machine.");
+            Warn("disk", path, "The disk has no unique ID. Verify that this path is the same disk on every host.");
         else
-            Good("disk", path, $"On all machines it has the id {disk.Ids[0]}.");
+            Good("disk", path, $"The disk has the ID {disk.Ids[0]} on every host.");
         if (fence != "program")
             CheckFencing(path, device, fence);
     }
@@ -145,11 +145,11 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         using var reservation = DiskReservation.Open(device, key: 0, out string refusal);
         refusal = reservation?.Probe().Text ?? refusal;
         if (refusal.Length == 0)
-            Good("fencing", path, "It takes reservations: -o fence=scsi cuts off nodes that are gone.");
+            Good("fencing", path, "The disk supports SCSI persistent reservations, so -o fence=scsi can be used.");
         else if (fence == "scsi")
             Add("fencing", path, $"{refusal} fence=scsi cannot work; use a fence program instead.", "");
         else
-            Warn("fencing", path, $"{refusal} Nodes that are gone are cut off by -o fence=program, or by your word.");
+            Warn("fencing", path, $"{refusal} Fence failed nodes with -o fence=program, or by manual confirmation.");
     }
 
     private void CheckCertificates(NodeCertificateFiles given, ulong fsid, bool isLocal)
@@ -162,9 +162,9 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
             if (credentials is { Warning.Length: > 0 })
                 Warn(check, given.Certificate!, credentials.Warning);
             else if (credentials is not null)
-                Good(check, given.Certificate!, "Other nodes of the volume accept it.");
+                Good(check, given.Certificate!, "The certificate is valid for this volume.");
             else if (isLocal)
-                Good(check, "none", "Nodes that are all on one machine need none.");
+                Good(check, "none", "No certificate is needed while all nodes are on one host.");
             else
                 Add(check, "none", NoCertificate, "");
         }
@@ -178,12 +178,12 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     {
         if (slots.Count == 1)
         {
-            Warn("quorum", slots[0].ToString(), "It is the only slot: without its node nobody can use the volume. "
-                + "\"scoutfs change-quorum-config\" adds others.");
+            Warn("quorum", slots[0].ToString(), "This is the only slot: the volume is unavailable while its node is "
+                + "down. Add slots with \"scoutfs change-quorum-config\".");
         }
 
         if (!slots.Any(IsHere))
-            Warn("quorum", "this machine", "No slot has an address of it: its node can use the volume, not lead it.");
+            Warn("quorum", "this machine", "No slot has an address of this host, so its node cannot vote or lead.");
     }
 
     private async Task CheckSlotsAsync(
@@ -208,7 +208,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     private void CheckKernelPeers(QuorumSlot slot, LinuxNodes nodes)
     {
         const string check = "linux";
-        const string text = "A Linux node has the volume mounted there, or crashed while it had";
+        const string text = "A Linux kernel-module node is mounted or has crashed at this address";
         if (nodes.Allowed.Contains(slot.Address))
         {
             Good(check, slot.ToString(), $"{text}, and is allowed. Its port is not probed: that would stop a leader.");
@@ -226,41 +226,40 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         try
         {
             listener.Start();
-            Good(check, slot.ToString(), "It is free for the node of this machine.");
+            Good(check, slot.ToString(), "The port is available.");
         }
         catch (SocketException exception)
         {
             if (hasNode && exception.SocketErrorCode == SocketError.AddressAlreadyInUse)
-                Good(check, slot.ToString(), "The node of this machine listens there.");
+                Good(check, slot.ToString(), "This host's node is listening on the port.");
             else
-                Add(check, slot.ToString(), $"A node could not listen there: {exception.Message}.", "");
+                Add(check, slot.ToString(), $"Cannot listen on the port: {exception.Message}.", "");
         }
     }
 
-    // Members that run the Linux module take a connection without a greeting for a lost node: only ours are called.
+    // Probe only user-mode nodes: the Linux module treats a connection without a greeting as a lost node.
     private async Task CheckPeerAsync(QuorumSlot slot, bool hasNode, CancellationToken cancellationToken)
     {
         const string check = "network";
         if (!hasNode)
         {
-            Warn(check, slot.ToString(), "No node has the volume mounted there, so that it cannot be told whether one "
-                + "could be reached.");
+            Warn(check, slot.ToString(), "No node is mounted at this address, so connectivity cannot be tested.");
             return;
         }
 
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(WaitTimeout);
+        timeout.CancelAfter(ConnectTimeout);
         using var client = new TcpClient(AddressFamily.InterNetwork);
         try
         {
             await client.ConnectAsync(PeerAddresses.EndPointOf(slot), timeout.Token);
-            Good(check, slot.ToString(), "The node there can be reached.");
+            Good(check, slot.ToString(), "The node is reachable.");
         }
         catch (Exception exception) when (exception is SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Doubt(check, slot.ToString(), "The node there cannot be reached. Let firewalls on both machines and "
-                + "between them pass TCP and UDP to that port.");
+            AddInconclusive(check, slot.ToString(), "The node is unreachable. Allow TCP and UDP to this port in the "
+                + "firewalls on and between both hosts.");
         }
     }
 }

@@ -9,35 +9,35 @@ using ScoutFs.Cluster.Quorum;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>cluster test</c>: what keeps this machine from joining the cluster of a volume.</summary>
+/// <summary><c>cluster test</c>: reports what prevents this host from joining a volume's cluster.</summary>
 internal static class ClusterTestCommand
 {
     /// <summary>The command.</summary>
     public static CliCommand Create()
     {
-        var authority = FileOption("--authority", "Certificate of the volume's authority.");
-        var certificate = FileOption("--certificate", "Certificate of this machine's node.");
-        var key = FileOption("--key", "Its key, when it is in a file of its own.");
+        var authority = FileOption("--authority", "Certificate of the volume's certificate authority (CA).");
+        var certificate = FileOption("--certificate", "Certificate of this host's node.");
+        var key = FileOption("--key", "Private key of that certificate, if it is in a separate file.");
         var options = MountCommand.OptionsOption();
-        options.Description = "Mount options, as for \"mount\". The test uses cluster_authority, cluster_certificate, "
+        options.Description = "Mount options, as for \"mount\". The test uses cluster_ca, cluster_certificate, "
             + "cluster_key and fence.";
         var json = CliJson.Option("Print a JSON array.");
         var meta = CliArguments.Meta();
         var data = CliArguments.Data();
         var command = new CliCommand(
-            "test", "Tests whether this machine has what it needs to join the cluster of a volume. It changes nothing.")
+            "test", "Checks whether this host can join the cluster of a volume. It changes nothing.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("cluster test /dev/sdb /dev/sdc", "Disks, ports, other nodes, and what mounting needs"),
-                new("cluster test -o cluster_authority=authority.crt,cluster_certificate=node1.crt /dev/sdb /dev/sdc",
-                    "With other certificates than those that \"cluster join\" installed"),
+                new("cluster test /dev/sdb /dev/sdc", "Check disks, ports, peers and mount prerequisites"),
+                new("cluster test -o cluster_ca=authority.crt,cluster_certificate=node1.crt /dev/sdb /dev/sdc",
+                    "Use other certificates than those that \"cluster join\" installed"),
             },
             Notes =
             {
-                "Exit code 0: nothing keeps the machine from joining; 1: something does, and the line says what to do.",
-                "Other nodes are called only where the volume says that one of this product has it mounted.",
+                "Exit code 0: the host can join; 1: a check failed, and its line says what to do.",
+                "Only addresses where the volume records a mounted user-mode node are probed.",
             },
         };
         foreach (var option in new Option[] { authority, certificate, key, options, json })

@@ -12,7 +12,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary>What a volume says about its cluster, read without mounting it.</summary>
+/// <summary>The cluster configuration of a volume, read without mounting it.</summary>
 /// <param name="Fsid">The volume.</param>
 /// <param name="Slots">Its quorum slots.</param>
 /// <param name="Taken">The slots that have a node, which may have crashed.</param>

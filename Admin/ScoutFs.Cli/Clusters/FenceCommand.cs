@@ -10,17 +10,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>fence</c>: which mounts of other nodes are gone, and an administrator's word that they are dead.
-/// </summary>
+/// <summary><c>fence</c>: lists mounts that are waiting to be fenced, and confirms manual fencing.</summary>
 internal static class FenceCommand
 {
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var directory = new Argument<string>("DIR") { Description = "Where the volume is mounted on this machine." };
+        var directory = new Argument<string>("DIR") { Description = "Mount point of the volume on this host." };
         var mount = new Argument<string[]>("MOUNT")
         {
-            Description = "IDs of mounts whose hosts are certainly off or have rebooted, as \"status\" shows them.",
+            Description = "Mount IDs, as \"status\" shows them, whose hosts you have powered off or rebooted.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         mount.Validators.Add(static result =>
@@ -29,20 +28,20 @@ internal static class FenceCommand
                 result.AddError(CliArguments.EmptyMessage("MOUNT"));
         });
         var command = new CliCommand(
-            "fence", "Shows mounts that other nodes wait for, and confirms that one can never write again.")
+            "fence", "Lists mounts that are waiting to be fenced, or confirms that you have fenced one manually.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("fence /mnt/archive", "Who is gone, and must be confirmed dead before the others go on"),
-                new("fence /mnt/archive 0123456789abcdef", "Its machine is off, or its disks were taken from it"),
+                new("fence /mnt/archive", "List the unresponsive mounts that the cluster is waiting for"),
+                new("fence /mnt/archive 0123456789abcdef", "Confirm that its host is off or has lost disk access"),
             },
             Notes =
             {
-                "A mount that is confirmed but lives destroys the volume together with the others. Switch its machine "
-                + "off first. Mounts of this machine need no confirmation, nor do others that the mount option "
-                + "\"fence\" has cut off.",
-                "Confirm once, on any node. A mount that shows signs of life is refused.",
+                "Confirming a mount that is still running corrupts the volume. Power off its host first. Mounts on "
+                + "this host need no confirmation, nor do mounts that were fenced automatically (mount option "
+                + "\"fence\").",
+                "Confirm once, on any node. A mount that still responds is refused.",
             },
         };
         command.Add(directory);
@@ -55,12 +54,12 @@ internal static class FenceCommand
         return command;
     }
 
-    /// <summary>Reads the number of a mount.</summary>
-    /// <exception cref="VolumeException">It is none; the message ends with the advice.</exception>
+    /// <summary>Parses a mount ID (rid).</summary>
+    /// <exception cref="VolumeException">The text is not a mount ID; the message ends with the advice.</exception>
     public static ulong ParseMount(string text, string advice) =>
         ulong.TryParse(text, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong rid)
             ? rid
-            : throw new VolumeException(FsError.Invalid, $"\"{text}\" is no number of a mount: {advice}.");
+            : throw new VolumeException(FsError.Invalid, $"\"{text}\" is not a mount ID: {advice}.");
 
     private static async Task<int> RunAsync(
         CliConsole console, string mountPoint, string[] mounts, CancellationToken cancellationToken)
@@ -68,11 +67,11 @@ internal static class FenceCommand
         using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
         if (mounts.Length == 0)
             return Print(console, await node.GetStatusAsync(cancellationToken));
-        string advice = $"\"fence {mountPoint}\" shows those that are waited for";
+        string advice = $"\"fence {mountPoint}\" lists the mounts that are waiting to be fenced";
         foreach (ulong rid in mounts.Select(mount => ParseMount(mount, advice)).Distinct().ToArray())
         {
             await node.ConfirmFenceAsync(rid, cancellationToken);
-            console.Print($"Mount {rid:x16} counts as dead. What it had is taken back now.");
+            console.Print($"Mount {rid:x16} is confirmed as fenced. Its locks and allocators are being reclaimed.");
         }
 
         return 0;
@@ -82,7 +81,7 @@ internal static class FenceCommand
     {
         if (status.Cluster is not { Fences.Count: > 0 } cluster)
         {
-            console.Print("No mount has to be confirmed dead.");
+            console.Print("No mounts are waiting to be fenced.");
             return 0;
         }
 

@@ -15,7 +15,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary>The disks of a volume on a machine that mounts it with the Linux module.</summary>
+/// <summary>The disks of a volume on a host that mounts it with the Linux kernel module.</summary>
 internal sealed class LinuxMachineDisks : IAsyncDisposable
 {
     private readonly string[] _paths;
@@ -26,14 +26,14 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
 
     private LinuxMachineDisks(string[] paths) => _paths = paths;
 
-    /// <summary>What the machine does with them.</summary>
+    /// <summary>This host's SCSI reservation operations on the disks.</summary>
     public MachineReservation Reservation => new(_disks, _address, _users);
 
-    /// <summary>Address by which leaders know the machine.</summary>
+    /// <summary>The address by which the leader identifies this host.</summary>
     public string AddressText => QuorumSlot.TextOf(_address);
 
-    /// <summary>Opens both; nothing is changed.</summary>
-    /// <exception cref="VolumeException">They have no volume, or are no disks.</exception>
+    /// <summary>Opens both disks read-only.</summary>
+    /// <exception cref="VolumeException">The devices hold no volume, or do not support reservations.</exception>
     public static async Task<LinuxMachineDisks> OpenAsync(
         (string Meta, string Data) paths, CancellationToken cancellationToken)
     {
@@ -50,8 +50,9 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
         }
     }
 
-    /// <summary>Keeps everybody on this machine from mounting them; false: somebody may have.</summary>
-    public bool TryHoldAlone()
+    /// <summary>Opens the disks exclusively, which prevents mounts on this host. False if they may be
+    /// mounted.</summary>
+    public bool TryOpenExclusively()
     {
         foreach (string path in _paths)
         {
@@ -80,14 +81,14 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
         foreach (var device in _devices)
         {
             _disks.Add(DiskReservation.Open(device, key: 0, out string refusal) ?? throw new VolumeException(
-                FsError.Unsupported, $"{refusal} Nodes must be cut off in another way, as by their power."));
+                FsError.Unsupported, $"{refusal} Use another fencing method, such as power fencing."));
         }
 
         _address = MachineAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
         var (_, use) = await StandaloneOwnership.InspectAsync(_devices[0], cancellationToken);
         var holders = use is { IsComplete: true } ? use.Holders : throw new VolumeException(
             FsError.Io,
-            $"The mounts of the volume on {_paths[0]} cannot be read. Try again; if it stays so, check the volume.");
+            $"Cannot read the mount records on {_paths[0]}. Retry, and check the volume if the error persists.");
 
         // Clients first: they are the ones that a leader will fence.
         _users = [.. holders.OrderBy(static holder => !holder.IsClient)

@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;
 
-/// <summary><c>linux-nodes</c>: which nodes with the Linux module may take part in a cluster.</summary>
+/// <summary><c>linux-nodes</c>: manages the allowlist of kernel-module nodes.</summary>
 internal static class LinuxNodesCommand
 {
     private const string Allow = "allow";
@@ -18,32 +18,32 @@ internal static class LinuxNodesCommand
     /// <summary>The command.</summary>
     public static Command Create()
     {
-        var directory = new Argument<string>("DIR") { Description = "Where the volume is mounted on this machine." };
+        var directory = new Argument<string>("DIR") { Description = "Mount point of the volume on this host." };
         var verb = new Argument<string?>("WORD")
         {
-            Description = "\"allow\" or \"refuse\"; without it the command shows who may.",
+            Description = "\"allow\" or \"refuse\". If omitted, the allowed addresses are listed.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         _ = verb.AcceptOnlyFromAmong(Allow, Refuse);
         var addresses = CliArguments.Addresses(
-            "IPv4 addresses of their machines; \"refuse\" without any means all.");
+            "IPv4 addresses of the hosts. \"refuse\" without addresses refuses all.");
         var command = new CliCommand(
-            "linux-nodes", "Shows and sets which nodes with the Linux kernel module may take part in the cluster.")
+            "linux-nodes", "Shows or sets which Linux kernel-module nodes may join the cluster.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("linux-nodes /mnt/archive", "Who may"),
-                new("linux-nodes /mnt/archive allow 10.0.0.4 10.0.0.5", "Let two machines in, beside those that may"),
-                new("linux-nodes /mnt/archive refuse 10.0.0.4", "Not that one any more"),
+                new("linux-nodes /mnt/archive", "List the allowed addresses"),
+                new("linux-nodes /mnt/archive allow 10.0.0.4 10.0.0.5", "Add two hosts to the list"),
+                new("linux-nodes /mnt/archive refuse 10.0.0.4", "Remove one host from the list"),
             },
             Notes =
             {
-                "The Linux module neither encrypts nor authenticates what it says. Whoever can send from an allowed "
-                + "address can change the volume, and whoever sees the traffic can read names and attributes. Allow "
-                + "addresses of a network only that nobody else reaches.",
-                "All nodes of the volume share the setting. Unmount on a machine before you refuse it: one that is "
-                + "mounted goes on until its connection ends, and is cut off then.",
+                "The Linux module neither encrypts nor authenticates its traffic. Anyone who can send from an allowed "
+                + "address can modify the volume, and anyone who sees the traffic can read names and attributes. "
+                + "Allow only addresses on an isolated, trusted network.",
+                "The setting applies to all nodes. Unmount on a host before you refuse it: a mounted host keeps "
+                + "running until its connection closes, and is then fenced.",
             },
         };
         command.Add(directory);
@@ -65,7 +65,7 @@ internal static class LinuxNodesCommand
         {
             throw new VolumeException(
                 FsError.Invalid,
-                "\"allow\" needs the addresses of the machines that may: "
+                "\"allow\" requires at least one address, for example: "
                 + $"\"linux-nodes {mountPoint} allow 10.0.0.4\".");
         }
 
@@ -74,8 +74,8 @@ internal static class LinuxNodesCommand
         using var node = await StatusCommand.ConnectAsync(mountPoint, cancellationToken);
         var allowed = await node.SetLinuxNodesAsync(change, cancellationToken);
         console.Print(allowed.Count == 0
-            ? "Nodes with the Linux module are refused."
-            : "Nodes with the Linux module may take part from " + string.Join(", ", allowed) + ".");
+            ? "Linux kernel-module nodes are refused."
+            : "Linux kernel-module nodes are allowed from " + string.Join(", ", allowed) + ".");
         return 0;
     }
 }

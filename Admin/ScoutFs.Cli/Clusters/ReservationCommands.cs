@@ -34,18 +34,18 @@ internal static class ReservationCommands
 
     private static CliCommand CreateJoin()
     {
-        var command = new CliCommand("join", "Registers this machine on both disks, so that it may write to them.")
+        var command = new CliCommand("join", "Registers this host with both disks, so that it can write to them.")
         {
             IsTextOnly = true,
             Examples = { new("reservation join /dev/sdb /dev/sdc", "Before each mount with the Linux module") },
-            Notes = { "Until somebody has reserved the disks the volume may be mounted here meanwhile." },
+            Notes = { "While the disks are not yet reserved, this also works with the volume mounted on this host." },
         };
         var paths = AddDisks(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
-            disks.Reservation.Join(!disks.TryHoldAlone());
-            console.Print($"This machine is registered as {disks.AddressText}.");
+            disks.Reservation.Join(!disks.TryOpenExclusively());
+            console.Print($"This host is registered as {disks.AddressText}.");
             return 0;
         });
         return command;
@@ -53,29 +53,29 @@ internal static class ReservationCommands
 
     private static CliCommand CreateFence()
     {
-        var mount = new Argument<string>("MOUNT") { Description = "Number of the mount (rid), hexadecimal." };
-        var address = new Argument<string>("ADDRESS") { Description = "IPv4 address at which it was seen last." };
+        var mount = new Argument<string>("MOUNT") { Description = "Mount ID (rid), in hexadecimal." };
+        var address = new Argument<string>("ADDRESS") { Description = "Last known IPv4 address of the mount." };
         var command = new CliCommand(
-            "fence", "Cuts a mount off from both disks: the program for the fence agent of a Linux node.")
+            "fence", "Fences a mount from both disks. Call it from the fence agent of a kernel-module node.")
         {
             IsTextOnly = true,
             Examples =
             {
-                new("reservation fence /dev/sdb /dev/sdc 0123456789abcdef 10.0.0.4", "A node of either kind"),
+                new("reservation fence /dev/sdb /dev/sdc 0123456789abcdef 10.0.0.4", "Fence a node of either kind"),
             },
-            Notes = { "Exit code 0: the mount can never write again. It may be run again, and by several machines." },
+            Notes = { "Exit code 0: the mount can no longer write. It is safe to repeat, also from several hosts." },
         };
         var paths = AddDisks(command);
         command.Add(mount);
         command.Add(address);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
-            var gone = new DiskUser(
+            var failed = new DiskUser(
                 FenceCommand.ParseMount(parse.GetRequiredValue(mount), "it has 16 hexadecimal digits"),
                 ParseAddress(parse.GetRequiredValue(address)));
             await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
-            await Task.Delay(disks.Reservation.Fence(gone), console.Time, cancellationToken);
-            console.Print($"Both disks refuse what mount {gone.Rid:x16} writes.");
+            await Task.Delay(disks.Reservation.Fence(failed), console.Time, cancellationToken);
+            console.Print($"Mount {failed.Rid:x16} is fenced: both disks reject its writes.");
             return 0;
         });
         return command;
@@ -83,24 +83,24 @@ internal static class ReservationCommands
 
     private static CliCommand CreateLeave()
     {
-        var command = new CliCommand("leave", "Ends the registration of this machine, which has unmounted.")
+        var command = new CliCommand("leave", "Unregisters this host from both disks after it has unmounted.")
         {
             IsTextOnly = true,
-            Examples = { new("reservation leave /dev/sdb /dev/sdc", "When the machine is taken away for good") },
-            Notes = { "The last one sets the disks free: machines that were cut off must have unmounted by then." },
+            Examples = { new("reservation leave /dev/sdb /dev/sdc", "When the host is removed permanently") },
+            Notes = { "The last host to leave releases the reservation. Fenced hosts must have unmounted by then." },
         };
         var paths = AddDisks(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
             await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
-            if (!disks.TryHoldAlone())
+            if (!disks.TryOpenExclusively())
             {
                 throw new VolumeException(
-                    FsError.VolumeInUse, $"{paths(parse).Meta} is in use on this machine. Unmount the volume first.");
+                    FsError.VolumeInUse, $"{paths(parse).Meta} is in use on this host. Unmount the volume first.");
             }
 
             disks.Reservation.Leave();
-            console.Print($"This machine is not registered as {disks.AddressText} any more.");
+            console.Print($"This host is no longer registered as {disks.AddressText}.");
             return 0;
         });
         return command;
@@ -117,5 +117,5 @@ internal static class ReservationCommands
 
     private static uint ParseAddress(string text) => QuorumSlot.TryParseAddress(text, out uint address) && address != 0
         ? address
-        : throw new VolumeException(FsError.Invalid, $"\"{text}\" is no IPv4 address of a machine, as 10.0.0.4 is.");
+        : throw new VolumeException(FsError.Invalid, $"\"{text}\" is not an IPv4 host address, such as 10.0.0.4.");
 }

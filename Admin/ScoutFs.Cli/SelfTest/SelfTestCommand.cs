@@ -36,9 +36,9 @@ internal static class SelfTestCommand
             Description = "Windows: also request more space than the volume has. Not for volumes in production.",
         };
         var timeout = CliNumbers.NumberOption("SECONDS", "--timeout");
-        timeout.Description = $"Time limit of each check (default {DefaultTimeoutSeconds}).";
+        timeout.Description = $"Time limit of each check. [default: {DefaultTimeoutSeconds}]";
         var seed = CliNumbers.NumberOption("NUMBER", "--seed");
-        seed.Description = "Seed of the random operations and data, to repeat a run (default: random).";
+        seed.Description = "Seed of the random operations and data, to repeat a run. [default: random]";
         var json = CliJson.Option("Print one JSON object instead of the table.");
         var command = new CliCommand(
             "selftest", "Checks that a mounted volume behaves like NTFS or a POSIX filesystem, and measures its speed.")

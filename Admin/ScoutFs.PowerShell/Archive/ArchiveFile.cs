@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>A file as archive agents see it.</summary>
+/// <summary>The archive attributes of a file.</summary>
 public sealed class ArchiveFile
 {
     private const int BlockBytes = 4096;
@@ -29,7 +29,7 @@ public sealed class ArchiveFile
         LastChangeTime = TimeOf(state["ctime"]);
     }
 
-    /// <summary>Its path; null: it has no name any more.</summary>
+    /// <summary>Its path; null if it has been unlinked.</summary>
     public string? FullName { get; }
 
     /// <summary>Where the volume is mounted.</summary>
@@ -44,19 +44,19 @@ public sealed class ArchiveFile
     /// <summary>Size in bytes.</summary>
     public ulong Length { get; }
 
-    /// <summary>Tells this state of the contents from every other, for ever.</summary>
+    /// <summary>Version of the file data; never reused for this inode.</summary>
     public ulong DataVersion { get; }
 
-    /// <summary>Bytes of its blocks that are on the volume.</summary>
+    /// <summary>Online bytes, in whole blocks.</summary>
     public ulong OnlineBytes { get; }
 
-    /// <summary>Bytes of its blocks that are in the archive alone.</summary>
+    /// <summary>Offline bytes, in whole blocks.</summary>
     public ulong OfflineBytes { get; }
 
-    /// <summary>Place in the feed of all changes.</summary>
+    /// <summary>Sequence number of the last change to the inode.</summary>
     public ulong MetaSeq { get; }
 
-    /// <summary>Place in the feed of changed contents.</summary>
+    /// <summary>Sequence number of the last change to the file data.</summary>
     public ulong DataSeq { get; }
 
     /// <summary>It is under retention: contents and most attributes cannot change.</summary>
@@ -65,19 +65,19 @@ public sealed class ArchiveFile
     /// <summary>Project, for quota.</summary>
     public ulong ProjectId { get; }
 
-    /// <summary>When it was made.</summary>
+    /// <summary>Creation time.</summary>
     public DateTime CreationTime { get; }
 
-    /// <summary>When its contents changed.</summary>
+    /// <summary>Data modification time (mtime).</summary>
     public DateTime LastWriteTime { get; }
 
-    /// <summary>When anything of it changed.</summary>
+    /// <summary>Inode change time (ctime).</summary>
     public DateTime LastChangeTime { get; }
 
     /// <inheritdoc/>
     public override string ToString() => FullName ?? $"inode {Ino}";
 
-    // As stat(2) has them.
+    // The S_IFMT values of stat(2).
     private static string TypeOf(ulong mode) => (mode & 0xF000) switch
     {
         0x8000 => "File",
@@ -86,7 +86,7 @@ public sealed class ArchiveFile
         _ => "Special",
     };
 
-    // Programs may set times that .NET does not have.
+    // Applications can set times outside the range of DateTime.
     private static DateTime TimeOf(Json time)
     {
         long seconds = time["seconds"].Signed;

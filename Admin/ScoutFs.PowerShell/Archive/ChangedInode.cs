@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>A file in a feed of changes.</summary>
+/// <summary>An entry of a change feed.</summary>
 public sealed class ChangedInode
 {
     /// <summary>Reads an InodePlace.</summary>
@@ -17,12 +17,12 @@ public sealed class ChangedInode
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>When it changed, in the order of the volume.</summary>
+    /// <summary>Sequence number of the change.</summary>
     public ulong Seq { get; }
 
     /// <summary>Inode number.</summary>
     public ulong Ino { get; }
 
-    /// <summary>Its place in the feed: what -After takes to go on behind it.</summary>
+    /// <summary>Its position in the feed. Pass it to -After to resume after this entry.</summary>
     public string Place => string.Format(CultureInfo.InvariantCulture, "{0}.{1}", Seq, Ino);
 }

@@ -9,26 +9,26 @@ namespace ScoutFs.PowerShell.Archive;
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByLiteralPath)]
 [SameAs("punch-offline")]
 [Example(@"Get-ScoutFsFile S:\film.mov | Clear-ScoutFsOfflineRange -Offset 4096 -Length 8192 -WhatIf",
-    "What would read as zeros")]
+    "Preview turning an offline range into a hole")]
 public sealed class ClearOfflineRangeCommand : FileVersionCmdlet
 {
     /// <summary>Version.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Version that the file must have.")]
+        "Expected data version of the file.")]
     public ulong DataVersion { get; set; }
 
     /// <summary>First byte.</summary>
-    [Parameter(Mandatory = true, HelpMessage = "Where the hole begins, in bytes; the start of a block of 4096.")]
+    [Parameter(Mandatory = true, HelpMessage = "Byte offset of the hole, a multiple of 4096.")]
     public ulong Offset { get; set; }
 
     /// <summary>Bytes.</summary>
-    [Parameter(Mandatory = true, HelpMessage = "Its length in bytes, of whole blocks.")]
+    [Parameter(Mandatory = true, HelpMessage = "Length of the hole in bytes, a multiple of 4096.")]
     public ulong Length { get; set; }
 
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        if (!ShouldProcess(file.ToString(), $"Make {Length} archived bytes from {Offset} on a hole"))
+        if (!ShouldProcess(file.ToString(), $"Punch a hole in {Length} offline bytes at offset {Offset}"))
             return;
         _ = CallFor(
             "PunchOffline", file, ("dataVersion", DataVersion), ("offset", Offset), ("length", Length)).ToList();

@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>An operation that waits for contents from the archive.</summary>
+/// <summary>An operation that is blocked on offline data.</summary>
 public sealed class DataWaiter
 {
     /// <summary>Reads a Waiting.</summary>
@@ -31,7 +31,7 @@ public sealed class DataWaiter
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>A number of its own; greater ones began later.</summary>
+    /// <summary>Identifies the wait; later waits have higher IDs.</summary>
     public ulong Id { get; }
 
     /// <summary>Inode number of the file.</summary>
@@ -43,19 +43,19 @@ public sealed class DataWaiter
     /// <summary>Read, Write or ChangeSize.</summary>
     public string Operation { get; }
 
-    /// <summary>Since when it waits.</summary>
+    /// <summary>When it began to wait.</summary>
     public DateTime? Since { get; }
 
-    /// <summary>Process that waits; 0: the system does not tell.</summary>
+    /// <summary>PID of the caller; 0 if the OS does not report it.</summary>
     public int ProcessId { get; }
 
-    /// <summary>Its program; empty: the system does not tell.</summary>
+    /// <summary>Process name of the caller; empty if the OS does not report it.</summary>
     public string Program { get; }
 
-    /// <summary>First byte of all that it has asked for.</summary>
+    /// <summary>Offset of the caller's whole request.</summary>
     public ulong RequestOffset { get; }
 
-    /// <summary>Bytes of all that it has asked for; 0: not known.</summary>
+    /// <summary>Length in bytes of the caller's whole request; 0 if unknown.</summary>
     public ulong RequestLength { get; }
 
     /// <summary>Why the recall takes long, such as a restore from cold storage; empty: unknown.</summary>

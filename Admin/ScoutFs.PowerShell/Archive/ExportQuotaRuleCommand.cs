@@ -10,12 +10,12 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsData.Export, "ScoutFsQuotaRule", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
 [System.ComponentModel.Description(
-    "Writes the quota rules of a volume to a file, a line each, as the command \"quota-restore\" reads them, too.")]
-[Example("Export-ScoutFsQuotaRule rules.txt", "Keep the rules before they are changed")]
+    "Writes the quota rules of a volume to a file, one per line, in the format that \"quota-restore\" also reads.")]
+[Example("Export-ScoutFsQuotaRule rules.txt", "Save the rules before changing them")]
 public sealed class ExportQuotaRuleCommand : VolumeCmdlet
 {
     /// <summary>The file.</summary>
-    [Parameter(Mandatory = true, Position = 0, HelpMessage = "File to write; one that is there is replaced.")]
+    [Parameter(Mandatory = true, Position = 0, HelpMessage = "File to write; an existing file is overwritten.")]
     public string Path { get; set; } = "";
 
     /// <inheritdoc/>

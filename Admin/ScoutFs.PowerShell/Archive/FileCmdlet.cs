@@ -13,34 +13,34 @@ public abstract class FileCmdlet : ScoutFsCmdlet
     /// <summary>Files are named by paths with wildcards.</summary>
     protected const string ByPath = "Path";
 
-    /// <summary>Files are named by paths as they are.</summary>
+    /// <summary>Files are named by literal paths.</summary>
     protected const string ByLiteralPath = "LiteralPath";
 
     /// <summary>Files are named by inode numbers.</summary>
     protected const string ByNumber = "Ino";
 
-    /// <summary>Which.</summary>
+    /// <summary>Paths, with wildcards.</summary>
     [Parameter(ParameterSetName = ByPath, Mandatory = true, Position = 0, ValueFromPipeline = true, HelpMessage =
         "Files or directories of a mounted volume, with wildcards.")]
     [SupportsWildcards]
     public string[] Path { get; set; } = [];
 
-    /// <summary>Which, as they are.</summary>
+    /// <summary>Literal paths.</summary>
     [Parameter(ParameterSetName = ByLiteralPath, Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Files or directories as they are written, as Get-ChildItem gives them.")]
+        "Files or directories exactly as written, such as those from Get-ChildItem.")]
     [Alias("PSPath", "FullName")]
     public string[] LiteralPath { get; set; } = [];
 
-    /// <summary>Which, by number.</summary>
+    /// <summary>Inode number.</summary>
     [Parameter(ParameterSetName = ByNumber, Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Inode number, as Get-ScoutFsInode gives it.")]
+        "Inode number, such as one from Get-ScoutFsInode.")]
     public ulong Ino { get; set; }
 
-    // Not a parameter of the other sets: PowerShell would take it from an object before it has looked for the rest.
-    /// <summary>Where the volume of the number is mounted.</summary>
+    // Only in this set: in the others, PowerShell would bind it from a piped object before the other parameters.
+    /// <summary>Mount point of the inode's volume.</summary>
     [Parameter(ParameterSetName = ByNumber, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the "
-        + "current location is in it.")]
+        "Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the "
+        + "current location is on it.")]
     [Alias("MountPoint")]
     [ArgumentCompleter(typeof(MountPointCompleter))]
     public string? Volume { get; set; }
@@ -75,7 +75,7 @@ public abstract class FileCmdlet : ScoutFsCmdlet
 
     /// <summary>Makes a call for a file.</summary>
     /// <param name="name">Its name in archive.proto.</param>
-    /// <param name="file">The file, whose number gets into "ino".</param>
+    /// <param name="file">The file; its inode number is sent as "ino".</param>
     /// <param name="request">Other members of the request.</param>
     /// <returns>Messages with "answer", "mountPoint" and "ino".</returns>
     internal IEnumerable<Json> CallFor(string name, FileTarget file, params (string Name, object? Value)[] request)
@@ -99,7 +99,7 @@ public abstract class FileCmdlet : ScoutFsCmdlet
     /// <summary>All paths of a file.</summary>
     internal IEnumerable<string> PathsOf(FileTarget file) => LinksOf(file).Select(link => link.FullName);
 
-    /// <summary>All names of a file; one without a name must at least be there.</summary>
+    /// <summary>All links of a file. Fails if the inode does not exist.</summary>
     internal IEnumerable<FileLink> LinksOf(FileTarget file)
     {
         bool hasName = false;

@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>A part of a file that lies in one piece.</summary>
+/// <summary>A contiguous extent of a file.</summary>
 public sealed class FileExtent
 {
     /// <summary>Reads an Extent.</summary>
@@ -24,9 +24,9 @@ public sealed class FileExtent
     /// <summary>Bytes.</summary>
     public ulong Length { get; }
 
-    /// <summary>Online; Offline: in the archive alone; Unwritten: reserved, and reads as zeros.</summary>
+    /// <summary>Online, Offline, or Unwritten (preallocated; reads as zeros).</summary>
     public string State { get; }
 
-    /// <summary>First byte on the data device; null: nowhere.</summary>
+    /// <summary>Byte offset on the data device; null if the extent is offline.</summary>
     public ulong? DeviceOffset { get; }
 }

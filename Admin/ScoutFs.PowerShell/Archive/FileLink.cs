@@ -5,7 +5,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>A name of a file.</summary>
+/// <summary>A hard link of a file.</summary>
 public sealed class FileLink
 {
     /// <summary>Reads a Link.</summary>
@@ -34,6 +34,6 @@ public sealed class FileLink
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Text of a name.</summary>
+    /// <summary>Decodes a Base64-encoded UTF-8 name.</summary>
     internal static string TextOf(Json bytes) => Encoding.UTF8.GetString(Convert.FromBase64String(bytes.Text));
 }

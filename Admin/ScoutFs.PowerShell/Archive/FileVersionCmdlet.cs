@@ -8,7 +8,7 @@ public abstract class FileVersionCmdlet : FileCmdlet
 {
     /// <summary>The file that was inspected.</summary>
     [Parameter(ParameterSetName = ByLiteralPath, ValueFromPipeline = true, HelpMessage =
-        "A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.")]
+        "A file piped from Get-ScoutFsFile. Its inode is used, even if its path now refers to another file.")]
     public ArchiveFile? InputObject { get; set; }
 
     /// <inheritdoc/>

@@ -12,12 +12,12 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Find, "ScoutFsNameConflict")]
 [OutputType(typeof(NameConflict))]
 [System.ComponentModel.Description(
-    "Finds names that Windows and Linux do not see alike, before a volume of Linux is used on Windows: those that "
-    + "differ in case alone, have characters that Windows does not allow, or are those of devices.")]
-[Example(@"Find-ScoutFsNameConflict S:\ -Recurse | Group-Object Reason", "How many there are on a volume")]
+    "Finds names that behave differently on Windows and Linux: names that differ only in case, contain characters "
+    + "that Windows forbids, or are reserved device names. Run it before using a Linux volume on Windows.")]
+[Example(@"Find-ScoutFsNameConflict S:\ -Recurse | Group-Object Reason", "Count the conflicts on a volume")]
 public sealed class FindNameConflictCommand : ScoutFsCmdlet
 {
-    // What Windows forbids, and what appears there in its place (F001 to F07F).
+    // Characters that Windows forbids, and their substitutes (U+F001 to U+F07F).
     private static readonly Regex Characters = new("[\\x01-\\x1f\"*:<>?|\\\\\uf001-\uf07f]|[ .]$");
 
     private static readonly Regex Device = new(
@@ -25,14 +25,14 @@ public sealed class FindNameConflictCommand : ScoutFsCmdlet
 
     private volatile bool _isStopped;
 
-    /// <summary>Where.</summary>
+    /// <summary>The directory.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Directory whose names are looked at.")]
+        "Directory to search.")]
     [Alias("PSPath", "FullName")]
     public string Path { get; set; } = "";
 
-    /// <summary>And below.</summary>
-    [Parameter(HelpMessage = "Look at all directories below it, too.")]
+    /// <summary>Includes subdirectories.</summary>
+    [Parameter(HelpMessage = "Also search all subdirectories.")]
     public SwitchParameter Recurse { get; set; }
 
     /// <inheritdoc/>
@@ -52,7 +52,7 @@ public sealed class FindNameConflictCommand : ScoutFsCmdlet
             Try(directory, () =>
             {
                 var entries = LocalFiles.Try(() => new DirectoryInfo(directory).GetFileSystemInfos());
-                Look(entries);
+                ReportConflicts(entries);
                 if (!Recurse)
                     return;
                 foreach (var entry in entries.OfType<DirectoryInfo>())
@@ -64,7 +64,7 @@ public sealed class FindNameConflictCommand : ScoutFsCmdlet
         }
     }
 
-    private void Look(FileSystemInfo[] entries)
+    private void ReportConflicts(FileSystemInfo[] entries)
     {
         foreach (var same in entries.GroupBy(entry => entry.Name, StringComparer.OrdinalIgnoreCase))
         {

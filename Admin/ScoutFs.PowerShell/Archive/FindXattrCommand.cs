@@ -10,11 +10,11 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Find, "ScoutFsXattr")]
 [OutputType(typeof(FoundInode))]
 [SameAs("search-xattrs")]
-[System.ComponentModel.Description("A few may be among them that do not have it any more.")]
-[Example("Find-ScoutFsXattr scoutfs.srch.shelf17 | Get-ScoutFsFile", "Files that are marked so")]
+[System.ComponentModel.Description("The results may include files that no longer have the attribute.")]
+[Example("Find-ScoutFsXattr scoutfs.srch.shelf17 | Get-ScoutFsFile", "Get the files that have this attribute")]
 public sealed class FindXattrCommand : VolumeCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The name.</summary>
     [Parameter(Mandatory = true, Position = 0, HelpMessage = "The whole name of the attribute: scoutfs.srch.NAME.")]
     public string Name { get; set; } = "";
 

@@ -12,9 +12,9 @@ namespace ScoutFs.PowerShell.Archive;
 [Example("Get-ScoutFsAllocatedInode 1 | Get-ScoutFsFile", "The first files of a volume")]
 public sealed class GetAllocatedInodeCommand : VolumeCmdlet
 {
-    /// <summary>From where.</summary>
+    /// <summary>The first inode number.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "The first inode number to look at.")]
+        "The first inode number to check.")]
     public ulong Ino { get; set; }
 
     /// <inheritdoc/>

@@ -8,11 +8,11 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsDataWaiter")]
 [OutputType(typeof(DataWaiter))]
 [SameAs("data-waiting")]
-[Example("Get-ScoutFsDataWaiter | Get-ScoutFsFile", "Files that somebody waits for")]
+[Example("Get-ScoutFsDataWaiter | Get-ScoutFsFile", "Get the files that operations are blocked on")]
 public sealed class GetDataWaiterCommand : VolumeCmdlet
 {
-    /// <summary>Goes on.</summary>
-    [Parameter(HelpMessage = "Go on with those that begin to wait later, until Ctrl-C.")]
+    /// <summary>Keeps running.</summary>
+    [Parameter(HelpMessage = "Keep reporting new waiters until Ctrl-C.")]
     public SwitchParameter Follow { get; set; }
 
     /// <inheritdoc/>

@@ -7,10 +7,10 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsFile", DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(ArchiveFile))]
 [SameAs("get-attr-x")]
-[System.ComponentModel.Description("Reads no contents.")]
+[System.ComponentModel.Description("It does not read or recall file data.")]
 [Example(@"Get-ScoutFsFile S:\film.mov", "One file")]
 [Example(@"Get-ChildItem S:\ -Recurse -File | Get-ScoutFsFile | Where-Object OfflineBytes -gt 0",
-    "Files whose contents are in the archive")]
+    "Find files that have offline data")]
 public sealed class GetFileCommand : FileCmdlet
 {
     /// <inheritdoc/>

@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsFileExtent", DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(FileExtent))]
 [SameAs("get-fiemap")]
-[System.ComponentModel.Description("Holes are left out.")]
-[Example(@"Get-ScoutFsFileExtent S:\film.mov", "All parts of a file")]
+[System.ComponentModel.Description("Holes are omitted.")]
+[Example(@"Get-ScoutFsFileExtent S:\film.mov", "List all extents of a file")]
 public sealed class GetFileExtentCommand : FileCmdlet
 {
     /// <inheritdoc/>

@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsHiddenXattr", DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(HiddenXattr))]
 [SameAs("list-hidden-xattrs")]
-[Example(@"Get-ScoutFsHiddenXattr S:\film.mov", "What agents have noted on a file")]
+[Example(@"Get-ScoutFsHiddenXattr S:\film.mov", "List the attributes that archive agents have set")]
 public sealed class GetHiddenXattrCommand : FileCmdlet
 {
     /// <inheritdoc/>

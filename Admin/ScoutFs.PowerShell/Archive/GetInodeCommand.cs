@@ -11,25 +11,25 @@ namespace ScoutFs.PowerShell.Archive;
 [OutputType(typeof(ChangedInode))]
 [SameAs("walk-inodes")]
 [System.ComponentModel.Description(
-    "However many files there are, it takes no longer than there are changes. Only durable ones are in it, "
-    + "and a file comes again after each later change.")]
-[Example("Get-ScoutFsInode -Index Data | Get-ScoutFsFile", "Files by the last change of their contents")]
+    "The run time depends on the number of changes, not of files. Only durable changes are listed, and a file "
+    + "appears again after each later change.")]
+[Example("Get-ScoutFsInode -Index Data | Get-ScoutFsFile", "List files in the order of their last data change")]
 [Example("$last = '0.0'; Get-ScoutFsInode -Index Data -After $last | ForEach-Object { $last = $_.Place }",
-    "What is new since the last time; store $last where it stays")]
+    "List changes since the last run; save $last between runs")]
 public sealed class GetInodeCommand : VolumeCmdlet
 {
     /// <summary>Which feed.</summary>
     [Parameter(HelpMessage =
-        "Meta: all changes, of names and attributes, too. Data: changes of contents, of files alone.")]
+        "Meta lists all changes, including names and attributes. Data lists changes to file data. Default: Meta.")]
     [ValidateSet("Meta", "Data")]
     public string Index { get; set; } = "Meta";
 
-    /// <summary>From where.</summary>
-    [Parameter(HelpMessage = "Place of the last file that was dealt with. From the beginning without.")]
+    /// <summary>The position to resume from.</summary>
+    [Parameter(HelpMessage = "The Place property of the last entry that you processed. Default: the beginning.")]
     public string? After { get; set; }
 
-    /// <summary>Goes on.</summary>
-    [Parameter(HelpMessage = "Go on with what changes from now on, until Ctrl-C.")]
+    /// <summary>Keeps running.</summary>
+    [Parameter(HelpMessage = "Keep reporting new changes until Ctrl-C.")]
     public SwitchParameter Follow { get; set; }
 
     /// <inheritdoc/>
@@ -54,7 +54,7 @@ public sealed class GetInodeCommand : VolumeCmdlet
         if (parts.Length != 2 || !TryParse(parts[0], out ulong seq) || !TryParse(parts[1], out ulong ino))
         {
             throw new ScoutFsException(
-                "Invalid", $"\"{place}\" is no place in a feed: that is the property Place of what this cmdlet shows.");
+                "Invalid", $"\"{place}\" is not a feed position. Use the Place property of this cmdlet's output.");
         }
 
         return Json.Object("first", ("seq", seq), ("ino", ino + 1));

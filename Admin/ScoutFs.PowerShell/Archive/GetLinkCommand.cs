@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsLink", DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(FileLink))]
 [SameAs("ino-path")]
-[System.ComponentModel.Description("Files may also be named by one of their paths.")]
-[Example(@"Get-ScoutFsLink S:\film.mov", "Other names of a file")]
+[System.ComponentModel.Description("You can also specify a file by one of its paths.")]
+[Example(@"Get-ScoutFsLink S:\film.mov", "List the hard links of a file")]
 [Example("Get-ScoutFsLink -Ino 1", "Path of an inode number; 1 is the root, which has none")]
 public sealed class GetLinkCommand : FileCmdlet
 {

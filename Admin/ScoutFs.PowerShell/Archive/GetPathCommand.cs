@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsPath", DefaultParameterSetName = ByNumber)]
 [OutputType(typeof(string))]
 [SameAs("ino-path")]
-[System.ComponentModel.Description("Answers text; Get-ScoutFsLink has more of each name.")]
-[Example("Get-ScoutFsInode -Index Data | Get-ScoutFsPath", "Which files have new contents")]
+[System.ComponentModel.Description("It returns strings; Get-ScoutFsLink returns more detail for each link.")]
+[Example("Get-ScoutFsInode -Index Data | Get-ScoutFsPath", "List the paths of files whose data has changed")]
 public sealed class GetPathCommand : FileCmdlet
 {
     /// <inheritdoc/>

@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Archive;
 /// <summary>Get-ScoutFsRecallPolicy.</summary>
 [Cmdlet(VerbsCommon.Get, "ScoutFsRecallPolicy")]
 [OutputType(typeof(RecallPolicy))]
-[System.ComponentModel.Description("Shows which programs bring contents from the archive when they use files.")]
-[Example("Get-ScoutFsRecallPolicy", "That of the mounted volume")]
+[System.ComponentModel.Description("Shows which processes trigger a recall when they access offline files.")]
+[Example("Get-ScoutFsRecallPolicy", "Show the policy of the mounted volume")]
 public sealed class GetRecallPolicyCommand : VolumeCmdlet
 {
     /// <inheritdoc/>

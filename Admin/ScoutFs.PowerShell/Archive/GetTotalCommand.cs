@@ -8,8 +8,8 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsTotal")]
 [OutputType(typeof(XattrTotal))]
 [System.ComponentModel.Description(
-    "Shows the sums over extended attributes that are tagged \"totl\", as they were at most ten seconds ago.")]
-[Example("Get-ScoutFsTotal | Sort-Object Sum -Descending | Select-Object -First 10", "The greatest ones")]
+    "Shows the totals of the extended attributes tagged \"totl\". They can be up to ten seconds old.")]
+[Example("Get-ScoutFsTotal | Sort-Object Sum -Descending | Select-Object -First 10", "Show the ten largest totals")]
 public sealed class GetTotalCommand : VolumeCmdlet
 {
     /// <inheritdoc/>

@@ -8,22 +8,22 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Get, "ScoutFsXattrIndex")]
 [OutputType(typeof(IndexedInode))]
 [SameAs("read-xattr-index")]
-[Example("Get-ScoutFsXattrIndex 3 | Get-ScoutFsFile", "Files whose attributes have 3 for their first number")]
+[Example("Get-ScoutFsXattrIndex 3 | Get-ScoutFsFile", "Get the files that are indexed under major key 3")]
 public sealed class GetXattrIndexCommand : VolumeCmdlet
 {
     private const int MaxMajor = 255;
 
-    /// <summary>The first number.</summary>
-    [Parameter(Position = 0, HelpMessage = "The first number, 0 to 255. All without.")]
+    /// <summary>The major key.</summary>
+    [Parameter(Position = 0, HelpMessage = "The major key, 0 to 255. Default: all.")]
     [ValidateRange(0, MaxMajor)]
     public int? Major { get; set; }
 
-    /// <summary>The least second number.</summary>
-    [Parameter(HelpMessage = "The least second number, with -Major.")]
+    /// <summary>The lowest minor key.</summary>
+    [Parameter(HelpMessage = "The lowest minor key, with -Major. Default: 0.")]
     public ulong From { get; set; }
 
-    /// <summary>The greatest second number.</summary>
-    [Parameter(HelpMessage = "The greatest second number, with -Major.")]
+    /// <summary>The highest minor key.</summary>
+    [Parameter(HelpMessage = "The highest minor key, with -Major. Default: no limit.")]
     public ulong To { get; set; } = ulong.MaxValue;
 
     /// <inheritdoc/>

@@ -1,6 +1,6 @@
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>An extended attribute that other programs do not see.</summary>
+/// <summary>An extended attribute that listxattr(2) omits.</summary>
 /// <param name="name">Its name.</param>
 /// <param name="fullName">Path of its file; null: the file is named by number.</param>
 /// <param name="ino">Inode number of the file.</param>

@@ -8,9 +8,9 @@ namespace ScoutFs.PowerShell.Archive;
 /// <summary>Import-ScoutFsQuotaRule.</summary>
 [Cmdlet(VerbsData.Import, "ScoutFsQuotaRule", SupportsShouldProcess = true)]
 [System.ComponentModel.Description(
-    "Adds the quota rules of a file that Export-ScoutFsQuotaRule or the command \"quota-list\" has written. Rules that "
-    + "are there stay. When a line is no rule, none is added.")]
-[Example("Export-ScoutFsQuotaRule rules.txt -WhatIf:$false; Import-ScoutFsQuotaRule rules.txt", "Bring them back")]
+    "Adds the quota rules from a file written by Export-ScoutFsQuotaRule or \"quota-list\". Existing rules are kept. "
+    + "If any line is invalid, no rule is added.")]
+[Example("Export-ScoutFsQuotaRule rules.txt -WhatIf:$false; Import-ScoutFsQuotaRule rules.txt", "Save and restore")]
 public sealed class ImportQuotaRuleCommand : VolumeCmdlet
 {
     /// <summary>The file.</summary>

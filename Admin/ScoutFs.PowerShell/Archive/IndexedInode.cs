@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>A file in the order of the numbers in its attributes.</summary>
+/// <summary>An entry of the xattr index.</summary>
 public sealed class IndexedInode
 {
     /// <summary>Reads an XattrIndexPlace.</summary>
@@ -17,10 +17,10 @@ public sealed class IndexedInode
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>The first number, 0 to 255.</summary>
+    /// <summary>The major key, 0 to 255.</summary>
     public int Major { get; }
 
-    /// <summary>The second number.</summary>
+    /// <summary>The minor key.</summary>
     public ulong Minor { get; }
 
     /// <summary>Inode number.</summary>

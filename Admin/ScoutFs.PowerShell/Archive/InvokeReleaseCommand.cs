@@ -9,33 +9,33 @@ namespace ScoutFs.PowerShell.Archive;
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByLiteralPath)]
 [SameAs("release")]
 [System.ComponentModel.Description(
-    "Whoever reads them from now on waits for the archive. It must have exactly the version that is named: "
-    + "without it the contents are lost.")]
+    "Reads then block until the data is recalled. The archive must hold exactly the specified version; otherwise "
+    + "the data is lost.")]
 [Example(
     @"$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; "
     + "$file | Invoke-ScoutFsRelease",
-    "Note the version before copying: if the file changes meanwhile, it is another one, and nothing is freed")]
+    "Read the version before copying, so that nothing is released if the file changes during the copy")]
 public sealed class InvokeReleaseCommand : FileVersionCmdlet
 {
     private const int BlockBytes = 4096;
 
     /// <summary>Version.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Version of the contents that the archive has.")]
+        "Data version of the archived copy.")]
     public ulong DataVersion { get; set; }
 
     /// <summary>First byte.</summary>
-    [Parameter(HelpMessage = "Where what is freed begins, in bytes; the start of a block of 4096.")]
+    [Parameter(HelpMessage = "Byte offset of the range to release, a multiple of 4096. Default: 0.")]
     public ulong Offset { get; set; }
 
     /// <summary>Bytes.</summary>
-    [Parameter(HelpMessage = "How many bytes, whole blocks of 4096. Without: up to the end of the file.")]
+    [Parameter(HelpMessage = "Length in bytes, a multiple of 4096. Default: to the end of the file.")]
     public ulong? Length { get; set; }
 
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        string action = $"Free its contents, of which the archive has version {DataVersion}";
+        string action = $"Release archived data version {DataVersion}";
         if (!ShouldProcess(file.ToString(), action))
             return;
         _ = CallFor(

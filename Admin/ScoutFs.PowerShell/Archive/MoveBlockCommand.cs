@@ -9,30 +9,30 @@ namespace ScoutFs.PowerShell.Archive;
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByLiteralPath)]
 [SameAs("move-blocks")]
 [Example(@"Move-ScoutFsBlock S:\film.mov -Destination S:\new.mov -DestinationOffset 1GB -Length 1GB -WhatIf",
-    "How a file is put together out of parts")]
+    "Preview assembling a file from parts")]
 public sealed class MoveBlockCommand : FileCmdlet
 {
-    /// <summary>Where to.</summary>
-    [Parameter(Mandatory = true, HelpMessage = "File of the same volume that gets them; it has a hole there, or ends.")]
+    /// <summary>The destination file.</summary>
+    [Parameter(Mandatory = true, HelpMessage = "File on the same volume. The range must be a hole or past its end.")]
     public string Destination { get; set; } = "";
 
     /// <summary>Bytes.</summary>
-    [Parameter(Mandatory = true, HelpMessage = "How many bytes: whole blocks of 4096, or up to the end of the file.")]
+    [Parameter(Mandatory = true, HelpMessage = "Length in bytes: a multiple of 4096, or up to the end of the source.")]
     public ulong Length { get; set; }
 
     /// <summary>First byte.</summary>
-    [Parameter(HelpMessage = "Where they begin, in bytes; the start of a block of 4096.")]
+    [Parameter(HelpMessage = "Byte offset in the source, a multiple of 4096. Default: 0.")]
     public ulong Offset { get; set; }
 
-    /// <summary>First byte there.</summary>
-    [Parameter(HelpMessage = "Where they go, in bytes; the start of a block of 4096.")]
+    /// <summary>First byte in the destination.</summary>
+    [Parameter(HelpMessage = "Byte offset in the destination, a multiple of 4096. Default: 0.")]
     public ulong DestinationOffset { get; set; }
 
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
         string path = GetUnresolvedProviderPathFromPSPath(Destination);
-        if (!ShouldProcess(file.ToString(), $"Move {Length} bytes from {Offset} on to {path}"))
+        if (!ShouldProcess(file.ToString(), $"Move {Length} bytes at offset {Offset} to {path}"))
             return;
         ulong from = CallFor("GetFile", file).Single()["answer"]["ino"].Number;
         var target = CallFor("GetFile", new FileTarget(path, null, 0)).Single();

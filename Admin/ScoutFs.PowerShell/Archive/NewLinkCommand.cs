@@ -8,7 +8,7 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.New, "ScoutFsLink", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.Low)]
 [OutputType(typeof(FileInfo))]
 [SameAs("link")]
-[Example(@"New-ScoutFsLink S:\other.mov -Target S:\film.mov", "The film has two names")]
+[Example(@"New-ScoutFsLink S:\other.mov -Target S:\film.mov", "Create a second hard link to a file")]
 public sealed class NewLinkCommand : ScoutFsCmdlet
 {
     /// <summary>The new name.</summary>
@@ -27,7 +27,7 @@ public sealed class NewLinkCommand : ScoutFsCmdlet
     {
         string name = GetUnresolvedProviderPathFromPSPath(Path);
         string file = GetUnresolvedProviderPathFromPSPath(Target);
-        if (!ShouldProcess(file, $"Give it the name {name}"))
+        if (!ShouldProcess(file, $"Create the hard link {name}"))
             return;
         _ = RunCommand("link", "--", file, name);
         WriteObject(new FileInfo(name));

@@ -11,7 +11,7 @@ namespace ScoutFs.PowerShell.Archive;
 /// <summary>A quota rule.</summary>
 public sealed class QuotaRule
 {
-    // As archive.proto numbers them.
+    // Indexed by the source numbers of archive.proto.
     private const string Sources = "LPUG";
 
     /// <summary>Reads a QuotaRule of archive.proto.</summary>
@@ -33,16 +33,16 @@ public sealed class QuotaRule
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>The greatest of those that match decides.</summary>
+    /// <summary>The matching rule with the highest priority applies.</summary>
     public int Priority { get; }
 
     /// <summary>Name of the total that is compared, as the command line writes its three parts.</summary>
     public string[] Name { get; }
 
-    /// <summary>Create: making files; Write: writing contents.</summary>
+    /// <summary>Create limits file creation; Write limits writing file data.</summary>
     public string Operation { get; }
 
-    /// <summary>What the total may be.</summary>
+    /// <summary>The limit on the total.</summary>
     public ulong Limit { get; }
 
     /// <summary>The total's count is compared, not its sum.</summary>
@@ -58,7 +58,7 @@ public sealed class QuotaRule
         Limit,
         OfCount ? "C" : "-");
 
-    /// <summary>The rules of a cmdlet's volume, in the order in which they are asked.</summary>
+    /// <summary>The rules of a cmdlet's volume, highest priority first.</summary>
     internal static List<QuotaRule> ListOf(VolumeCmdlet cmdlet) =>
     [
         .. cmdlet.Call("ListQuotaRules", cmdlet.Volume)
@@ -89,7 +89,7 @@ public sealed class QuotaRule
             || !ulong.TryParse(words[names + 2], NumberStyles.None, CultureInfo.InvariantCulture, out ulong limit))
         {
             throw new ScoutFsException(
-                "Invalid", $"\"{line.Trim()}\" is no quota rule. Export-ScoutFsQuotaRule shows what they look like.");
+                "Invalid", $"\"{line.Trim()}\" is not a quota rule. Export-ScoutFsQuotaRule shows the format.");
         }
 
         string operation = words[names + 1] == "I" ? "Create" : "Write";
@@ -107,8 +107,8 @@ public sealed class QuotaRule
         {
             throw new ScoutFsException(
                 "Invalid",
-                $"\"{text}\" is no part of a rule's name. It is NUMBER,SOURCE,SELECTED: a number, one of L (itself), P "
-                + "(project), U (user) and G (group), and S if the rule counts for that number alone, else -.");
+                $"\"{text}\" is not a valid part of a rule's name. Use NUMBER,SOURCE,SELECTED. SOURCE is L (literal), "
+                + "P (project), U (user) or G (group). SELECTED is S to match only that number, otherwise -.");
         }
 
         return Json.Object("item", ("value", value), ("source", source), ("isSelected", words[2] == "S"));

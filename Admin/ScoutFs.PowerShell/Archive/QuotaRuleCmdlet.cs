@@ -9,35 +9,35 @@ public abstract class QuotaRuleCmdlet : VolumeCmdlet
 {
     /// <summary>Priority.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "0 to 255; of the rules that match, the greatest decides.")]
+        "0 to 255. The matching rule with the highest priority applies.")]
     [ValidateRange(0, 255)]
     public int Priority { get; set; }
 
     /// <summary>The total.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Three parts of the name of the total that is compared with the limit, each as '13,L,-': a number; L for the "
-        + "number itself, P, U or G for the project, user or group that asks for space; S when the rule counts for "
-        + "that number alone, else -.")]
+        "The three parts of the name of the total that is compared with the limit, each like '13,L,-': a number; L "
+        + "for that literal number, or P, U or G for the project, user or group ID of the operation; and S to match "
+        + "only when that ID equals the number, otherwise -.")]
     [ValidateCount(3, 3)]
     public string[] Name { get; set; } = [];
 
     /// <summary>What is limited.</summary>
     [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Create: making files. Write: writing contents.")]
+        "Create limits file creation. Write limits writing file data.")]
     [ValidateSet("Create", "Write")]
     public string Operation { get; set; } = "";
 
     /// <summary>The limit.</summary>
-    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage = "What the total may be.")]
+    [Parameter(Mandatory = true, ValueFromPipelineByPropertyName = true, HelpMessage = "The limit on the total.")]
     public ulong Limit { get; set; }
 
     /// <summary>Compares the count.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true, HelpMessage = "Compare the total's count, not its sum.")]
     public SwitchParameter OfCount { get; set; }
 
-    /// <summary>Makes a call with the rule, if it is wanted.</summary>
+    /// <summary>Sends the rule, subject to ShouldProcess.</summary>
     /// <param name="call">Its name in archive.proto.</param>
-    /// <param name="action">What it does.</param>
+    /// <param name="action">The verb that -WhatIf shows.</param>
     private protected void Send(string call, string action)
     {
         string rule = $"rule {Priority} {string.Join(" ", Name)} {Operation} {Limit}";

@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Archive;
 
-/// <summary>Who brings contents from the archive by using files.</summary>
+/// <summary>Which processes trigger a recall when they access offline files.</summary>
 public sealed class RecallPolicy
 {
     /// <summary>Reads the options of a NodeStatus.</summary>
@@ -18,9 +18,9 @@ public sealed class RecallPolicy
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Programs do at all.</summary>
+    /// <summary>Whether accessing offline data triggers a recall.</summary>
     public bool ImplicitRecall { get; }
 
-    /// <summary>Programs that do not; empty: those that do not anyway.</summary>
+    /// <summary>Process names that never trigger a recall; if empty, only the built-in exclusions apply.</summary>
     public string[] DenyProcess { get; }
 }

@@ -10,28 +10,28 @@ namespace ScoutFs.PowerShell.Archive;
     VerbsLifecycle.Request, "ScoutFsRecall", SupportsShouldProcess = true, DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(ArchiveFile))]
 [System.ComponentModel.Description(
-    "Asks for the contents of files that are in the archive alone, before somebody needs them. The request lasts until "
-    + "they are there, the volume is unmounted, or Stop-ScoutFsRecall ends it.")]
-[Example(@"Get-ChildItem S:\ -Filter *.mov | Request-ScoutFsRecall", "The films of a folder")]
-[Example(@"Request-ScoutFsRecall S:\film.mov -Wait", "Go on when it is there")]
+    "Requests a recall of offline files before an application needs them. The request remains until the files are "
+    + "online, the volume is unmounted, or Stop-ScoutFsRecall cancels it.")]
+[Example(@"Get-ChildItem S:\ -Filter *.mov | Request-ScoutFsRecall", "Recall the .mov files of a folder")]
+[Example(@"Request-ScoutFsRecall S:\film.mov -Wait", "Recall a file and wait until it is online")]
 public sealed class RequestRecallCommand : FileCmdlet
 {
     private readonly List<FileTarget> _asked = [];
 
-    /// <summary>Until it is there.</summary>
-    [Parameter(HelpMessage = "Return when the contents of all files are there, and answer the files.")]
+    /// <summary>Waits for the recalls.</summary>
+    [Parameter(HelpMessage = "Wait until all files are online, and return them.")]
     public SwitchParameter Wait { get; set; }
 
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        if (!ShouldProcess(file.ToString(), "Ask the archive for its contents"))
+        if (!ShouldProcess(file.ToString(), "Request a recall"))
             return;
         Ask(file, waits: false);
         _asked.Add(file);
     }
 
-    /// <summary>The archive knows of all files before the first is waited for.</summary>
+    /// <summary>Waits only after every recall has been requested, so that the archive can batch them.</summary>
     protected override void EndProcessing()
     {
         foreach (var file in Wait ? _asked : [])

@@ -10,39 +10,39 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsCommon.Set, "ScoutFsFile", SupportsShouldProcess = true, DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(ArchiveFile))]
 [SameAs("set-attr-x")]
-[Example(@"Set-ScoutFsFile S:\film.mov -Retention $true", "Nobody can change or remove it any more")]
+[Example(@"Set-ScoutFsFile S:\film.mov -Retention $true", "Protect a file from changes and deletion")]
 [Example(@"Set-ScoutFsFile S:\new.mov -DataVersion 7 -Size 1GB -Offline",
-    "Make an empty file one whose contents are in the archive, and come when somebody reads them")]
+    "Turn an empty file into an offline file that is recalled when it is read")]
 public sealed class SetFileCommand : FileCmdlet
 {
     /// <summary>Retention.</summary>
     [Parameter(HelpMessage =
-        "$true protects a file: contents and most attributes cannot change, and it cannot be removed. $false ends "
-        + "that.")]
+        "$true protects the file: its data and most attributes cannot change, and it cannot be deleted. $false "
+        + "removes the protection.")]
     public bool? Retention { get; set; }
 
     /// <summary>Project.</summary>
-    [Parameter(HelpMessage = "Number of the project that its space counts for.")]
+    [Parameter(HelpMessage = "The project ID that the file's space is charged to.")]
     public ulong? ProjectId { get; set; }
 
     /// <summary>Creation time.</summary>
-    [Parameter(HelpMessage = "When it was made.")]
+    [Parameter(HelpMessage = "The creation time.")]
     public DateTime? CreationTime { get; set; }
 
     /// <summary>Version.</summary>
-    [Parameter(HelpMessage = "Version of the contents in the archive. Only of a file that never had contents.")]
+    [Parameter(HelpMessage = "Data version of the archived copy. Only for a file that has never been written.")]
     public ulong? DataVersion { get; set; }
 
     /// <summary>Size.</summary>
-    [Parameter(HelpMessage = "Size of the contents in the archive, in bytes; together with -DataVersion.")]
+    [Parameter(HelpMessage = "Size of the archived copy, in bytes. Requires -DataVersion.")]
     public ulong? Size { get; set; }
 
-    /// <summary>In the archive.</summary>
-    [Parameter(HelpMessage = "The archive has all of -Size.")]
+    /// <summary>Marks the file offline.</summary>
+    [Parameter(HelpMessage = "Mark all of -Size offline.")]
     public SwitchParameter Offline { get; set; }
 
-    /// <summary>Answers the file.</summary>
-    [Parameter(HelpMessage = "Answer the file as it is afterwards.")]
+    /// <summary>Returns the file.</summary>
+    [Parameter(HelpMessage = "Return the updated file.")]
     public SwitchParameter PassThru { get; set; }
 
     /// <inheritdoc/>
@@ -55,11 +55,11 @@ public sealed class SetFileCommand : FileCmdlet
             ("crtime", CreationTime is { } time ? TimeOf("crtime", time) : null, $"creation time {CreationTime}"),
             ("dataVersion", DataVersion, $"version {DataVersion}"),
             ("size", Size, $"size {Size}"),
-            ("isOffline", Offline ? true : null, "contents in the archive"),
+            ("isOffline", Offline ? true : null, "offline"),
         ];
         var given = changes.Where(change => change.Value is not null).ToList();
         if (given.Count == 0)
-            throw new ScoutFsException("Invalid", "Nothing is to be set. -Retention or another parameter is missing.");
+            throw new ScoutFsException("Invalid", "Nothing to set. Specify -Retention or another attribute.");
         if (!ShouldProcess(file.ToString(), $"Set {string.Join(", ", given.Select(change => change.Text))}"))
             return;
         _ = CallFor("SetFile", file, [.. given.Select(change => (change.Name, change.Value))]).ToList();

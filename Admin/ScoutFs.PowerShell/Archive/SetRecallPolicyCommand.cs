@@ -8,18 +8,18 @@ namespace ScoutFs.PowerShell.Archive;
 /// <summary>Set-ScoutFsRecallPolicy.</summary>
 [Cmdlet(VerbsCommon.Set, "ScoutFsRecallPolicy", SupportsShouldProcess = true)]
 [System.ComponentModel.Description(
-    "Keeps programs from bringing contents from the archive: scanners for viruses, indexers. They get an error at "
-    + "once. It holds until the volume is unmounted; the mount options recall and never_recall set it from the start.")]
-[Example("Set-ScoutFsRecallPolicy -DenyProcess clamd, updatedb", "Scanners do not empty the archive")]
-[Example("Set-ScoutFsRecallPolicy -ImplicitRecall $false", "Nobody does")]
+    "Prevents processes, such as virus scanners and indexers, from recalling offline files. Their access fails "
+    + "immediately. The policy lasts until unmount; the mount options recall and never_recall set it at mount time.")]
+[Example("Set-ScoutFsRecallPolicy -DenyProcess clamd, updatedb", "Prevent scanners from recalling files")]
+[Example("Set-ScoutFsRecallPolicy -ImplicitRecall $false", "Disable recalls for all processes")]
 public sealed class SetRecallPolicyCommand : VolumeCmdlet
 {
-    /// <summary>Programs do at all.</summary>
-    [Parameter(HelpMessage = "$false: no program brings anything. $true: all but those of -DenyProcess do.")]
+    /// <summary>Whether access triggers a recall.</summary>
+    [Parameter(HelpMessage = "$false disables recalls. $true enables them, except for -DenyProcess.")]
     public bool? ImplicitRecall { get; set; }
 
-    /// <summary>Programs that do not.</summary>
-    [Parameter(HelpMessage = "Names of the programs that bring nothing. An empty list lets all do it.")]
+    /// <summary>Processes that never trigger a recall.</summary>
+    [Parameter(HelpMessage = "Names of processes that never trigger a recall. An empty list allows all.")]
     [AllowEmptyCollection]
     public string[]? DenyProcess { get; set; }
 
@@ -35,7 +35,7 @@ public sealed class SetRecallPolicyCommand : VolumeCmdlet
         if (given.Count == 0)
         {
             throw new ScoutFsException(
-                "Invalid", "Nothing is to be set. -ImplicitRecall or -DenyProcess is missing.");
+                "Invalid", "Nothing to set. Specify -ImplicitRecall or -DenyProcess.");
         }
 
         string action = string.Join(", ", given.Select(option => $"{option.Name}={option.Value}"));

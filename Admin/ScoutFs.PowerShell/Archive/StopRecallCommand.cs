@@ -8,21 +8,21 @@ namespace ScoutFs.PowerShell.Archive;
 [Cmdlet(VerbsLifecycle.Stop, "ScoutFsRecall", SupportsShouldProcess = true, DefaultParameterSetName = ByLiteralPath)]
 [OutputType(typeof(int))]
 [SameAs("data-wait-err")]
-[System.ComponentModel.Description("Answers how many there were.")]
-[Example("Get-ScoutFsDataWaiter | Stop-ScoutFsRecall", "Nobody waits any longer")]
+[System.ComponentModel.Description("It returns the number of operations that it failed.")]
+[Example("Get-ScoutFsDataWaiter | Stop-ScoutFsRecall", "Fail all blocked operations")]
 public sealed class StopRecallCommand : FileCmdlet
 {
     private const int IoError = 5;
 
-    /// <summary>What programs get.</summary>
-    [Parameter(HelpMessage = "Number of the error on Linux that programs get: 5, an input or output error, without.")]
+    /// <summary>The errno.</summary>
+    [Parameter(HelpMessage = "The Linux errno that the operations fail with. Default: 5 (EIO).")]
     [ValidateRange(1, 4095)]
     public int ErrorNumber { get; set; } = IoError;
 
     /// <inheritdoc/>
     protected override void Run(FileTarget file)
     {
-        if (!ShouldProcess(file.ToString(), "End all waits for its contents with an error"))
+        if (!ShouldProcess(file.ToString(), "Fail the operations that are waiting for its data"))
             return;
         var reply = CallFor("FailWaiting", file, ("length", ulong.MaxValue), ("errno", ErrorNumber)).Single();
         WriteObject((int)reply["answer"]["count"].Number);

@@ -18,12 +18,12 @@ public sealed class XattrTotal
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Its three numbers, with points between them.</summary>
+    /// <summary>Its three numbers, separated by dots.</summary>
     public string Name { get; }
 
     /// <summary>The sum.</summary>
     public long Sum { get; }
 
-    /// <summary>Attributes that it is the sum of.</summary>
+    /// <summary>Number of attributes in the sum.</summary>
     public long Count { get; }
 }

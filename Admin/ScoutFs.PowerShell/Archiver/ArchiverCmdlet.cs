@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Archiver;
 public abstract class ArchiverCmdlet : ScoutFsCmdlet
 {
     /// <summary>The archiver's configuration.</summary>
-    [Parameter(HelpMessage = "The archiver's configuration file. Without: the default one, archiver.json.")]
+    [Parameter(HelpMessage = "The archiver's configuration file. Default: the standard archiver.json.")]
     public string? Configuration { get; set; }
 
     /// <summary>Runs a command.</summary>

@@ -2,7 +2,7 @@ using System.Management.Automation;
 
 namespace ScoutFs.PowerShell.Archiver;
 
-/// <summary>A cmdlet for paths in the archive's catalogue, which need not exist on the volume.</summary>
+/// <summary>A cmdlet for paths in the archive's catalog, which need not exist on the volume.</summary>
 public abstract class ArchiverHistoryCmdlet : ArchiverCmdlet
 {
     /// <summary>The path.</summary>
@@ -12,10 +12,10 @@ public abstract class ArchiverHistoryCmdlet : ArchiverCmdlet
     [Alias("FullName")]
     public string LiteralPath { get; set; } = "";
 
-    /// <summary>Another volume's catalogue.</summary>
-    [Parameter(HelpMessage = "Search the catalogue of an earlier volume, one that was lost or rolled back.")]
+    /// <summary>Another volume's catalog.</summary>
+    [Parameter(HelpMessage = "Search the catalog of an earlier volume, one that was lost or rolled back.")]
     public string? FromFsid { get; set; }
 
-    /// <summary>The arguments that select catalogue and path.</summary>
+    /// <summary>The arguments that select catalog and path.</summary>
     internal string[] Arguments => [.. Option("--from", FromFsid), FullPathOf(LiteralPath)!];
 }

@@ -8,7 +8,7 @@ namespace ScoutFs.PowerShell.Archiver;
 [OutputType(typeof(ArchivedVersion))]
 [System.ComponentModel.Description(
     "Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path "
-    + "takes a search of the whole catalogue.")]
+    + "takes a search of the whole catalog.")]
 [Example(
     @"Get-ScoutFsFileVersion S:\ -Configuration T:\archiver.json | Where-Object State -eq deleted",
     "Deleted files that can still be restored")]

@@ -10,5 +10,5 @@ namespace ScoutFs.PowerShell.Archiver;
 [System.ComponentModel.Description(
     "Frees the blocks of archived files after verifying their copies, whatever their age and size. Pinned and "
     + "excluded files stay online.")]
-[Example(@"Get-ChildItem S:\ -Filter *.mov | Invoke-ScoutFsArchiverRelease", "The films of a folder")]
+[Example(@"Get-ChildItem S:\ -Filter *.mov | Invoke-ScoutFsArchiverRelease", "Release the .mov files of a folder")]
 public sealed class InvokeArchiverReleaseCommand() : ArchiverFileCmdlet("release", "Verify its copies and release");

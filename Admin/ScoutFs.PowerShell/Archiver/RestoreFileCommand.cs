@@ -17,12 +17,12 @@ namespace ScoutFs.PowerShell.Archiver;
 public sealed class RestoreFileCommand : ArchiverHistoryCmdlet
 {
     /// <summary>The new path.</summary>
-    [Parameter(Position = 1, HelpMessage = "The new path, on the volume. It must not exist. Without: the old path.")]
+    [Parameter(Position = 1, HelpMessage = "The new path, on the volume. It must not exist. Default: the old path.")]
     public string? Destination { get; set; }
 
     /// <summary>The version.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true, HelpMessage =
-        "A version from Get-ScoutFsFileVersion. Without this and -At: the newest.")]
+        "A version from Get-ScoutFsFileVersion. Default: the newest, unless -At is given.")]
     public string? Version { get; set; }
 
     /// <summary>The time.</summary>

@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>One thing that was looked at before a machine joins the cluster of a volume.</summary>
+/// <summary>The result of one preflight check for joining a cluster.</summary>
 public sealed class ClusterFinding
 {
     /// <summary>Reads a finding of the command line.</summary>
@@ -19,13 +19,13 @@ public sealed class ClusterFinding
         Text = finding["text"].Text;
     }
 
-    /// <summary>What it is about: devices, disk, fencing, certificate, quorum, port, network, mounting.</summary>
+    /// <summary>The check: devices, disk, fencing, certificate, quorum, port, network or mounting.</summary>
     public string Check { get; }
 
     /// <summary>The device, address or file.</summary>
     public string Target { get; }
 
-    /// <summary>Good; Warning: the volume works, but not as well as it could; Fault: the machine cannot join.</summary>
+    /// <summary>Good; Warning: the volume works with limitations; Fault: the host cannot join.</summary>
     public string Verdict { get; }
 
     /// <summary>What was found, and what to do.</summary>

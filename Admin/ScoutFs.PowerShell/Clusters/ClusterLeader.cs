@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>The node that leads a volume.</summary>
+/// <summary>The leader of a cluster.</summary>
 public sealed class ClusterLeader
 {
     /// <summary>Reads a LeaderReply.</summary>
@@ -17,7 +17,7 @@ public sealed class ClusterLeader
         Term = leader["term"].Number;
     }
 
-    /// <summary>Where the volume is mounted on this machine.</summary>
+    /// <summary>Where the volume is mounted on this host.</summary>
     public string MountPoint { get; }
 
     /// <summary>Quorum slot of the node.</summary>
@@ -26,9 +26,9 @@ public sealed class ClusterLeader
     /// <summary>Its address.</summary>
     public string Address { get; }
 
-    /// <summary>Number of its mount, hexadecimal.</summary>
+    /// <summary>Mount ID, hexadecimal.</summary>
     public string Rid { get; }
 
-    /// <summary>Its term; each leader has a greater one than the last.</summary>
+    /// <summary>Its election term, which increases with each leader.</summary>
     public ulong Term { get; }
 }

@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>A lock of a volume that a mount has.</summary>
+/// <summary>A cluster lock that a mount holds.</summary>
 public sealed class ClusterLock
 {
     /// <summary>Reads a HeldLock.</summary>
@@ -20,18 +20,18 @@ public sealed class ClusterLock
         IsWanted = held["isWanted"].IsTrue;
     }
 
-    /// <summary>Where the volume is mounted on this machine.</summary>
+    /// <summary>Where the volume is mounted on this host.</summary>
     public string MountPoint { get; }
 
     /// <summary>What it covers: "inodes 1024 to 2047".</summary>
     public string Covers { get; }
 
-    /// <summary>Read: others may read, too; Write: nobody else has it; WriteOnly: others may write, too.</summary>
+    /// <summary>Read: shared with readers; Write: exclusive; WriteOnly: shared with writers.</summary>
     public string Mode { get; }
 
     /// <summary>Operations that use it now.</summary>
     public int Users { get; }
 
-    /// <summary>Another node waits for it.</summary>
+    /// <summary>The lock is contended: another node is waiting for it.</summary>
     public bool IsWanted { get; }
 }

@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>What a mount of this machine is among the nodes of its volume.</summary>
+/// <summary>The cluster role of a mount on this host.</summary>
 public sealed class ClusterNode
 {
     /// <summary>Reads a NodeStatus.</summary>
@@ -22,21 +22,21 @@ public sealed class ClusterNode
     /// <summary>Where the volume is mounted.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Number of the mount, hexadecimal.</summary>
+    /// <summary>Mount ID, hexadecimal.</summary>
     public string Rid { get; }
 
-    /// <summary>It serves the other nodes.</summary>
+    /// <summary>It is the leader.</summary>
     public bool IsLeading { get; }
 
-    /// <summary>leader, follower or candidate; empty: it has no vote.</summary>
+    /// <summary>leader, follower or candidate; empty for a non-voter.</summary>
     public string Role { get; }
 
-    /// <summary>Term of the leader that it talks to; 0: none yet.</summary>
+    /// <summary>Term of the leader that it is connected to; 0 if there is none yet.</summary>
     public ulong Term { get; }
 
-    /// <summary>Locks of the cluster that it has.</summary>
+    /// <summary>Number of cluster locks that it holds.</summary>
     public ulong Locks { get; }
 
-    /// <summary>Why it stopped leading the last time that it was not asked to; else empty.</summary>
+    /// <summary>Why it last lost leadership involuntarily; otherwise empty.</summary>
     public string LeaderFault { get; }
 }

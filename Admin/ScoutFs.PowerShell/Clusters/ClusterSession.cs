@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>A mount of a volume, on whatever machine.</summary>
+/// <summary>A mount of a volume on any host.</summary>
 public sealed class ClusterSession
 {
     /// <summary>Reads a Session.</summary>
@@ -23,24 +23,24 @@ public sealed class ClusterSession
         };
     }
 
-    /// <summary>Where the volume is mounted on this machine.</summary>
+    /// <summary>Where the volume is mounted on this host.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Number of the mount, hexadecimal.</summary>
+    /// <summary>Mount ID, hexadecimal.</summary>
     public string Rid { get; }
 
-    /// <summary>IPv4 address that it has come from; empty: the node has the volume alone.</summary>
+    /// <summary>Its IPv4 address; empty in standalone mode.</summary>
     public string Address { get; }
 
-    /// <summary>Its node leads.</summary>
+    /// <summary>It is the leader.</summary>
     public bool IsLeading { get; }
 
     /// <summary>Its node has a quorum slot.</summary>
     public bool IsVoter { get; }
 
-    /// <summary>It is that of <see cref="MountPoint"/>.</summary>
+    /// <summary>It is the mount at <see cref="MountPoint"/>.</summary>
     public bool IsOwn { get; }
 
-    /// <summary>Connected or Disconnected; Unknown: only the node that leads knows.</summary>
+    /// <summary>Connected or Disconnected; Unknown unless the leader was queried.</summary>
     public string State { get; }
 }

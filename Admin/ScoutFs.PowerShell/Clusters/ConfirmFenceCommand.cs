@@ -9,12 +9,12 @@ namespace ScoutFs.PowerShell.Clusters;
 /// <summary>Confirm-ScoutFsFence.</summary>
 [Cmdlet(VerbsLifecycle.Confirm, "ScoutFsFence", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [System.ComponentModel.Description(
-    "Confirms that a mount of another node can never write again, so that the others go on. Switch its machine off "
-    + "first: one that is confirmed but lives destroys the volume together with the others.")]
-[Example("Get-ScoutFsFence | Confirm-ScoutFsFence", "After the machines that it shows were switched off")]
+    "Confirms that you have fenced a mount manually, so that the other nodes can resume. Power off its host first: "
+    + "confirming a mount that is still running corrupts the volume.")]
+[Example("Get-ScoutFsFence | Confirm-ScoutFsFence", "Confirm all listed mounts, after powering off their hosts")]
 public sealed class ConfirmFenceCommand : VolumeCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The mount ID.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SameAs("fence MOUNT")]
     public string Rid { get; set; } = "";
@@ -25,10 +25,10 @@ public sealed class ConfirmFenceCommand : VolumeCmdlet
         if (!ulong.TryParse(Rid, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong rid))
         {
             throw new ScoutFsException(
-                "Invalid", $"\"{Rid}\" is no number of a mount. Get-ScoutFsFence shows those that are waited for.");
+                "Invalid", $"\"{Rid}\" is not a mount ID. Get-ScoutFsFence lists the mounts waiting to be fenced.");
         }
 
-        if (!ShouldProcess($"mount {Rid}", "Confirm that its machine is off and can never write again"))
+        if (!ShouldProcess($"mount {Rid}", "Confirm that its host is powered off and cannot write"))
             return;
         _ = Call("ConfirmFence", Volume, ("rid", rid)).ToList();
     }

@@ -8,9 +8,9 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.Get, "ScoutFsFence")]
 [OutputType(typeof(PendingFence))]
 [System.ComponentModel.Description(
-    "Shows mounts of other nodes that are gone and that all others wait for, until somebody confirms that they are "
-    + "dead. Only the node that leads knows them.")]
-[Example("Get-ScoutFsFence", "Who is waited for; nothing when all is well")]
+    "Lists unresponsive mounts that are waiting to be fenced. The other nodes wait until fencing succeeds or is "
+    + "confirmed. Only the leader knows these mounts.")]
+[Example("Get-ScoutFsFence", "List pending fences; a healthy cluster has none")]
 public sealed class GetFenceCommand : VolumeCmdlet
 {
     /// <inheritdoc/>

@@ -8,9 +8,9 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.Get, "ScoutFsLock")]
 [OutputType(typeof(ClusterLock))]
 [System.ComponentModel.Description(
-    "Shows the locks of a volume that its mount on this machine has. A node keeps them until another one wants them, "
-    + "so that many are no sign of trouble; one that stays wanted is.")]
-[Example("Get-ScoutFsLock -Volume S: | Where-Object IsWanted", "What other nodes wait for")]
+    "Lists the cluster locks that this host's mount holds. A node caches locks until another node needs them, so a "
+    + "large number is normal. A lock that stays contended (IsWanted) indicates a problem.")]
+[Example("Get-ScoutFsLock -Volume S: | Where-Object IsWanted", "List the locks that other nodes are waiting for")]
 public sealed class GetLockCommand : VolumeCmdlet
 {
     /// <inheritdoc/>

@@ -8,8 +8,8 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.Get, "ScoutFsNode")]
 [OutputType(typeof(ClusterNode))]
 [System.ComponentModel.Description(
-    "Shows the mounts of this machine that share their volume with other nodes: which one leads, and how they do.")]
-[Example("Get-ScoutFsNode | Where-Object IsLeading", "The one that leads, if it is on this machine")]
+    "Shows the role, election term and lock count of each cluster mount on this host.")]
+[Example("Get-ScoutFsNode | Where-Object IsLeading", "Get the leader, if it is on this host")]
 public sealed class GetNodeCommand : ScoutFsCmdlet
 {
     /// <inheritdoc/>

@@ -8,7 +8,7 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.Get, "ScoutFsSession")]
 [OutputType(typeof(ClusterSession))]
 [SameAs("cluster sessions")]
-[Example("Get-ScoutFsSession -Volume S: | Where-Object IsLeading", "Which machine leads")]
+[Example("Get-ScoutFsSession -Volume S: | Where-Object IsLeading", "Find the leader's host")]
 public sealed class GetSessionCommand : VolumeCmdlet
 {
     /// <inheritdoc/>

@@ -10,15 +10,15 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.Get, "ScoutFsVolumeState")]
 [OutputType(typeof(NodeCondition))]
 [System.ComponentModel.Description(
-    "Shows how each node of a volume is, and why: those of this machine, and what they know of the others. Ask on the "
-    + "machine whose node leads to know all.")]
-[Example("Get-ScoutFsVolumeState S: | Where-Object Reason", "Nodes that have something to say")]
+    "Shows the node status of each mount of a volume, with the reason. Other hosts are shown as this host sees them; "
+    + "run it on the leader's host for complete information.")]
+[Example("Get-ScoutFsVolumeState S: | Where-Object Reason", "List the nodes that need attention")]
 public sealed class GetVolumeStateCommand : ScoutFsCmdlet
 {
     /// <summary>Where the volume is mounted.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Drive or directory where the volume is mounted. It may be left out when only one is, or when the "
-        + "current location is in it.")]
+        "Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the "
+        + "current location is on it.")]
     [Alias("MountPoint")]
     [ArgumentCompleter(typeof(MountPointCompleter))]
     public string? Volume { get; set; }
@@ -30,7 +30,7 @@ public sealed class GetVolumeStateCommand : ScoutFsCmdlet
         var own = new MountedVolume(message["answer"]);
         string mountPoint = message["mountPoint"].Text;
 
-        // One that has not mounted yet, or was cut off, may know nothing of others.
+        // A node that is still starting or is isolated may not know the other sessions.
         List<ClusterSession> sessions = own.State != VolumeState.Mounted ? [] :
         [
             .. Call("ListSessions", mountPoint).SelectMany(answer => answer["answer"]["sessions"].Items)

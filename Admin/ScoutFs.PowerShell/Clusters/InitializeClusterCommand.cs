@@ -28,7 +28,7 @@ public sealed class InitializeClusterCommand : ClusterSetupCmdlet
     [SameAs("cluster init --allow-small-size")]
     public SwitchParameter AllowSmall { get; set; }
 
-    /// <summary>Devices may hold something.</summary>
+    /// <summary>Overwrites existing data.</summary>
     [Parameter]
     [SameAs("cluster init --force")]
     public SwitchParameter Force { get; set; }
@@ -36,7 +36,7 @@ public sealed class InitializeClusterCommand : ClusterSetupCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string action = Force ? "Erase whatever they hold, and create a cluster" : "Create a cluster";
+        string action = Force ? "Erase all existing data and create a cluster" : "Create a cluster";
         if (!ShouldProcess($"{MetaDevice} and {DataDevice}", action))
             return;
         SetUp(

@@ -10,27 +10,26 @@ namespace ScoutFs.PowerShell.Clusters;
 [OutputType(typeof(ClusterLeader))]
 [SameAs("cluster move-leader")]
 [System.ComponentModel.Description(
-    "To be run on the machine whose node leads, as before it is switched off. Programs go on.")]
-[Example("Get-ScoutFsNode | Where-Object IsLeading | Move-ScoutFsLeader", "No node of this machine leads any more")]
+    "Run it on the leader's host, for example before a shutdown. Applications keep running.")]
+[Example("Get-ScoutFsNode | Where-Object IsLeading | Move-ScoutFsLeader", "Transfer leadership away from this host")]
 public sealed class MoveLeaderCommand : VolumeCmdlet
 {
-    /// <summary>Whose node is to lead.</summary>
-    [Parameter(HelpMessage = "Quorum slot of the node that is to lead, as Get-ScoutFsQuorum has them. Without: any "
-        + "other one.")]
+    /// <summary>Slot of the new leader.</summary>
+    [Parameter(HelpMessage = "Quorum slot of the new leader, from Get-ScoutFsQuorum. Default: any other slot.")]
     [ValidateRange(0, 14)]
     public int? To { get; set; }
 
     /// <inheritdoc/>
     protected override void Run()
     {
-        string action = To is { } slot ? $"Have the node of quorum slot {slot} lead" : "Have another node lead";
+        string action = To is { } slot ? $"Transfer leadership to quorum slot {slot}" : "Transfer leadership";
         if (!ShouldProcess(Volume ?? "the mounted volume", action))
             return;
         var leader = new ClusterLeader(Call("MoveLeader", Volume, ("slot", To)).Single());
         if (To is { } wanted && leader.Slot != wanted)
         {
             WriteWarning(
-                $"The node of slot {wanted} did not begin to lead in time; that of slot {leader.Slot} does now.");
+                $"Slot {wanted} did not become leader in time. The leader is now slot {leader.Slot}.");
         }
 
         WriteObject(leader);

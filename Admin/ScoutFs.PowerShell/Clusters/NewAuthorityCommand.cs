@@ -22,14 +22,14 @@ public sealed class NewAuthorityCommand : ScoutFsCmdlet
     public string MetaDevice { get; set; } = "";
 
     /// <summary>How long it is valid.</summary>
-    [Parameter(HelpMessage = "Days that it is valid. Without: 10950.")]
+    [Parameter(HelpMessage = "Validity period in days. Default: 10950.")]
     public int? Days { get; set; }
 
     /// <inheritdoc/>
     protected override void Run()
     {
         string folder = GetUnresolvedProviderPathFromPSPath(Folder);
-        if (!ShouldProcess(folder, $"Make the authority of the volume on {MetaDevice}"))
+        if (!ShouldProcess(folder, $"Create the certificate authority of the volume on {MetaDevice}"))
             return;
         WriteObject(new NodeCertificate(RunCommand(
             "cert",

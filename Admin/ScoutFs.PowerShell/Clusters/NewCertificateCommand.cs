@@ -8,11 +8,11 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsCommon.New, "ScoutFsCertificate", SupportsShouldProcess = true)]
 [OutputType(typeof(NodeCertificate))]
 [SameAs("cert node")]
-[Example("New-ScoutFsCertificate certificates node1 10.0.0.1 -WhatIf", "What it would make")]
+[Example("New-ScoutFsCertificate certificates node1 10.0.0.1 -WhatIf", "Preview creating a node certificate")]
 public sealed class NewCertificateCommand : ScoutFsCmdlet
 {
     /// <summary>Folder.</summary>
-    [Parameter(Mandatory = true, Position = 0, HelpMessage = "Folder that has the authority of the volume.")]
+    [Parameter(Mandatory = true, Position = 0, HelpMessage = "Folder with the volume's certificate authority (CA).")]
     public string Folder { get; set; } = "";
 
     /// <summary>Name of the node.</summary>
@@ -26,7 +26,7 @@ public sealed class NewCertificateCommand : ScoutFsCmdlet
     public string[] Address { get; set; } = [];
 
     /// <summary>How long it is valid.</summary>
-    [Parameter(HelpMessage = "Days that it is valid. Without: 3650.")]
+    [Parameter(HelpMessage = "Validity period in days. Default: 3650.")]
     public int? Days { get; set; }
 
     /// <summary>Replaces files.</summary>
@@ -38,7 +38,7 @@ public sealed class NewCertificateCommand : ScoutFsCmdlet
     protected override void Run()
     {
         string folder = GetUnresolvedProviderPathFromPSPath(Folder);
-        if (!ShouldProcess(folder, $"Make the certificate of node {Name}"))
+        if (!ShouldProcess(folder, $"Create the certificate of node {Name}"))
             return;
         WriteObject(new NodeCertificate(RunCommand(
         [

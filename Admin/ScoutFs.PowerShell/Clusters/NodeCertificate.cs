@@ -4,7 +4,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>A certificate that was just made.</summary>
+/// <summary>A newly created certificate.</summary>
 public sealed class NodeCertificate
 {
     /// <summary>Reads what <c>cert --json</c> prints.</summary>
@@ -20,12 +20,12 @@ public sealed class NodeCertificate
     /// <summary>File with the certificate.</summary>
     public string Certificate { get; }
 
-    /// <summary>File with its key, which nobody else may read.</summary>
+    /// <summary>File with its private key, which must be kept secret.</summary>
     public string Key { get; }
 
-    /// <summary>Number of the volume that it is for, hexadecimal.</summary>
+    /// <summary>Filesystem ID of its volume, hexadecimal.</summary>
     public string Fsid { get; }
 
-    /// <summary>Day on which it ends.</summary>
+    /// <summary>Expiration date.</summary>
     public DateTime ValidUntil { get; }
 }

@@ -4,7 +4,7 @@ using ScoutFs.PowerShell.Volumes;
 
 namespace ScoutFs.PowerShell.Clusters;
 
-/// <summary>A mount that is gone, and that nobody has confirmed to be dead.</summary>
+/// <summary>An unresponsive mount that is waiting to be fenced.</summary>
 public sealed class PendingFence
 {
     /// <summary>Reads a FenceWait.</summary>
@@ -17,19 +17,18 @@ public sealed class PendingFence
         Since = fence["sinceMs"].Time;
     }
 
-    /// <summary>Where the volume is mounted on this machine.</summary>
+    /// <summary>Where the volume is mounted on this host.</summary>
     public string MountPoint { get; }
 
-    /// <summary>Number of the mount that is gone, hexadecimal.</summary>
+    /// <summary>ID of the unresponsive mount, hexadecimal.</summary>
     public string Rid { get; }
 
-    /// <summary>Where it was.</summary>
+    /// <summary>Its last known address.</summary>
     public string Address { get; }
 
-    /// <summary>FormerLeader: it led before; MissedRecovery: the new leader does not hear of it;
-    /// LostConnection.</summary>
+    /// <summary>FormerLeader; MissedRecovery (it did not reconnect to the new leader); or LostConnection.</summary>
     public string Reason { get; }
 
-    /// <summary>Since when the others wait.</summary>
+    /// <summary>When the other nodes began to wait.</summary>
     public DateTime? Since { get; }
 }

@@ -10,7 +10,7 @@ namespace ScoutFs.PowerShell.Clusters;
 [Cmdlet(VerbsDiagnostic.Test, "ScoutFsCluster")]
 [OutputType(typeof(ClusterFinding))]
 [SameAs("cluster test")]
-[Example("Test-ScoutFsCluster $meta $data | Where-Object Verdict -ne Good", "What to mend before the first mount")]
+[Example("Test-ScoutFsCluster $meta $data | Where-Object Verdict -ne Good", "Find problems before the first mount")]
 public sealed class TestClusterCommand : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -23,7 +23,7 @@ public sealed class TestClusterCommand : ScoutFsCmdlet
     [SameAs("cluster test DATA")]
     public string DataDevice { get; set; } = "";
 
-    /// <summary>Certificate of the authority.</summary>
+    /// <summary>Certificate of the CA.</summary>
     [Parameter]
     [SameAs("cluster test --authority")]
     public string? Authority { get; set; }
@@ -39,7 +39,7 @@ public sealed class TestClusterCommand : ScoutFsCmdlet
     public string? Key { get; set; }
 
     /// <summary>A report.</summary>
-    [Parameter(HelpMessage = "Also write the findings to this file, as a page for browsers.")]
+    [Parameter(HelpMessage = "Also write the findings to this file, as an HTML report.")]
     public string? ReportPath { get; set; }
 
     /// <inheritdoc/>

@@ -4,7 +4,7 @@
     GUID = '5e3a4a0c-7d5b-4d53-9a52-0d4f6a1c2b77'
     Author = 'ScoutFs.Windows'
     Copyright = 'GPL-2.0-or-later'
-    Description = 'ScoutFS volumes: mounting, checking, watching, and what archive agents do with them.'
+    Description = 'Creates, mounts, checks and monitors ScoutFS volumes, and manages their archiving.'
     PowerShellVersion = '5.1'
     DotNetFrameworkVersion = '4.7.2'
     CompatiblePSEditions = @('Core', 'Desktop')

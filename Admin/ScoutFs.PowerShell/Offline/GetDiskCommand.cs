@@ -7,10 +7,10 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsCommon.Get, "ScoutFsDisk")]
 [OutputType(typeof(MachineDisk))]
 [SameAs("disks")]
-[Example("Get-ScoutFsDisk | Format-List Id, IsUsable, Fault", "Which command makes a disk usable")]
+[Example("Get-ScoutFsDisk | Format-List Id, IsUsable, Fault", "Show why a disk is unusable and how to fix it")]
 public sealed class GetDiskCommand : ScoutFsCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The disk.</summary>
     [Parameter(Position = 0)]
     [SameAs("disks DISK")]
     public string? Disk { get; set; }

@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsCommon.Get, "ScoutFsIdMap")]
 [OutputType(typeof(IdMapEntry))]
 [System.ComponentModel.Description(
-    "Shows the numbers that users and groups of Windows were given on a volume, which must not be mounted.")]
-[Example("Get-ScoutFsIdMap $meta $data | Where-Object Kind -eq Group", "Groups that have one")]
+    "Shows the UIDs and GIDs that Windows users and groups are mapped to. The volume must not be mounted.")]
+[Example("Get-ScoutFsIdMap $meta $data | Where-Object Kind -eq Group", "List the mapped groups")]
 public sealed class GetIdMapCommand : IdMapCmdlet
 {
     /// <inheritdoc/>

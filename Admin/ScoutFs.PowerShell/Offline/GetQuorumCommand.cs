@@ -6,9 +6,9 @@ namespace ScoutFs.PowerShell.Offline;
 /// <summary>Get-ScoutFsQuorum.</summary>
 [Cmdlet(VerbsCommon.Get, "ScoutFsQuorum")]
 [OutputType(typeof(QuorumMember))]
-[System.ComponentModel.Description("Shows the quorum slots of a volume: the nodes that vote and may lead.")]
-[Example("Get-ScoutFsQuorum $meta", "Those of a volume, mounted or not")]
-[Example("Get-ScoutFsVolume S: | Get-ScoutFsQuorum", "Those of a drive")]
+[System.ComponentModel.Description("Shows the quorum slots of a volume: the nodes that vote and can become leader.")]
+[Example("Get-ScoutFsQuorum $meta", "Read the slots from a device, whether or not it is mounted")]
+[Example("Get-ScoutFsVolume S: | Get-ScoutFsQuorum", "Show the slots of a mounted drive")]
 public sealed class GetQuorumCommand : ScoutFsCmdlet
 {
     private const int MaxSlots = 15;

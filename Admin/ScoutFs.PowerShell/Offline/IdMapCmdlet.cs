@@ -4,7 +4,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>A cmdlet for the numbers that users and groups of Windows have on a volume.</summary>
+/// <summary>A cmdlet for a volume's mapping of Windows SIDs to UIDs and GIDs.</summary>
 public abstract class IdMapCmdlet : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -17,9 +17,9 @@ public abstract class IdMapCmdlet : ScoutFsCmdlet
     [SameAs("volume windows DATA")]
     public string DataDevice { get; set; } = "";
 
-    /// <summary>Runs the command, and shows what it leaves.</summary>
-    /// <param name="sid">Of whom; null: of all.</param>
-    /// <param name="option">What it is to change; null: nothing.</param>
+    /// <summary>Runs the command and writes the resulting mappings.</summary>
+    /// <param name="sid">The SID to show; null for all.</param>
+    /// <param name="option">The option that makes a change; null for none.</param>
     private protected void Change(string? sid, string? option)
     {
         var settings = RunCommand(

@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>The number that a user or group of Windows has on a volume.</summary>
+/// <summary>The mapping of a Windows user or group to a UID or GID.</summary>
 public sealed class IdMapEntry
 {
     /// <summary>Reads one of <c>volume windows --json</c>.</summary>
@@ -13,12 +13,12 @@ public sealed class IdMapEntry
         Id = (uint)entry["id"].Number;
     }
 
-    /// <summary>Identifier in Windows.</summary>
+    /// <summary>The Windows security identifier.</summary>
     public string Sid { get; }
 
     /// <summary>User or Group.</summary>
     public string Kind { get; }
 
-    /// <summary>Number on the volume, as on Linux.</summary>
+    /// <summary>The UID or GID on the volume.</summary>
     public uint Id { get; }
 }

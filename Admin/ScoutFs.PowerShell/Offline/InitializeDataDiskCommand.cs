@@ -6,7 +6,7 @@ namespace ScoutFs.PowerShell.Offline;
 /// <summary>Initialize-ScoutFsDataDisk.</summary>
 [Cmdlet(VerbsData.Initialize, "ScoutFsDataDisk", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [SameAs("prepare-empty-data-device")]
-[Example("Initialize-ScoutFsDataDisk $meta $data -WhatIf", "What it would do")]
+[Example("Initialize-ScoutFsDataDisk $meta $data -WhatIf", "Preview the operation")]
 public sealed class InitializeDataDiskCommand : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -21,7 +21,7 @@ public sealed class InitializeDataDiskCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        if (ShouldProcess(DataDevice, $"Make it the data device of the volume on {MetaDevice}"))
+        if (ShouldProcess(DataDevice, $"Initialize as the data device of the volume on {MetaDevice}"))
         {
             _ = RunCommand(
                 "prepare-empty-data-device", "--", ResolveDevice(MetaDevice), ResolveDevice(DataDevice));

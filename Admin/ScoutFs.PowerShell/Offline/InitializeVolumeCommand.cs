@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsData.Initialize, "ScoutFsVolume", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [OutputType(typeof(NewVolume))]
 [SameAs("mkfs")]
-[Example("Initialize-ScoutFsVolume $meta $data -QuorumSlot '0,10.0.0.1,5000' -WhatIf", "What it would do")]
+[Example("Initialize-ScoutFsVolume $meta $data -QuorumSlot '0,10.0.0.1,5000' -WhatIf", "Preview the operation")]
 public sealed class InitializeVolumeCommand : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -24,7 +24,7 @@ public sealed class InitializeVolumeCommand : ScoutFsCmdlet
 
     /// <summary>Nodes that vote.</summary>
     [Parameter(Mandatory = true, HelpMessage =
-        "Nodes that vote and may lead, each as 'NUMBER,ADDRESS,PORT': number 0 to 14, IPv4 address, and a port of it.")]
+        "The quorum members, each as 'NUMBER,ADDRESS,PORT': a slot number from 0 to 14, an IPv4 address and a port.")]
     public string[] QuorumSlot { get; set; } = [];
 
     /// <summary>Version of the format.</summary>
@@ -32,12 +32,12 @@ public sealed class InitializeVolumeCommand : ScoutFsCmdlet
     [SameAs("mkfs --format-version")]
     public int? FormatVersion { get; set; }
 
-    /// <summary>Size of the metadata.</summary>
-    [Parameter(HelpMessage = "Use at most so many bytes of the metadata device: 100GB.")]
+    /// <summary>Size of the metadata device.</summary>
+    [Parameter(HelpMessage = "Maximum bytes of the metadata device to use, such as 100GB. Default: all.")]
     public ulong? MetaSize { get; set; }
 
-    /// <summary>Size of the contents.</summary>
-    [Parameter(HelpMessage = "Use at most so many bytes of the data device: 10TB.")]
+    /// <summary>Size of the data device.</summary>
+    [Parameter(HelpMessage = "Maximum bytes of the data device to use, such as 10TB. Default: all.")]
     public ulong? DataSize { get; set; }
 
     /// <summary>Devices may be small.</summary>
@@ -45,7 +45,7 @@ public sealed class InitializeVolumeCommand : ScoutFsCmdlet
     [SameAs("mkfs --allow-small-size")]
     public SwitchParameter AllowSmall { get; set; }
 
-    /// <summary>Devices may hold something.</summary>
+    /// <summary>Overwrites existing data.</summary>
     [Parameter]
     [SameAs("mkfs --force")]
     public SwitchParameter Force { get; set; }
@@ -53,7 +53,7 @@ public sealed class InitializeVolumeCommand : ScoutFsCmdlet
     /// <inheritdoc/>
     protected override void Run()
     {
-        string action = Force ? "Erase whatever they hold, and make a volume" : "Make a volume";
+        string action = Force ? "Erase all existing data and create a volume" : "Create a volume";
         if (!ShouldProcess($"{MetaDevice} and {DataDevice}", action))
             return;
         var words = new List<string> { "mkfs", "--json" };

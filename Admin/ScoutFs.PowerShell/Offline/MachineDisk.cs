@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>A disk of this machine.</summary>
+/// <summary>A disk of this host.</summary>
 public sealed class MachineDisk
 {
     /// <summary>Reads a disk of <c>disks --json</c>.</summary>
@@ -21,13 +21,13 @@ public sealed class MachineDisk
         Holds = [.. disk["holds"].Items.Select(mark => mark["name"].Text)];
     }
 
-    /// <summary>Unique id, by which other cmdlets know it; empty: it has none, and its path must do.</summary>
+    /// <summary>Unique ID, which other cmdlets accept. If it is empty, use the path.</summary>
     public string Id { get; }
 
-    /// <summary>Its path until the next start of the machine.</summary>
+    /// <summary>Its device path, which can change at the next boot.</summary>
     public string DevicePath { get; }
 
-    /// <summary>Its number in Windows, until the next start.</summary>
+    /// <summary>Its Windows disk number, which can change at the next boot.</summary>
     public int? Number { get; }
 
     /// <summary>Vendor and model.</summary>
@@ -36,7 +36,7 @@ public sealed class MachineDisk
     /// <summary>Size.</summary>
     public ulong SizeBytes { get; }
 
-    /// <summary>Windows leaves it alone.</summary>
+    /// <summary>The disk is offline in Windows.</summary>
     public bool IsOffline { get; }
 
     /// <summary>It cannot be written.</summary>
@@ -45,10 +45,10 @@ public sealed class MachineDisk
     /// <summary>A volume can use it.</summary>
     public bool IsUsable { get; }
 
-    /// <summary>Why it cannot, and which command mends that; else empty.</summary>
+    /// <summary>Why it is unusable and which command fixes that; otherwise empty.</summary>
     public string Fault { get; }
 
-    /// <summary>What is on it, as far as it is known.</summary>
+    /// <summary>The signatures that were recognized on it.</summary>
     public string[] Holds { get; }
 
     /// <inheritdoc/>

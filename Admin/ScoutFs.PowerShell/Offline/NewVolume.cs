@@ -3,7 +3,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>A volume that was just made.</summary>
+/// <summary>A newly created volume.</summary>
 public sealed class NewVolume
 {
     /// <summary>Reads what <c>mkfs --json</c> prints.</summary>
@@ -25,7 +25,7 @@ public sealed class NewVolume
     /// <summary>Data device.</summary>
     public string DataDevice { get; }
 
-    /// <summary>Number of the volume, hexadecimal.</summary>
+    /// <summary>Filesystem ID, hexadecimal.</summary>
     public string Fsid { get; }
 
     /// <summary>Its UUID.</summary>
@@ -34,10 +34,10 @@ public sealed class NewVolume
     /// <summary>Version of the format.</summary>
     public int FormatVersion { get; }
 
-    /// <summary>Size of the metadata.</summary>
+    /// <summary>Size of the metadata device.</summary>
     public ulong TotalMetaBytes { get; }
 
-    /// <summary>Size of the contents.</summary>
+    /// <summary>Size of the data device.</summary>
     public ulong TotalDataBytes { get; }
 
     /// <summary>Nodes that vote.</summary>

@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>A quorum slot of a volume: a node that votes and may lead.</summary>
+/// <summary>A quorum slot of a volume: a node that votes and can become leader.</summary>
 /// <param name="metaDevice">Metadata device of the volume.</param>
 /// <param name="number">Number of the slot.</param>
 /// <param name="address">Address of the node.</param>
@@ -21,6 +21,6 @@ public sealed class QuorumMember(string metaDevice, int number, string address, 
     /// <summary>Its port.</summary>
     public int Port { get; } = port;
 
-    /// <summary>As other cmdlets take it: "0,10.0.0.1,5000".</summary>
+    /// <summary>The form that other cmdlets accept: "0,10.0.0.1,5000".</summary>
     public override string ToString() => FormattableString.Invariant($"{Number},{Address},{Port}");
 }

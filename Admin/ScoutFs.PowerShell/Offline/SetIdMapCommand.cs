@@ -7,22 +7,22 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsCommon.Set, "ScoutFsIdMap", SupportsShouldProcess = true, DefaultParameterSetName = "Uid")]
 [OutputType(typeof(IdMapEntry))]
 [System.ComponentModel.Description(
-    "Gives a user or group of Windows a number on a volume, which must not be mounted: that of the same user on Linux. "
-    + "Nodes heed it from their next mount on.")]
-[Example("Set-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104 -Uid 1000", "Say who a user of Linux is")]
+    "Maps a Windows user or group to the UID or GID that it has on Linux. The volume must not be mounted. Nodes use "
+    + "the mapping from their next mount.")]
+[Example("Set-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104 -Uid 1000", "Map a Windows user to UID 1000")]
 public sealed class SetIdMapCommand : IdMapCmdlet
 {
-    /// <summary>Who.</summary>
+    /// <summary>The SID.</summary>
     [Parameter(Mandatory = true, Position = 2, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Identifier of the user or group; \"whoami /user\" prints one's own.")]
+        "SID of the user or group. \"whoami /user\" prints your own.")]
     public string Sid { get; set; } = "";
 
-    /// <summary>Number of a user.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Uid", HelpMessage = "Number of the user on the volume.")]
+    /// <summary>The UID.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Uid", HelpMessage = "UID of the user on the volume.")]
     public uint Uid { get; set; }
 
-    /// <summary>Number of a group.</summary>
-    [Parameter(Mandatory = true, ParameterSetName = "Gid", HelpMessage = "Number of the group on the volume.")]
+    /// <summary>The GID.</summary>
+    [Parameter(Mandatory = true, ParameterSetName = "Gid", HelpMessage = "GID of the group on the volume.")]
     public uint Gid { get; set; }
 
     /// <inheritdoc/>
@@ -30,7 +30,7 @@ public sealed class SetIdMapCommand : IdMapCmdlet
     {
         bool isGroup = ParameterSetName == "Gid";
         uint id = isGroup ? Gid : Uid;
-        if (ShouldProcess(Sid, $"Give the number {id} on the volume on {MetaDevice}"))
+        if (ShouldProcess(Sid, $"Map to ID {id} in the volume on {MetaDevice}"))
             Change(Sid, $"--{(isGroup ? "group" : "user")}={Sid}={id}");
     }
 }

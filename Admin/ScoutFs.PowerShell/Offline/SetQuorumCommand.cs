@@ -17,14 +17,14 @@ public sealed class SetQuorumCommand : ScoutFsCmdlet
 
     /// <summary>Nodes that vote.</summary>
     [Parameter(Mandatory = true, Position = 1, HelpMessage =
-        "Nodes that vote and may lead, each as 'NUMBER,ADDRESS,PORT', or as Get-ScoutFsQuorum gives them. All others "
-        + "lose their slot.")]
+        "The quorum members, each as 'NUMBER,ADDRESS,PORT' or from Get-ScoutFsQuorum. The list replaces all existing "
+        + "slots.")]
     public string[] QuorumSlot { get; set; } = [];
 
     /// <inheritdoc/>
     protected override void Run()
     {
-        if (!ShouldProcess($"the volume on {MetaDevice}", $"Let vote, and nobody else: {string.Join(" ", QuorumSlot)}"))
+        if (!ShouldProcess($"the volume on {MetaDevice}", $"Set the quorum slots to {string.Join(" ", QuorumSlot)}"))
             return;
         var words = new List<string> { "change-quorum-config", "-F" };
         foreach (string slot in QuorumSlot)

@@ -7,8 +7,8 @@ namespace ScoutFs.PowerShell.Offline;
 [Cmdlet(VerbsDiagnostic.Test, "ScoutFsVolume")]
 [OutputType(typeof(VolumeReport), typeof(bool))]
 [SameAs("check")]
-[Example("Test-ScoutFsVolume $meta $data", "Check a volume that nobody has mounted")]
-[Example("(Get-ScoutFsVolume S: | Test-ScoutFsVolume).Findings", "What is wrong with one that is in use")]
+[Example("Test-ScoutFsVolume $meta $data", "Check an unmounted volume")]
+[Example("(Get-ScoutFsVolume S: | Test-ScoutFsVolume).Findings", "List the findings for a mounted volume")]
 public sealed class TestVolumeCommand : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -21,8 +21,8 @@ public sealed class TestVolumeCommand : ScoutFsCmdlet
     [SameAs("check DATA")]
     public string DataDevice { get; set; } = "";
 
-    /// <summary>Only whether it is sound.</summary>
-    [Parameter(HelpMessage = "Answer $true or $false instead of a report.")]
+    /// <summary>Returns only whether the volume is consistent.</summary>
+    [Parameter(HelpMessage = "Return $true or $false instead of a report.")]
     public SwitchParameter Quiet { get; set; }
 
     /// <inheritdoc/>

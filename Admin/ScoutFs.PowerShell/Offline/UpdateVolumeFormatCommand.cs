@@ -7,7 +7,7 @@ namespace ScoutFs.PowerShell.Offline;
 /// <summary>Update-ScoutFsVolumeFormat.</summary>
 [Cmdlet(VerbsData.Update, "ScoutFsVolumeFormat", SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High)]
 [SameAs("change-format-version")]
-[Example("Update-ScoutFsVolumeFormat $meta $data -WhatIf", "What it would do")]
+[Example("Update-ScoutFsVolumeFormat $meta $data -WhatIf", "Preview the operation")]
 public sealed class UpdateVolumeFormatCommand : ScoutFsCmdlet
 {
     /// <summary>Metadata device.</summary>
@@ -21,7 +21,7 @@ public sealed class UpdateVolumeFormatCommand : ScoutFsCmdlet
     public string DataDevice { get; set; } = "";
 
     /// <summary>The new version.</summary>
-    [Parameter(HelpMessage = "The new version. Without: the latest.")]
+    [Parameter(HelpMessage = "The new version. Default: the latest.")]
     public int? Version { get; set; }
 
     /// <inheritdoc/>

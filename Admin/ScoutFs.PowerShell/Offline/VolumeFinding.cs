@@ -2,7 +2,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>Something that a check has found.</summary>
+/// <summary>One finding of a consistency check.</summary>
 public sealed class VolumeFinding
 {
     /// <summary>Reads a finding.</summary>
@@ -19,13 +19,13 @@ public sealed class VolumeFinding
     /// <summary>Error or Warning.</summary>
     public string Severity { get; }
 
-    /// <summary>The rule that is broken, as docs/internals/format.md numbers them.</summary>
+    /// <summary>The violated invariant, as numbered in docs/internals/format.md.</summary>
     public string Invariant { get; }
 
-    /// <summary>In what.</summary>
+    /// <summary>The affected on-disk structure.</summary>
     public string Structure { get; }
 
-    /// <summary>Where in it.</summary>
+    /// <summary>The location within that structure.</summary>
     public string Place { get; }
 
     /// <summary>What is wrong.</summary>

@@ -4,7 +4,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Offline;
 
-/// <summary>What a check has found.</summary>
+/// <summary>The result of a consistency check.</summary>
 public sealed class VolumeReport
 {
     /// <summary>Reads what <c>check --json</c> prints.</summary>
@@ -26,24 +26,24 @@ public sealed class VolumeReport
     /// <summary>Data device.</summary>
     public string DataDevice { get; }
 
-    /// <summary>The volume keeps to its format; there may be warnings.</summary>
+    /// <summary>The volume is consistent; there may be warnings.</summary>
     public bool IsSound { get; }
 
-    /// <summary>Breaks of the format.</summary>
+    /// <summary>Number of format violations.</summary>
     public ulong ErrorCount { get; }
 
-    /// <summary>Known deviations that do no harm.</summary>
+    /// <summary>Number of known, harmless deviations.</summary>
     public ulong WarningCount { get; }
 
-    /// <summary>Errors and warnings; of many alike only the first.</summary>
+    /// <summary>Errors and warnings. Repeated findings are limited to the first ones.</summary>
     public VolumeFinding[] Findings { get; }
 
-    /// <summary>What else there is to say.</summary>
+    /// <summary>Informational messages.</summary>
     public string[] Notes { get; }
 
     /// <summary>What could not be checked, and why.</summary>
     public string[] NotChecked { get; }
 
-    /// <summary>What the volume has, by name.</summary>
+    /// <summary>Counts of what the volume contains, by name.</summary>
     public IReadOnlyDictionary<string, ulong> Statistics { get; }
 }

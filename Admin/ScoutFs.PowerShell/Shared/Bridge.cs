@@ -8,31 +8,31 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>The program <c>scoutfs admin-bridge</c>, which does what cmdlets ask for, one request at a time.</summary>
-/// <remarks>It ends with its input, and so with the process of PowerShell.</remarks>
+/// <summary>A <c>scoutfs admin-bridge</c> child process, which runs cmdlet requests one at a time.</summary>
+/// <remarks>It exits when its standard input closes, and therefore when PowerShell exits.</remarks>
 internal sealed class Bridge : IDisposable
 {
-    // It stops cleanly; only one that hangs is ended.
-    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(10);
+    // Time for a clean exit, after which the process is killed.
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(10);
 
-    // What it has said is there at once, unless another program goes on with its standard error.
+    // Standard error closes immediately on exit, unless a child process has inherited it.
     private static readonly TimeSpan Drain = TimeSpan.FromSeconds(1);
 
     private readonly Process _process;
-    private readonly StreamReader _answers;
-    private readonly StringBuilder _lastWords = new();
-    private readonly ManualResetEventSlim _isSilent = new();
+    private readonly StreamReader _responses;
+    private readonly StringBuilder _errorOutput = new();
+    private readonly ManualResetEventSlim _errorClosed = new();
 
     private Bridge(Process process)
     {
         _process = process;
-        _answers = new StreamReader(process.StandardOutput.BaseStream, Encoding.UTF8);
+        _responses = new StreamReader(process.StandardOutput.BaseStream, Encoding.UTF8);
         process.ErrorDataReceived += (_, line) =>
         {
-            lock (_lastWords)
-                _ = _lastWords.AppendLine(line.Data);
+            lock (_errorOutput)
+                _ = _errorOutput.AppendLine(line.Data);
             if (line.Data is null)
-                _isSilent.Set();
+                _errorClosed.Set();
         };
         process.BeginErrorReadLine();
     }
@@ -43,7 +43,7 @@ internal sealed class Bridge : IDisposable
     {
         try
         {
-            // Without a window it has a console of its own on Windows, and is not interrupted with PowerShell.
+            // On Windows, CreateNoWindow gives it its own console, so that it does not receive PowerShell's Ctrl-C.
             return new Bridge(Process.Start(new ProcessStartInfo(program, "admin-bridge")
             {
                 UseShellExecute = false,
@@ -55,10 +55,10 @@ internal sealed class Bridge : IDisposable
         }
         catch (Win32Exception exception)
         {
-            // Its own message names the program again.
+            // Use only the OS error text; the exception's message repeats the program name.
             string reason = new Win32Exception(exception.NativeErrorCode).Message;
             throw new ScoutFsException(
-                "ProgramNotFound", $"The program {program}, which does the work, cannot be started: {reason}.");
+                "ProgramNotFound", $"Cannot start {program}, which the cmdlets require: {reason}.");
         }
     }
 
@@ -72,27 +72,27 @@ internal sealed class Bridge : IDisposable
         }
         catch (IOException)
         {
-            // It has ended, which reading finds.
+            // The process has exited. The next Read reports that.
         }
     }
 
-    /// <summary>Waits for the next part of the answer.</summary>
-    /// <exception cref="ScoutFsException">The program has ended.</exception>
+    /// <summary>Waits for the next message of the response.</summary>
+    /// <exception cref="ScoutFsException">The process has exited.</exception>
     public Json Read()
     {
-        if (_answers.ReadLine() is { } line)
+        if (_responses.ReadLine() is { } line)
             return Json.Parse(line);
-        string how = _process.WaitForExit((int)WaitTimeout.TotalMilliseconds) ? $"ended with code {_process.ExitCode}"
+        string how = _process.WaitForExit((int)ExitTimeout.TotalMilliseconds) ? $"exited with code {_process.ExitCode}"
             : "closed its output";
-        _ = _isSilent.Wait(Drain);
-        lock (_lastWords)
+        _ = _errorClosed.Wait(Drain);
+        lock (_errorOutput)
         {
             throw new ScoutFsException(
-                "ProgramEnded", $"The program scoutfs has {how} before it was done. {_lastWords}".Trim());
+                "ProgramEnded", $"scoutfs {how} before completing the request. {_errorOutput}".Trim());
         }
     }
 
-    /// <summary>Interrupts what is being done, and ends the program. Any thread; returns at once.</summary>
+    /// <summary>Cancels the current request and stops the process. Thread-safe; does not block.</summary>
     public void Dispose()
     {
         try
@@ -101,12 +101,12 @@ internal sealed class Bridge : IDisposable
         }
         catch (IOException)
         {
-            // Closed by its other end.
+            // The process has already closed the pipe.
         }
 
         _ = Task.Run(() =>
         {
-            if (!_process.WaitForExit((int)WaitTimeout.TotalMilliseconds))
+            if (!_process.WaitForExit((int)ExitTimeout.TotalMilliseconds))
                 _process.Kill();
         });
     }

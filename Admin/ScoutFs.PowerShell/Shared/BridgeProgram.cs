@@ -15,7 +15,7 @@ internal static class BridgeProgram
     private const string InstallKey = @"Microsoft.PowerShell.Core\Registry::HKEY_LOCAL_MACHINE\SOFTWARE\ScoutFs";
 
     /// <summary>Finds it for a session.</summary>
-    /// <exception cref="ScoutFsException">It is nowhere.</exception>
+    /// <exception cref="ScoutFsException">It was not found.</exception>
     public static string Find(SessionState session, string moduleFolder)
     {
         bool isWindows = Path.DirectorySeparatorChar == '\\';
@@ -23,7 +23,7 @@ internal static class BridgeProgram
         if (Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } chosen)
             return chosen;
 
-        // The folder of the programs has the module in Modules/ScoutFs; the installer puts it where PowerShell looks.
+        // A published build has the module in Modules/ScoutFs beside the programs; the installer uses PSModulePath.
         var places = new List<string> { Path.Combine(moduleFolder, "..", "..") };
         if (isWindows && InstallFolder(session) is { } installed)
             places.Add(installed);
@@ -31,7 +31,7 @@ internal static class BridgeProgram
         return places.Select(place => Path.Combine(place, name)).FirstOrDefault(File.Exists)
             ?? throw new ScoutFsException(
                 "ProgramNotFound",
-                $"The program {name}, which does the work, is neither in PATH nor where the module lies. Install "
+                $"Cannot find {name}, which the cmdlets require, in PATH or beside the module. Install "
                 + $"ScoutFS, or set the environment variable {Variable} to its path.");
     }
 

@@ -5,17 +5,17 @@ using System.Threading;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>Bridges that wait for the next cmdlet; any thread. Cmdlets of one pipeline work at the same time, each with
-/// a bridge of its own.</summary>
+/// <summary>A pool of idle bridges. Thread-safe. The cmdlets of a pipeline run concurrently, each with its own
+/// bridge.</summary>
 public sealed class Bridges : IModuleAssemblyCleanup
 {
-    // They keep the program's files in use, and the next installation from replacing them.
+    // Idle bridges are stopped, because their open executable files would block an upgrade.
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(10);
 
     private static readonly Stack<(string Program, Bridge Bridge)> Waiting = new();
     private static readonly Timer Clock = new(_ => Clear());
 
-    /// <summary>Ends all when the module is removed.</summary>
+    /// <summary>Stops all bridges when the module is removed.</summary>
     public void OnRemove(PSModuleInfo psModuleInfo) => Clear();
 
     /// <summary>Takes a bridge, or starts one.</summary>
@@ -30,7 +30,7 @@ public sealed class Bridges : IModuleAssemblyCleanup
         return Bridge.Start(program);
     }
 
-    /// <summary>Gives a bridge back whose request is done.</summary>
+    /// <summary>Returns a bridge to the pool after its request has completed.</summary>
     internal static void Return(string program, Bridge bridge)
     {
         lock (Waiting)

@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>Sentences of the command line, in the words of cmdlets.</summary>
+/// <summary>Translates command and option names in command-line messages to their cmdlet equivalents.</summary>
 public static class CommandWords
 {
-    // By its name or its path, which has quotes of its own where it has blanks.
+    // Matches the program's name or path; a path with spaces has its own quotes.
     private const string Program =
         """(""[^"]*\\scoutfs\.exe"|"'[^']*/scoutfs'|"?(\S*[/\\])?scoutfs(\.exe)?)""";
 
@@ -30,10 +30,10 @@ public static class CommandWords
         Word("--no-service", "-NoService"),
         Word("--force", "-Force"),
         Word("(?<=unless |allowing with )-A\\b", "-AllowSmall"),
-        Word(@"\[default: (.*)\]", "Without: $1."),
+        Word(@"\[default: (.*)\]", "Default: $1."),
     ];
 
-    /// <summary>Puts a text into the words of cmdlets.</summary>
+    /// <summary>Translates a message.</summary>
     public static string Translate(string text)
     {
         foreach (var word in Words)

@@ -10,8 +10,8 @@ using System.Xml.Linq;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>A value of JSON, read only. What is not there reads as empty, 0 and false.</summary>
-/// <remarks>The framework's reader shows JSON as XML; it is the only one that Windows PowerShell has, too.</remarks>
+/// <summary>A read-only JSON value. A missing value reads as empty, 0 or false.</summary>
+/// <remarks>It uses the JSON-to-XML reader, the only JSON reader that Windows PowerShell also has.</remarks>
 internal readonly struct Json
 {
     private const string Type = "type";
@@ -88,6 +88,6 @@ internal readonly struct Json
         _ => new XElement(name, Convert.ToString(value, CultureInfo.InvariantCulture)),
     };
 
-    // Names that XML cannot have are in an attribute.
+    // Names that are invalid in XML are stored in an attribute.
     private static string NameOf(XElement member) => (string?)member.Attribute("item") ?? member.Name.LocalName;
 }

@@ -3,7 +3,7 @@ using System.IO;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>Files of this machine, as cmdlets use them.</summary>
+/// <summary>Local file I/O that reports failures as cmdlet errors.</summary>
 internal static class LocalFiles
 {
     /// <summary>Writes a file as a whole.</summary>
@@ -18,8 +18,8 @@ internal static class LocalFiles
     /// <exception cref="ScoutFsException">It cannot be read.</exception>
     public static string[] ReadLines(string path) => Try(() => File.ReadAllLines(path));
 
-    /// <summary>Does something with files.</summary>
-    /// <exception cref="ScoutFsException">The system refuses it.</exception>
+    /// <summary>Runs a file operation and translates its exceptions.</summary>
+    /// <exception cref="ScoutFsException">The operation failed.</exception>
     public static T Try<T>(Func<T> work)
     {
         try

@@ -5,10 +5,10 @@ using System.Management.Automation;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>What all cmdlets have in common: how they ask, are interrupted, and fail.</summary>
+/// <summary>Base class of all cmdlets: requests, cancellation and error reporting.</summary>
 public abstract class ScoutFsCmdlet : PSCmdlet
 {
-    private readonly object _latch = new();
+    private readonly object _lock = new();
     private readonly List<Bridge> _running = [];
     private string? _program;
     private bool _isStopping;
@@ -22,14 +22,15 @@ public abstract class ScoutFsCmdlet : PSCmdlet
     /// <inheritdoc/>
     protected override void StopProcessing()
     {
-        lock (_latch)
+        lock (_lock)
         {
             _isStopping = true;
             _running.ForEach(bridge => bridge.Dispose());
         }
     }
 
-    /// <summary>Reports a failure and lets the cmdlet go on with what is next.</summary>
+    /// <summary>Reports a failure as a non-terminating error, so that the cmdlet continues with its next
+    /// input.</summary>
     /// <param name="target">What is worked on.</param>
     /// <param name="work">The work.</param>
     protected void Try(object? target, Action work)
@@ -46,15 +47,15 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         }
     }
 
-    /// <summary>Asks before something that may cost data or hurt others, even where PowerShell does not ask by
-    /// itself; -Confirm:$false answers for scripts.</summary>
+    /// <summary>Prompts before an operation that can lose data or disrupt other users, regardless of
+    /// $ConfirmPreference. Scripts pass -Confirm:$false.</summary>
     /// <param name="target">What is changed.</param>
-    /// <param name="action">How.</param>
-    /// <param name="danger">What may happen, a sentence.</param>
+    /// <param name="action">The operation.</param>
+    /// <param name="danger">The risk, as a sentence.</param>
     protected bool Dares(string target, string action, string danger) => ShouldProcess(target, action)
-        && (MyInvocation.BoundParameters.ContainsKey("Confirm") || ShouldContinue($"{danger} Go on?", action));
+        && (MyInvocation.BoundParameters.ContainsKey("Confirm") || ShouldContinue($"{danger} Continue?", action));
 
-    /// <summary>A device as typed, for a program that has another current directory.</summary>
+    /// <summary>Resolves a device argument for a process with a different working directory.</summary>
     protected string ResolveDevice(string device)
     {
         bool isId = device.StartsWith(@"\\.\", StringComparison.Ordinal)
@@ -65,7 +66,7 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         return isId ? device : Resolve(device);
     }
 
-    /// <summary>A mount point as typed, likewise.</summary>
+    /// <summary>Resolves a mount point argument in the same way.</summary>
     protected string ResolveMountPoint(string mountPoint)
     {
         // A drive may not exist yet.
@@ -97,7 +98,7 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         return answer;
     }
 
-    /// <summary>Makes a call of a node.</summary>
+    /// <summary>Calls a node's admin API.</summary>
     /// <param name="name">Its name in admin.proto or archive.proto.</param>
     /// <param name="volume">Where the volume is mounted; null: it is the only one, or that of the current
     /// location.</param>
@@ -109,7 +110,7 @@ public abstract class ScoutFsCmdlet : PSCmdlet
         ("location", SessionState.Path.CurrentFileSystemLocation.ProviderPath),
         ("request", Json.Object("request", request)));
 
-    /// <summary>Sends a request and takes the answers as they come.</summary>
+    /// <summary>Sends a request and yields the responses as they arrive.</summary>
     internal IEnumerable<Json> Ask(params (string Name, object? Value)[] request)
     {
         string program = _program ??= BridgeProgram.Find(SessionState, MyInvocation.MyCommand.Module?.ModuleBase ?? "");
@@ -157,7 +158,7 @@ public abstract class ScoutFsCmdlet : PSCmdlet
 
     private Bridge Start(string program)
     {
-        lock (_latch)
+        lock (_lock)
         {
             if (_isStopping)
                 throw new PipelineStoppedException();
@@ -169,7 +170,7 @@ public abstract class ScoutFsCmdlet : PSCmdlet
 
     private void Release(string program, Bridge bridge, bool isDone)
     {
-        lock (_latch)
+        lock (_lock)
         {
             _ = _running.Remove(bridge);
             if (isDone && !_isStopping)

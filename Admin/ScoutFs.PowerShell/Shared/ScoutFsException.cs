@@ -3,7 +3,7 @@ using System.Management.Automation;
 
 namespace ScoutFs.PowerShell.Shared;
 
-/// <summary>What a cmdlet was asked for was not done.</summary>
+/// <summary>A cmdlet's operation failed.</summary>
 public sealed class ScoutFsException : Exception
 {
     /// <summary>Creates the exception.</summary>
@@ -15,7 +15,7 @@ public sealed class ScoutFsException : Exception
     /// <summary>The kind of failure.</summary>
     public string Id { get; }
 
-    /// <summary>The failure as PowerShell tells it.</summary>
+    /// <summary>Converts the failure to a PowerShell error record.</summary>
     /// <param name="target">What the cmdlet worked on.</param>
     internal ErrorRecord ToRecord(object? target) => new(this, "ScoutFs." + Id, Category, target);
 

@@ -6,18 +6,18 @@ namespace ScoutFs.PowerShell.Volumes;
 /// <summary>Dismount-ScoutFsVolume.</summary>
 [Cmdlet(VerbsData.Dismount, "ScoutFsVolume", SupportsShouldProcess = true)]
 [SameAs("umount")]
-[Example("Dismount-ScoutFsVolume S:", "Refused while programs use it, with their names")]
-[Example("Get-ScoutFsVolume | Dismount-ScoutFsVolume", "All volumes of this machine")]
+[Example("Dismount-ScoutFsVolume S:", "Dismount a drive; if it is in use, the error lists the processes")]
+[Example("Get-ScoutFsVolume | Dismount-ScoutFsVolume", "Dismount all volumes on this host")]
 public sealed class DismountVolumeCommand : ScoutFsCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The mount points.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true)]
     [SameAs("umount DIR")]
     [Alias("MountPoint")]
     [ArgumentCompleter(typeof(MountPointCompleter))]
     public string[] Volume { get; set; } = [];
 
-    /// <summary>In any case.</summary>
+    /// <summary>Dismounts even if the volume is in use.</summary>
     [Parameter]
     [SameAs("umount --force")]
     public SwitchParameter Force { get; set; }
@@ -31,8 +31,8 @@ public sealed class DismountVolumeCommand : ScoutFsCmdlet
 
     private void Dismount(string mountPoint)
     {
-        const string Danger = "Programs that use the volume get errors, and what they have not written yet is lost.";
-        if (Force ? Dares(mountPoint, "Dismount by force", Danger) : ShouldProcess(mountPoint, "Dismount"))
+        const string Danger = "Applications that use the volume will get errors and lose unwritten data.";
+        if (Force ? Dares(mountPoint, "Dismount forcibly", Danger) : ShouldProcess(mountPoint, "Dismount"))
             _ = RunCommand("umount", Force ? "--force" : null, "--", mountPoint);
     }
 }

@@ -10,13 +10,13 @@ namespace ScoutFs.PowerShell.Volumes;
 [Cmdlet(VerbsData.Export, "ScoutFsDiagnostic", SupportsShouldProcess = true)]
 [OutputType(typeof(FileInfo))]
 [System.ComponentModel.Description(
-    "Writes what whoever helps you needs to know of a mounted volume to a file of JSON: state, options, nodes that are "
-    + "gone, space, allocators, all counters. No names of files are in it.")]
-[Example("Export-ScoutFsDiagnostic report.json", "What to send along with a question")]
+    "Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators "
+    + "and all counters. It contains no file names.")]
+[Example("Export-ScoutFsDiagnostic report.json", "Create a file to attach to a bug report")]
 public sealed class ExportDiagnosticCommand : VolumeCmdlet
 {
-    // What to ask, and what the answer is called in the file.
-    private static readonly (string Call, string Name)[] Questions =
+    // Each admin call, with the key of its response in the file.
+    private static readonly (string Call, string Name)[] Sections =
     [
         ("GetStatus", "status"),
         ("GetVolume", "volume"),
@@ -25,7 +25,7 @@ public sealed class ExportDiagnosticCommand : VolumeCmdlet
     ];
 
     /// <summary>The file.</summary>
-    [Parameter(Mandatory = true, Position = 0, HelpMessage = "File to write; one that is there is replaced.")]
+    [Parameter(Mandatory = true, Position = 0, HelpMessage = "File to write; an existing file is overwritten.")]
     public string Path { get; set; } = "";
 
     /// <inheritdoc/>
@@ -34,8 +34,8 @@ public sealed class ExportDiagnosticCommand : VolumeCmdlet
         string path = GetUnresolvedProviderPathFromPSPath(Path);
         if (!ShouldProcess(path, "Write state and counters of the volume"))
             return;
-        var answers = Questions.Select(question =>
-            (question.Name, (object?)Call(question.Call, Volume).Single()["answer"].As(question.Name)));
+        var answers = Sections.Select(section =>
+            (section.Name, (object?)Call(section.Call, Volume).Single()["answer"].As(section.Name)));
         LocalFiles.Write(path, Encoding.UTF8.GetString(Json.Line([.. answers])));
         WriteObject(new FileInfo(path));
     }

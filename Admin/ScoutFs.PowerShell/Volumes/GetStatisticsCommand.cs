@@ -9,12 +9,12 @@ namespace ScoutFs.PowerShell.Volumes;
 [Cmdlet(VerbsCommon.Get, "ScoutFsStatistics")]
 [OutputType(typeof(VolumeCounter))]
 [SameAs("counters")]
-[Example("Get-ScoutFsStatistics | Where-Object Value -gt 0", "What has happened at all")]
-[Example("Get-ScoutFsStatistics block_cache_* -Volume S:", "What the cache of metadata does")]
+[Example("Get-ScoutFsStatistics | Where-Object Value -gt 0", "Show the nonzero counters")]
+[Example("Get-ScoutFsStatistics block_cache_* -Volume S:", "Show the counters of the metadata cache")]
 public sealed class GetStatisticsCommand : VolumeCmdlet
 {
     /// <summary>Which counters.</summary>
-    [Parameter(Position = 0, HelpMessage = "Names of counters, with wildcards. All without.")]
+    [Parameter(Position = 0, HelpMessage = "Names of counters, with wildcards. Default: all.")]
     [SupportsWildcards]
     public string[] Counter { get; set; } = ["*"];
 

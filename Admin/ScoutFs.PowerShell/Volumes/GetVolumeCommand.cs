@@ -9,13 +9,13 @@ namespace ScoutFs.PowerShell.Volumes;
 [OutputType(typeof(MountedVolume))]
 [SameAs("status")]
 [Example("Get-ScoutFsVolume", "All mounted volumes")]
-[Example("Get-ScoutFsVolume S: | Format-List", "Everything that is known of one")]
-[Example("Get-ScoutFsVolume | Where-Object State -ne Mounted", "Those that have a problem")]
+[Example("Get-ScoutFsVolume S: | Format-List", "Show all properties of one volume")]
+[Example("Get-ScoutFsVolume | Where-Object State -ne Mounted", "List the volumes that have a problem")]
 public sealed class GetVolumeCommand : ScoutFsCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The mount points.</summary>
     [Parameter(Position = 0, ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Drives or directories where volumes are mounted, with wildcards. All volumes of this machine without.")]
+        "Mount points (drives or directories), with wildcards. Default: all volumes on this host.")]
     [Alias("MountPoint")]
     [ArgumentCompleter(typeof(MountPointCompleter))]
     [SupportsWildcards]
@@ -45,7 +45,7 @@ public sealed class GetVolumeCommand : ScoutFsCmdlet
             if (found.Count == 0 && !isPattern)
             {
                 Try(name, () => throw new ScoutFsException(
-                    "NotFound", $"No volume is mounted at {name}. Get-ScoutFsVolume shows those that are."));
+                    "NotFound", $"No volume is mounted at {name}. Run Get-ScoutFsVolume to list mounted volumes."));
             }
         }
     }

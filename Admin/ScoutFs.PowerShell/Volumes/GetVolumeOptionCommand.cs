@@ -8,13 +8,13 @@ namespace ScoutFs.PowerShell.Volumes;
 /// <summary>Get-ScoutFsVolumeOption.</summary>
 [Cmdlet(VerbsCommon.Get, "ScoutFsVolumeOption")]
 [OutputType(typeof(VolumeOption))]
-[System.ComponentModel.Description("Shows the mount options that are in force on a mounted volume.")]
+[System.ComponentModel.Description("Shows the effective mount options of a mounted volume.")]
 [Example("Get-ScoutFsVolumeOption -Volume S:", "All options")]
-[Example("Get-ScoutFsVolumeOption data_prealloc*", "Some of them")]
+[Example("Get-ScoutFsVolumeOption data_prealloc*", "Options that match a pattern")]
 public sealed class GetVolumeOptionCommand : VolumeCmdlet
 {
-    /// <summary>Which.</summary>
-    [Parameter(Position = 0, HelpMessage = "Names of options, with wildcards. All without.")]
+    /// <summary>The name.</summary>
+    [Parameter(Position = 0, HelpMessage = "Names of options, with wildcards. Default: all.")]
     [ArgumentCompleter(typeof(OptionNameCompleter))]
     [SupportsWildcards]
     public string Name { get; set; } = "*";
@@ -34,7 +34,7 @@ public sealed class GetVolumeOptionCommand : VolumeCmdlet
             if (options.Count == 0 && !WildcardPattern.ContainsWildcardCharacters(Name))
             {
                 throw new ScoutFsException(
-                    "NotFound", $"No option {Name} is in force. Get-ScoutFsVolumeOption shows those that are.");
+                    "NotFound", $"The mount has no option {Name}. Run Get-ScoutFsVolumeOption to list its options.");
             }
         }
     }

@@ -18,7 +18,7 @@ public sealed class MountPointCompleter : IArgumentCompleter
         CommandAst commandAst,
         IDictionary fakeBoundParameters) => Complete("Get-ScoutFsVolume", "MountPoint", wordToComplete);
 
-    /// <summary>Completes by what a cmdlet of this module shows.</summary>
+    /// <summary>Completes from a property of a cmdlet's output.</summary>
     internal static IEnumerable<CompletionResult> Complete(
         string cmdlet, string property, string word, params (string Name, object? Value)[] parameters)
     {

@@ -24,7 +24,7 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
     [SameAs("mount DATA")]
     public string DataDevice { get; set; } = "";
 
-    /// <summary>Where.</summary>
+    /// <summary>The mount point.</summary>
     [Parameter(Mandatory = true, Position = 2, ValueFromPipelineByPropertyName = true, HelpMessage =
         "A free drive, or a directory: on Linux one that exists, on Windows one that does not.")]
     public string MountPoint { get; set; } = "";
@@ -34,7 +34,7 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
         "Mount options by name; $true for those without a value. \"scoutfsd --help\" lists them.")]
     public IDictionary? Option { get; set; }
 
-    /// <summary>The holder is dead.</summary>
+    /// <summary>Takes the volume over from a holder that is down.</summary>
     [Parameter]
     [SameAs("mount --take-over")]
     public SwitchParameter TakeOver { get; set; }
@@ -54,7 +54,7 @@ public sealed class MountVolumeCommand : ScoutFsCmdlet
         string mountPoint = ResolveMountPoint(MountPoint);
         string devices = $"the volume on {MetaDevice} and {DataDevice}";
         bool isWanted = TakeOver
-            ? Dares(devices, "Take over and mount", $"If another machine still uses {devices}, it is destroyed.")
+            ? Dares(devices, "Take over and mount", $"If another host still uses {devices}, this corrupts it.")
             : ShouldProcess(devices, $"Mount at {mountPoint}");
         if (!isWanted)
             return;

@@ -6,7 +6,7 @@ using ScoutFs.PowerShell.Shared;
 
 namespace ScoutFs.PowerShell.Volumes;
 
-/// <summary>A volume that is mounted on this machine.</summary>
+/// <summary>A volume that is mounted on this host.</summary>
 public sealed class MountedVolume
 {
     /// <summary>Reads a NodeStatus.</summary>
@@ -43,10 +43,10 @@ public sealed class MountedVolume
     /// <summary>Drive or directory.</summary>
     public string MountPoint { get; }
 
-    /// <summary>How it does.</summary>
+    /// <summary>State of the mount.</summary>
     public VolumeState State { get; }
 
-    /// <summary>Why it is cut off, or what it waits for; else empty.</summary>
+    /// <summary>Why it is isolated, or what it is waiting for; otherwise empty.</summary>
     public string Message { get; }
 
     /// <summary>Metadata device.</summary>
@@ -58,25 +58,25 @@ public sealed class MountedVolume
     /// <summary>Version of the format on the devices.</summary>
     public int FormatVersion { get; }
 
-    /// <summary>Number of the volume, hexadecimal.</summary>
+    /// <summary>Filesystem ID, hexadecimal.</summary>
     public string Fsid { get; }
 
-    /// <summary>Number of this mount, hexadecimal.</summary>
+    /// <summary>Mount ID, hexadecimal.</summary>
     public string Rid { get; }
 
     /// <summary>Size of the data device.</summary>
     public ulong TotalDataBytes { get; }
 
-    /// <summary>Room for contents.</summary>
+    /// <summary>Free space on the data device.</summary>
     public ulong FreeDataBytes { get; }
 
     /// <summary>Size of the metadata device.</summary>
     public ulong TotalMetaBytes { get; }
 
-    /// <summary>Room for metadata.</summary>
+    /// <summary>Free space on the metadata device.</summary>
     public ulong FreeMetaBytes { get; }
 
-    /// <summary>Files, directories and everything else that exists.</summary>
+    /// <summary>Number of inodes in use.</summary>
     public ulong Inodes { get; }
 
     /// <summary>Calls since the mount.</summary>
@@ -91,19 +91,19 @@ public sealed class MountedVolume
     /// <summary>Commits since the mount.</summary>
     public ulong Commits { get; }
 
-    /// <summary>Operations that wait for the archive now.</summary>
+    /// <summary>Operations that are currently blocked on offline data.</summary>
     public int WaitingForData { get; }
 
-    /// <summary>Mount options in force, by name.</summary>
+    /// <summary>Mount options in effect, by name.</summary>
     public IReadOnlyDictionary<string, string> Options { get; }
 
     /// <summary>When its node started.</summary>
     public DateTime? StartTime { get; }
 
-    /// <summary>Process of its node.</summary>
+    /// <summary>PID of the daemon.</summary>
     public int ProcessId { get; }
 
-    /// <summary>How its node talks to the system.</summary>
+    /// <summary>The transport between the daemon and the kernel.</summary>
     public string Transport { get; }
 
     /// <summary>Version of its node.</summary>

@@ -7,12 +7,12 @@ namespace ScoutFs.PowerShell.Volumes;
 /// <summary>Set-ScoutFsVolumeOption.</summary>
 [Cmdlet(VerbsCommon.Set, "ScoutFsVolumeOption", SupportsShouldProcess = true)]
 [System.ComponentModel.Description(
-    "Changes a mount option of a mounted volume until it is unmounted. What is to stay belongs into the "
-    + "configuration. Some options cannot change while a volume is mounted; then an error says so.")]
+    "Changes a mount option until the volume is unmounted. To make it permanent, set it in the configuration file. "
+    + "Options that cannot change while the volume is mounted cause an error.")]
 [Example("Set-ScoutFsVolumeOption log_merge_wait_timeout_ms 1000 -Volume S:", "Merge logs sooner")]
 public sealed class SetVolumeOptionCommand : VolumeCmdlet
 {
-    /// <summary>Which.</summary>
+    /// <summary>The name.</summary>
     [Parameter(Mandatory = true, Position = 0, ValueFromPipelineByPropertyName = true, HelpMessage =
         "Name of the option; \"scoutfsd --help\" explains them.")]
     [ArgumentCompleter(typeof(OptionNameCompleter))]

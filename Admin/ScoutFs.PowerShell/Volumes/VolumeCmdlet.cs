@@ -8,8 +8,8 @@ public abstract class VolumeCmdlet : ScoutFsCmdlet
 {
     /// <summary>Where the volume is mounted.</summary>
     [Parameter(ValueFromPipelineByPropertyName = true, HelpMessage =
-        "Drive or directory where the volume is mounted. It may be left out when only one is, or when the "
-        + "current location is in it.")]
+        "Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the "
+        + "current location is on it.")]
     [Alias("MountPoint")]
     [ArgumentCompleter(typeof(MountPointCompleter))]
     public string? Volume { get; set; }

@@ -3,7 +3,7 @@ namespace ScoutFs.PowerShell.Volumes;
 /// <summary>A counter of a mounted volume.</summary>
 /// <param name="mountPoint">Where it is mounted.</param>
 /// <param name="name">What is counted.</param>
-/// <param name="value">How often since the mount.</param>
+/// <param name="value">The count since the volume was mounted.</param>
 public sealed class VolumeCounter(string mountPoint, string name, ulong value)
 {
     /// <summary>Where the volume is mounted.</summary>
@@ -12,6 +12,6 @@ public sealed class VolumeCounter(string mountPoint, string name, ulong value)
     /// <summary>What is counted; names are those of Linux scoutfs.</summary>
     public string Name { get; } = name;
 
-    /// <summary>How often since the mount.</summary>
+    /// <summary>The count since the volume was mounted.</summary>
     public ulong Value { get; } = value;
 }

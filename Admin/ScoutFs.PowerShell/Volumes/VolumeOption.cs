@@ -1,6 +1,6 @@
 namespace ScoutFs.PowerShell.Volumes;
 
-/// <summary>A mount option in force.</summary>
+/// <summary>A mount option in effect.</summary>
 /// <param name="mountPoint">Where the volume is mounted.</param>
 /// <param name="name">The option.</param>
 /// <param name="value">Its value.</param>

@@ -1,9 +1,9 @@
 namespace ScoutFs.PowerShell.Volumes;
 
-/// <summary>How a mounted volume does.</summary>
+/// <summary>The state of a mount.</summary>
 public enum VolumeState
 {
-    /// <summary>Its node says something that this module does not know.</summary>
+    /// <summary>A state that this version of the module does not know.</summary>
     Unknown,
 
     /// <summary>Opening devices, recovering, mounting.</summary>
@@ -12,9 +12,9 @@ public enum VolumeState
     /// <summary>It can be used.</summary>
     Mounted,
 
-    /// <summary>Cut off from its devices: every call fails, the last committed state stands.</summary>
+    /// <summary>Self-fenced from its devices: every call fails, and the last commit remains intact.</summary>
     Isolated,
 
-    /// <summary>Committing and leaving.</summary>
+    /// <summary>Committing and unmounting.</summary>
     Stopping,
 }

@@ -6,15 +6,15 @@ using ScoutFs.Cli.Shared;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>Opens files of mounts for archive calls.</summary>
-/// <remarks>On Linux calls go through the kernel, so that they reach mounts of its own module as well. A node of this
-/// user takes them over its socket: through the kernel it would see no more in him than any user.</remarks>
+/// <summary>Opens files on mounted volumes for archive calls.</summary>
+/// <remarks>On Linux the calls are ioctls, so they also work on kernel-module mounts. An unprivileged user who runs the
+/// daemon uses its admin socket instead, because an ioctl would carry only ordinary user privileges.</remarks>
 internal static class ArchiveFile
 {
     /// <summary>Opens a file or directory.</summary>
-    /// <param name="path">As typed.</param>
-    /// <param name="isWriting">For a call that changes the file.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="path">The path as the user gave it.</param>
+    /// <param name="isWriting">Whether the call modifies the file.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     /// <exception cref="LinuxFailureException">It cannot be opened.</exception>
     public static async Task<IArchiveFile> OpenAsync(string path, bool isWriting, CancellationToken cancellationToken)
     {
@@ -29,7 +29,7 @@ internal static class ArchiveFile
                 ? KernelArchiveFile.Open(path, isWriting)
                 : throw new ArchiveCallException(
                     File.Exists(path) || Directory.Exists(path) ? CliErrno.NotTty : CliErrno.NoEntry,
-                    "No volume that you may administer is mounted there. \"scoutfs status\" shows those that are.");
+                    "The path is not on a volume that you can administer. \"scoutfs status\" lists those volumes.");
         }
         catch (ArchiveCallException exception)
         {

@@ -6,67 +6,67 @@ using ScoutFs.AdminApi.Archive;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>An open file or directory of a mount, and through it the volume, as archive agents see them.</summary>
-/// <remarks>Calls fail with <see cref="ArchiveCallException"/>. What they take and give is what archive.proto says of
-/// the messages' fields. One call at a time.</remarks>
+/// <summary>The archive interface of a mounted volume, reached through an open file or directory.</summary>
+/// <remarks>Calls throw <see cref="ArchiveCallException"/>. Arguments and results are documented on the corresponding
+/// fields in archive.proto. Not thread-safe.</remarks>
 internal interface IArchiveFile : IDisposable
 {
-    /// <summary>Totals of the volume; free space may be missing.</summary>
+    /// <summary>Returns the volume's totals; free space may be unset.</summary>
     Task<VolumeState> GetVolumeAsync(CancellationToken cancellationToken);
 
     /// <summary>Whether the volume allows kernel-module nodes; false if that cannot be read.</summary>
     Task<bool> AllowsLinuxNodesAsync(CancellationToken cancellationToken);
 
-    /// <summary>Whoever holds free blocks.</summary>
+    /// <summary>Lists the allocators that hold free blocks.</summary>
     Task<IReadOnlyList<Allocator>> ListAllocatorsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Makes the volume as large as its devices have become.</summary>
+    /// <summary>Grows the volume after its devices have grown.</summary>
     Task ResizeAsync(ulong totalMetaBlocks, ulong totalDataBlocks, CancellationToken cancellationToken);
 
-    /// <summary>Versions, blocks and time of creation of the file; more may be missing.</summary>
+    /// <summary>Returns the file's versions, block counts and creation time; other fields may be unset.</summary>
     Task<FileState> GetStateAsync(CancellationToken cancellationToken);
 
-    /// <summary>The same of a file in this directory.</summary>
-    /// <param name="name">As paths of this system have it.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <summary>Returns the same state for a file in this directory.</summary>
+    /// <param name="name">The file name as the OS presents it.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     Task<FileState> GetStateOfAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>Attributes of the file, at least those asked for.</summary>
+    /// <summary>Returns at least the requested attributes of the file.</summary>
     Task<FileState> GetAttributesAsync(ArchiveFields fields, CancellationToken cancellationToken);
 
     /// <summary>Sets attributes of the file.</summary>
     Task SetAttributesAsync(SetFileRequest changes, CancellationToken cancellationToken);
 
-    /// <summary>Sets version unless 0, size and both times, as the older call of Linux does.</summary>
+    /// <summary>Sets the data version (unless 0), size and both times, like the setattr_more ioctl.</summary>
     Task RestoreAsync(
         ulong dataVersion, ulong size, bool isOffline, Time ctime, Time crtime, CancellationToken cancellationToken);
 
-    /// <summary>Frees blocks whose contents the archive has.</summary>
+    /// <summary>Frees archived blocks and marks them offline.</summary>
     Task ReleaseAsync(ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken);
 
-    /// <summary>Brings contents back.</summary>
-    /// <returns>Bytes, maybe fewer than given.</returns>
+    /// <summary>Writes archived data into offline blocks.</summary>
+    /// <returns>The number of bytes staged, which may be less than requested.</returns>
     Task<int> StageAsync(
         ulong dataVersion, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken);
 
-    /// <summary>Makes archived blocks holes.</summary>
+    /// <summary>Turns offline blocks into holes.</summary>
     Task PunchOfflineAsync(ulong dataVersion, ulong offset, ulong length, CancellationToken cancellationToken);
 
     /// <summary>Moves blocks of another file, opened in the same way, to this one.</summary>
     Task MoveBlocksAsync(
         IArchiveFile from, ulong fromOffset, ulong length, ulong toOffset, CancellationToken cancellationToken);
 
-    /// <summary>Where the contents of the file lie.</summary>
+    /// <summary>Lists the file's extents.</summary>
     IAsyncEnumerable<Extent> ListExtentsAsync(CancellationToken cancellationToken);
 
-    /// <summary>Inodes in the order of their last change, from a place to another.</summary>
+    /// <summary>Lists the inodes between two index positions, in the order of their last change.</summary>
     IAsyncEnumerable<InodePlace> WalkInodesAsync(
         InodeIndex index, InodePlace first, InodePlace last, CancellationToken cancellationToken);
 
-    /// <summary>Inodes that exist, from a number on, in its group of 1024.</summary>
+    /// <summary>Lists the allocated inodes from a number to the end of its group of 1024.</summary>
     Task<IReadOnlyList<ulong>> ListInodesAsync(ulong firstIno, CancellationToken cancellationToken);
 
-    /// <summary>Names of an inode, without paths.</summary>
+    /// <summary>Lists the directory entries of an inode, without paths.</summary>
     IAsyncEnumerable<Link> ListLinksAsync(ulong ino, CancellationToken cancellationToken);
 
     /// <summary>Paths of an inode, from the root of the volume.</summary>
@@ -91,12 +91,12 @@ internal interface IArchiveFile : IDisposable
     /// <summary>Adds a quota rule, or deletes one.</summary>
     Task ChangeQuotaRuleAsync(QuotaRule rule, bool isAdded, CancellationToken cancellationToken);
 
-    /// <summary>Blocks for which operations of the mount wait, behind a place, in order.</summary>
+    /// <summary>Lists, in order, the offline blocks after a position that this mount is waiting for.</summary>
     IAsyncEnumerable<WaitingBlock> ListWaitingAsync(
         ulong afterIno, ulong afterBlock, CancellationToken cancellationToken);
 
-    /// <summary>Ends waiting operations with an error.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Fails blocked operations with an error.</summary>
+    /// <returns>The number of operations that were failed.</returns>
     Task<int> FailWaitingAsync(
         ulong ino,
         ulong dataVersion,
@@ -109,11 +109,11 @@ internal interface IArchiveFile : IDisposable
 
 /// <summary>A block that operations wait for.</summary>
 /// <param name="Ino">Inode number.</param>
-/// <param name="Block">Block of 4 KiB of the file.</param>
+/// <param name="Block">Logical block number, in 4 KiB blocks.</param>
 /// <param name="Operations">Bits of <see cref="WaitingOperation"/>.</param>
 internal readonly record struct WaitingBlock(ulong Ino, ulong Block, int Operations);
 
-/// <summary>Attributes, by their bits in calls of Linux (archive §9.7).</summary>
+/// <summary>Attribute mask bits of the attr_x ioctls.</summary>
 [Flags]
 internal enum ArchiveFields
 {
@@ -134,11 +134,11 @@ internal enum ArchiveFields
 internal sealed class ArchiveCallException : Exception
 {
     /// <summary>Creates the exception.</summary>
-    /// <param name="errno">Number of the error on Linux.</param>
-    /// <param name="advice">What happened and what to do, full sentences; or empty.</param>
+    /// <param name="errno">Linux errno.</param>
+    /// <param name="advice">The cause and the next step in full sentences, or empty.</param>
     public ArchiveCallException(int errno, string advice)
         : base(advice) => Errno = errno;
 
-    /// <summary>Number of the error on Linux.</summary>
+    /// <summary>Linux errno.</summary>
     public int Errno { get; }
 }

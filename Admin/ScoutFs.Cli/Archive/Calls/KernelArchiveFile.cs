@@ -19,8 +19,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>A file of any scoutfs mount of Linux, also of the kernel's own module: calls are ioctls.</summary>
-/// <remarks>They run on threads of their own, as they may wait for long; whoever gives up leaves them behind.</remarks>
+/// <summary>Implements the archive calls as ioctls, on any scoutfs mount on Linux (FUSE or kernel module).</summary>
+/// <remarks>The ioctls can block for a long time, so they run on the thread pool. Cancellation abandons them.</remarks>
 internal sealed class KernelArchiveFile : IArchiveFile
 {
     private const int PieceEntries = 4096;
@@ -79,13 +79,13 @@ internal sealed class KernelArchiveFile : IArchiveFile
         RunAsync<IReadOnlyList<Allocator>>(
             () =>
             {
-                for (int room = PieceEntries; ; room *= 4)
+                for (int capacity = PieceEntries; ; capacity *= 4)
                 {
-                    byte[] buffer = KernelCalls.MakeBuffer(room * Disk.SizeOf<ArchiveAllocDetailEntry>());
+                    byte[] buffer = KernelCalls.MakeBuffer(capacity * Disk.SizeOf<ArchiveAllocDetailEntry>());
                     var detail = new ArchiveAllocDetail
                     {
                         Entries = KernelCalls.AddressOf(buffer),
-                        EntryCount = (ulong)room,
+                        EntryCount = (ulong)capacity,
                     };
                     try
                     {
@@ -100,7 +100,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
                     }
                     catch (ArchiveCallException exception) when (exception.Errno == CliErrno.Overflow)
                     {
-                        // There are more mounts than that.
+                        // The volume has more allocators than fit. Retry with a larger buffer.
                     }
                 }
             },
@@ -239,7 +239,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         IArchiveFile from, ulong fromOffset, ulong length, ulong toOffset, CancellationToken cancellationToken)
     {
         if (from is not KernelArchiveFile source)
-            throw new ArchiveCallException(CliErrno.OtherDevice, "Blocks stay on their volume; copy the file instead.");
+            throw new ArchiveCallException(CliErrno.OtherDevice, "The files are on different volumes. Copy instead.");
         return RunAsync(
             () =>
             {
@@ -268,14 +268,14 @@ internal sealed class KernelArchiveFile : IArchiveFile
         catch (ArchiveCallException exception)
             when (exception.Errno is CliErrno.NotSupported or CliErrno.NotTty)
         {
-            // The kernel knows it of its own filesystems alone.
+            // FUSE does not support FIEMAP. Fall back to the admin socket.
         }
 
         if (extents is null)
         {
             using var node = await NodeArchiveFile.TryOpenAsync(_path, cancellationToken)
                 ?? throw new ArchiveCallException(
-                    CliErrno.NotSupported, "The system does not tell where files lie there, and no node answers.");
+                    CliErrno.NotSupported, "The filesystem does not support FIEMAP, and no scoutfsd is reachable.");
             await foreach (var extent in node.ListExtentsAsync(cancellationToken))
                 yield return extent;
             yield break;
@@ -390,7 +390,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
             }
             catch (ArchiveCallException exception) when (exception.Errno == CliErrno.NoEntry)
             {
-                // That was the last one.
+                // ENOENT ends the list.
                 yield break;
             }
 
@@ -617,11 +617,11 @@ internal sealed class KernelArchiveFile : IArchiveFile
     private int Make<T>(ArchiveRequest request, ref T structure, byte[]? buffer = null)
         where T : unmanaged => KernelCalls.Make(_handle, (uint)request, ref structure, buffer);
 
-    // Call after call until one has nothing. Going on: says where to after the last entry; false: that was the end.
+    // Repeats the ioctl until it returns no entries. advancePast moves the cursor past an entry; false ends the list.
     private static async IAsyncEnumerable<TTo> ListAsync<TFrom, TTo>(
         Func<byte[], int> fill,
         Func<TFrom, TTo> convert,
-        Func<TTo, bool> goOnAfter,
+        Func<TTo, bool> advancePast,
         [EnumeratorCancellation] CancellationToken cancellationToken)
         where TFrom : unmanaged
     {
@@ -631,7 +631,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
             var entries = await RunAsync(() => ReadAll(buffer, fill(buffer), convert), cancellationToken);
             foreach (var entry in entries)
                 yield return entry;
-            if (entries.Count == 0 || !goOnAfter(entries[^1]))
+            if (entries.Count == 0 || !advancePast(entries[^1]))
                 yield break;
         }
     }

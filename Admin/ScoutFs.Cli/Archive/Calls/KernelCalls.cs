@@ -9,9 +9,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>Calls of Linux on open files: ioctl(2) with the structures of the archive interface.</summary>
-/// <remarks>Failures are <see cref="ArchiveCallException"/>. Buffers that a structure points to are made here: they
-/// stay where they are.</remarks>
+/// <summary>Issues the ioctls of the archive interface on Linux.</summary>
+/// <remarks>Failures throw <see cref="ArchiveCallException"/>. Buffers that an ioctl structure points to must be
+/// allocated here, so that they are pinned.</remarks>
 internal static class KernelCalls
 {
     private const int ReadWrite = 2;
@@ -29,18 +29,18 @@ internal static class KernelCalls
             : throw new ArchiveCallException(Marshal.GetLastPInvokeError(), "");
     }
 
-    /// <summary>Makes a buffer for a structure to point to.</summary>
+    /// <summary>Allocates a pinned buffer for an ioctl structure to point to.</summary>
     public static byte[] MakeBuffer(int bytes) => GC.AllocateArray<byte>(bytes, pinned: true);
 
-    /// <summary>Where such a buffer lies.</summary>
+    /// <summary>Returns the address of a pinned buffer.</summary>
     public static ulong AddressOf(byte[] buffer) => (ulong)Marshal.UnsafeAddrOfPinnedArrayElement(buffer, 0);
 
-    /// <summary>Makes a call.</summary>
-    /// <param name="file">What it is made on.</param>
-    /// <param name="request">Its number.</param>
-    /// <param name="structure">Goes to the kernel and comes back.</param>
-    /// <param name="buffer">What it points to; null: nothing.</param>
-    /// <returns>The call's count.</returns>
+    /// <summary>Issues an ioctl, retrying on EINTR.</summary>
+    /// <param name="file">The open file.</param>
+    /// <param name="request">The ioctl number.</param>
+    /// <param name="structure">The in/out argument.</param>
+    /// <param name="buffer">The buffer that the argument points to, kept alive during the call; or null.</param>
+    /// <returns>The ioctl's return value.</returns>
     public static int Make<T>(SafeFileHandle file, uint request, ref T structure, byte[]? buffer = null)
         where T : unmanaged
     {
@@ -63,11 +63,11 @@ internal static class KernelCalls
 
     private static string AdviceOn(int errno) => errno switch
     {
-        CliErrno.NotTty => "That is no file or directory of a scoutfs volume.",
+        CliErrno.NotTty => "The path is not a file or directory on a scoutfs volume.",
         CliErrno.NotPermitted when !Environment.IsPrivilegedProcess =>
-            "Only an administrator may do that, or whoever runs the volume's node.",
-        CliErrno.BadAddress => "The volume's node cannot reach the memory of this program: it has to run as root.",
-        CliErrno.Stale => "The file has another data_version: its contents have changed.",
+            "Run the command as root, or as the user who runs scoutfsd for this volume.",
+        CliErrno.BadAddress => "scoutfsd cannot access the memory of this process. Run scoutfsd as root.",
+        CliErrno.Stale => "The data_version does not match: the file has been modified.",
         _ => "",
     };
 }

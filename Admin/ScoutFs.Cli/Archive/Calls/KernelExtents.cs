@@ -7,13 +7,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>Where files lie, as Linux tells it of filesystems that can (FIEMAP); those on FUSE cannot.</summary>
+/// <summary>Lists extents with the FIEMAP ioctl, which FUSE filesystems do not support.</summary>
 internal static class KernelExtents
 {
     private const uint Request = 0xc020660b;
     private const int PieceExtents = 512;
 
-    // What it has written is where it will stay.
+    // FIEMAP_FLAG_SYNC: write back dirty data first, so that the mapping is final.
     private const uint Sync = 1;
     private const uint IsLast = 1 << 0;
     private const uint IsUnknown = 1 << 1;
@@ -22,16 +22,16 @@ internal static class KernelExtents
     /// <summary>Lists the next extents of a file.</summary>
     /// <param name="file">The file.</param>
     /// <param name="offset">First byte.</param>
-    /// <returns>None: there are no more.</returns>
+    /// <returns>An empty list if there are no more extents.</returns>
     public static List<Extent> List(SafeFileHandle file, ulong offset)
     {
         int headBytes = Disk.SizeOf<Head>();
         int entryBytes = Disk.SizeOf<Entry>();
 
-        // Entries lie right behind the head.
+        // The entries directly follow the header.
         var map = new Map
         {
-            Head = new Head { Start = offset, Length = ulong.MaxValue - offset, Flags = Sync, Room = PieceExtents },
+            Head = new Head { Start = offset, Length = ulong.MaxValue - offset, Flags = Sync, Capacity = PieceExtents },
         };
         _ = KernelCalls.Make(file, Request, ref map);
         var bytes = Disk.Bytes(in map);
@@ -61,7 +61,7 @@ internal static class KernelExtents
         public ulong Length;
         public uint Flags;
         public uint Count;
-        public uint Room;
+        public uint Capacity;
         public uint Reserved;
     }
 

@@ -3,12 +3,12 @@ using ScoutFs.Driver;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>Quota rules as the kernel takes them.</summary>
+/// <summary>Converts quota rules to and from the ioctl structure.</summary>
 internal static class KernelQuotaRule
 {
     private const int Names = 3;
 
-    /// <summary>A rule of the kernel.</summary>
+    /// <summary>Converts from the ioctl structure.</summary>
     public static QuotaRule Format(in ArchiveQuotaRule stored)
     {
         var rule = new QuotaRule
@@ -31,7 +31,7 @@ internal static class KernelQuotaRule
         return rule;
     }
 
-    /// <summary>A rule for the kernel; of three names.</summary>
+    /// <summary>Converts to the ioctl structure. The rule must have three names.</summary>
     public static ArchiveQuotaRule Parse(QuotaRule rule)
     {
         var stored = new ArchiveQuotaRule

@@ -14,14 +14,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cli.Archive.Calls;
 
-/// <summary>A file of a node's mount: calls go to the node.</summary>
+/// <summary>Implements the archive calls over the daemon's admin socket.</summary>
 internal sealed class NodeArchiveFile : IArchiveFile
 {
     private readonly NodeAdminClient _node;
     private readonly string _path;
     private readonly ulong _ino;
 
-    // The path is that from the root of the volume.
+    // The path is relative to the volume root.
     private NodeArchiveFile(NodeAdminClient node, string path, ulong ino)
     {
         _node = node;
@@ -31,8 +31,8 @@ internal sealed class NodeArchiveFile : IArchiveFile
 
     private ArchiveClient Archive => _node.Archive;
 
-    /// <summary>Opens a file if it lies in the mount of a node that this user may administer.</summary>
-    /// <returns>Null when it does not.</returns>
+    /// <summary>Opens a file if it is on a mount that this user can administer.</summary>
+    /// <returns>Null if it is not.</returns>
     /// <exception cref="ArchiveCallException">There is no such file.</exception>
     public static async Task<NodeArchiveFile?> TryOpenAsync(string path, CancellationToken cancellationToken)
     {
@@ -135,7 +135,7 @@ internal sealed class NodeArchiveFile : IArchiveFile
         IArchiveFile from, ulong fromOffset, ulong length, ulong toOffset, CancellationToken cancellationToken)
     {
         if (from is not NodeArchiveFile source || source._node.SocketPath != _node.SocketPath)
-            throw new ArchiveCallException(CliErrno.OtherDevice, "Blocks stay on their volume; copy the file instead.");
+            throw new ArchiveCallException(CliErrno.OtherDevice, "The files are on different volumes. Copy instead.");
         var request = new MoveBlocksRequest
         {
             FromIno = source._ino,
@@ -218,7 +218,7 @@ internal sealed class NodeArchiveFile : IArchiveFile
             if ((wait.Ino, block).CompareTo((afterIno, afterBlock)) <= 0)
                 continue;
 
-            // All that wait for one block come as one.
+            // Merge all waiters for the same block into one entry.
             if ((last.Ino, last.Block) != (wait.Ino, block))
             {
                 if (last.Operations != 0)

@@ -5,8 +5,8 @@ using ScoutFs.Cli.SelfTest.Calls;
 
 namespace ScoutFs.Cli.SelfTest.Checks;
 
-/// <summary>What a call did through one mount, the next call through the other mount finds.</summary>
-/// <remarks>The second mount always looks before the change as well, so that its caches hold the old state.</remarks>
+/// <summary>A change made through one mount is visible to the next call through the other mount.</summary>
+/// <remarks>The second mount also reads before each change, so that its caches hold the old state.</remarks>
 internal static class CoherenceChecks
 {
     public static List<Check> All()

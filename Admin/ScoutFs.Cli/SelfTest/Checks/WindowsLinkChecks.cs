@@ -95,7 +95,7 @@ internal static class WindowsLinkChecks
         using var file = Expect.Opened(Win32.Open(test.PathOf("f"), Win32.ReadWrite, flags: Win32.OpenItself), "open");
         Expect.Succeeds(Win32.Control(file, SetReparsePoint, buffer), "FSCTL_SET_REPARSE_POINT on a file with data");
         Expect.Contents(file, bytes, "file after FSCTL_SET_REPARSE_POINT");
-        Expect.That(File.GetAttributes(file).HasFlag(FileAttributes.ReparsePoint), "the file is no reparse point");
+        Expect.That(File.GetAttributes(file).HasFlag(FileAttributes.ReparsePoint), "the file is not a reparse point");
     }
 
     private static void StreamOfLink(CheckContext test)
