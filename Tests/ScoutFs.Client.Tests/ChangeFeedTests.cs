@@ -49,7 +49,7 @@ internal sealed class ChangeFeedTests
         {
             var refusal = Assert.Throws<ArgumentException>(
                 () => volume.ReadChangesAsync(ChangeKind.Anything, cursor, cancellationToken: cancellationToken));
-            Assert.That(refusal!.Message, Does.Contain("another volume or kind"));
+            Assert.That(refusal!.Message, Does.Contain("another volume or feed"));
         }
     }
 

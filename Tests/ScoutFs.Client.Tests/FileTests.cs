@@ -31,7 +31,7 @@ internal sealed class FileTests
     {
         var failure = await Calls.CatchAsync(() => ScoutFsVolume.OpenAsync("/proc"));
         Assert.That(failure.Error, Is.EqualTo(ScoutFsError.NotMounted));
-        Assert.That(failure.Message, Does.StartWith("/proc lies in no scoutfs volume").And.Contains("scoutfs status"));
+        Assert.That(failure.Message, Does.StartWith("/proc is not on a scoutfs volume").And.Contains("scoutfs status"));
         failure = await Calls.CatchAsync(() => ScoutFsVolume.ConnectAsync("/proc/no.sock"));
         Assert.That(failure.Error, Is.EqualTo(ScoutFsError.NotMounted));
     }
@@ -74,7 +74,7 @@ internal sealed class FileTests
         var seen = await Calls.ToListAsync(volume.GlanceAtFilesAsync([1UL << 40, ino], cancellationToken));
         Assert.That((seen.Count, seen[0].State.Version, seen[0].Names[0].Name), Is.EqualTo((1, told, "glanced")));
         await File.WriteAllBytesAsync(path, [2], cancellationToken);
-        seen = await Calls.ToListAsync(volume.GlanceAtFilesAsync([ino], cancellationToken));
+        seen = await Calls.ToListAsync(volume.DescribeFilesRelaxedAsync([ino], cancellationToken));
         Assert.That(seen[0].State.Version, Is.Not.EqualTo(told));
     }
 

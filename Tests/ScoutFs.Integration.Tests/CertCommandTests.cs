@@ -18,7 +18,7 @@ internal sealed class CertCommandTests
         using var images = await CliImages.FormattedAsync();
         string folder = images.InDirectory("certs");
         string[] lines = (await CliRun.RunAsync("cert", "authority", folder, images.Meta)).Expect(0).OutputLines;
-        Assert.That(lines[0], Is.EqualTo("Made the authority of a volume:"));
+        Assert.That(lines[0], Is.EqualTo("Created the certificate authority (CA):"));
         Assert.That(lines[1], Is.EqualTo($"  certificate:            {Path.Combine(folder, "authority.crt")}"));
         Assert.That(lines[3], Does.Match("^  fsid:                   [0-9a-f]{16}$"));
 
@@ -64,6 +64,6 @@ internal sealed class CertCommandTests
         (await CliRun.RunAsync("cert", "node", folder, "n2", "host")).ExpectUsageError(
             "cert node", "'host' is not an IPv4 address");
         (await CliRun.RunAsync("cert", "node", "--days", "0", folder, "n2")).ExpectUsageError(
-            "cert node", "--days is 1 to 36500");
+            "cert node", "--days must be 1 to 36500");
     }
 }

@@ -103,7 +103,7 @@ internal sealed class ClusterSetupTests
         await RefusesAsync("No --node is an address of this host", "--node", "192.0.2.1");
         await RefusesAsync("same address and port", "--node", "127.0.0.1,127.0.0.1");
         await RefusesAsync("not an IPv4 address", "--node", "127.0.0.1:70000");
-        await RefusesAsync("is not a valid node name", _nodes, Slot0, "--name", "a/b");
+        await RefusesAsync("cannot be the name of a volume", _nodes, Slot0, "--name", "a/b");
         await RefusesAsync("cannot be used here", _nodes, Slot0, "-o", "fence=none");
         _first.Fault = "No systemd.";
         await RefusesAsync("No systemd. With --no-service", _nodes, Slot0);

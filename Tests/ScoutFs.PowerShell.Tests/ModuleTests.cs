@@ -65,7 +65,7 @@ internal sealed class ModuleTests
         }
 
         string help = _shell.Render("Get-Help Dismount-ScoutFsVolume -Full");
-        Assert.That(help, Does.Contain("Unmounts a volume").And.Contain("Refused while programs use it"));
+        Assert.That(help, Does.Contain("Unmounts a volume").And.Contain("the error lists the processes"));
         Assert.That(_shell.Render("Get-Help about_ScoutFs"), Does.Contain("Get-ScoutFsVolume"));
     }
 

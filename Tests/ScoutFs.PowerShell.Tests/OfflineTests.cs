@@ -33,10 +33,10 @@ internal sealed class OfflineTests
         var failure = _shell.RunFailing(Make + "-Confirm:$false");
         Assert.That(failure.FullyQualifiedErrorId, Is.EqualTo(
             "ScoutFs.ForeignSignature,ScoutFs.PowerShell.Offline.InitializeVolumeCommand"));
-        Assert.That(failure.Exception.Message, Does.Contain(_volume.Meta).And.Contain("-Force overwrites"));
+        Assert.That(failure.Exception.Message, Does.Contain(_volume.Meta).And.Contain("-Force to overwrite"));
         _ = _shell.Run(Make + "-Force -WhatIf");
         _ = _shell.Run(Make + "-Force");
-        Assert.That(_shell.Host.Questions.Single(), Does.Contain("Erase whatever they hold"));
+        Assert.That(_shell.Host.Questions.Single(), Does.Contain("Erase all existing data"));
         Assert.That(Head(), Is.EqualTo(before));
         dynamic made = _shell.Run(Make + "-Force -Confirm:$false").Single();
         Assert.That(made.MetaDevice, Is.EqualTo(_volume.Meta));
@@ -78,7 +78,9 @@ internal sealed class OfflineTests
         _ = _shell.Run("Get-ScoutFsDisk");
         var failure = _shell.RunFailing("Get-ScoutFsDisk naa.0123");
         Assert.That(failure.FullyQualifiedErrorId, Does.StartWith("ScoutFs.DeviceNotFound,"));
-        Assert.That(failure.Exception.Message, Does.Contain("no disk naa.0123").And.Contain("Get-ScoutFsDisk shows"));
+        Assert.That(
+            failure.Exception.Message,
+            Does.Contain("naa.0123 was not found").And.Contain("Get-ScoutFsDisk to list"));
     }
 
     [Test]

@@ -100,7 +100,7 @@ internal sealed class VolumeTests
             Assert.That(failure.CategoryInfo.Category.ToString(), Is.EqualTo("ResourceBusy"));
             _ = _shell.Run("Dismount-ScoutFsVolume $mount -Force");
             Assert.That(_shell.Host.Questions, Has.Count.EqualTo(1));
-            Assert.That(_shell.Host.Questions[0], Does.Contain("not written yet is lost"));
+            Assert.That(_shell.Host.Questions[0], Does.Contain("lose unwritten data"));
         }
 
         _ = _shell.Run("Dismount-ScoutFsVolume $mount -WhatIf");
@@ -115,7 +115,7 @@ internal sealed class VolumeTests
         Assert.That(failure.Exception.Message, Does.Contain(_volume.MountPoint).And.Contain("Get-ScoutFsVolume"));
         _ = _shell.Run("Mount-ScoutFsVolume $meta $data /nowhere -TakeOver -WhatIf");
         _ = _shell.Run("Mount-ScoutFsVolume $meta $data /nowhere -TakeOver");
-        Assert.That(_shell.Host.Questions.Single(), Does.Contain("it is destroyed"));
+        Assert.That(_shell.Host.Questions.Single(), Does.Contain("this corrupts it"));
     }
 
     [Test]

@@ -9,7 +9,7 @@ namespace ScoutFs.PowerShell.Archive;
     SupportsShouldProcess = true, ConfirmImpact = ConfirmImpact.High, DefaultParameterSetName = ByLiteralPath)]
 [SameAs("release")]
 [System.ComponentModel.Description(
-    "Reads then block until the data is recalled. The archive must hold exactly the specified version; otherwise "
+    "Reads then block until the data is recalled. The archive must hold exactly the given version; otherwise "
     + "the data is lost.")]
 [Example(
     @"$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; "

@@ -56,7 +56,7 @@ internal sealed class ArchiveCommandLineTests
     public async Task Stat_OfNoVolume_SaysSoAndSucceedsAsOnLinux()
     {
         var run = (await CliRun.RunAsync("stat", "/")).Expect(0);
-        Assert.That(run.Error, Does.Contain("no file or directory of a scoutfs volume")
+        Assert.That(run.Error, Does.Contain("not a file or directory on a scoutfs volume")
             .And.EndsWith("\nioctl failed: Inappropriate ioctl for device (25)\n"));
     }
 }

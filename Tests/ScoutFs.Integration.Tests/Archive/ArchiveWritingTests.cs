@@ -21,7 +21,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         string version = (await PrintAsync("stat", "-s", "data_version", file)).Trim();
 
         var run = await CliRun.RunAsync("release", file, "-V", "99999", "-o", "0", "-l", "4096");
-        run.ExpectFailure("release failed: Stale file handle (116)", "The file has another data_version");
+        run.ExpectFailure("release failed: Stale file handle (116)", "The file's data_version does not match");
         Assert.That(run.Error, Does.Contain("\nrelease ioctl failed: Stale file handle (116)\nscoutfs: "));
         (await CliRun.RunAsync("release", file, "-V", version, "-o", "1")).ExpectFailure(
             "release failed: Invalid argument (22)", "release ioctl failed: Invalid argument (22)\n");
@@ -82,7 +82,7 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         string who = $"(process {Environment.ProcessId})";
         Assert.That(
             await PrintAsync("recalls", Mount),
-            Does.Match("^[^,]+ reads .*of restored, and waits ").And.Contains(who));
+            Does.Match("^[^,]+ reads .*of restored, waiting for ").And.Contains(who));
         string ino = waiting.Split(' ')[1];
         string[] fail =
         [
@@ -95,10 +95,10 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         string ended;
         do
             ended = await PrintAsync("recalls", "--fail", "etimedout", file);
-        while (ended == "Nobody waits for it.\n");
-        Assert.That(ended, Is.EqualTo("1 waits ended: Connection timed out (110).\n"));
+        while (ended == "No operations are waiting for this file.\n");
+        Assert.That(ended, Is.EqualTo("Failed 1 waiting operation: Connection timed out (110).\n"));
         _ = Assert.ThrowsAsync<IOException>(() => reading);
-        Assert.That(await PrintAsync("recalls", Mount), Is.EqualTo("Nobody waits for the archive.\n"));
+        Assert.That(await PrintAsync("recalls", Mount), Is.EqualTo("No operations are waiting for offline data.\n"));
         Assert.That(
             await PrintAsync("stat", "--offline", file),
             Does.EndWith("\noffline           0 4096\noffline           12288 1036288\n"));
@@ -192,12 +192,13 @@ internal sealed class ArchiveWritingTests : MountedVolumeFixture
         _ = await PrintAsync("release", "-V", version, file);
         Assert.That(await PrintAsync("recalls", "--ask", file), Is.Empty);
         var waiting = PrintAsync("recalls", "--ask", "--wait", file);
-        while (!(await PrintAsync("recalls", Mount)).StartsWith("somebody reads asked", StringComparison.Ordinal))
+        while (!(await PrintAsync("recalls", Mount))
+            .StartsWith("an unknown process reads asked", StringComparison.Ordinal))
             Assert.That(waiting.IsCompleted, Is.False);
         _ = await PrintAsync("stage", "-V", version, copy, file);
         Assert.That(await waiting, Is.Empty);
         File.Delete(copy);
-        (await CliRun.RunAsync("recalls", "--wait", file)).ExpectUsageError("recalls", "--wait belongs to --ask");
+        (await CliRun.RunAsync("recalls", "--wait", file)).ExpectUsageError("recalls", "--wait requires --ask");
     }
 
     [Test]

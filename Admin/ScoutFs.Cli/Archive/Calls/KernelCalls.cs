@@ -67,7 +67,7 @@ internal static class KernelCalls
         CliErrno.NotPermitted when !Environment.IsPrivilegedProcess =>
             "Run the command as root, or as the user who runs scoutfsd for this volume.",
         CliErrno.BadAddress => "scoutfsd cannot access the memory of this process. Run scoutfsd as root.",
-        CliErrno.Stale => "The data_version does not match: the file has been modified.",
+        CliErrno.Stale => "The file's data_version does not match: its data has changed.",
         _ => "",
     };
 }
