@@ -1,6 +1,6 @@
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Results as Windows knows them; those that this front end gives.</summary>
+/// <summary>The NTSTATUS codes that this front end returns.</summary>
 internal enum NtStatus : uint
 {
     Success = 0,
@@ -50,7 +50,7 @@ internal enum NtStatus : uint
     FileTooLarge = 0xc0000904,
 }
 
-/// <summary>What a call gives: a status, and a value where that is a success.</summary>
+/// <summary>An NTSTATUS and, on success, a value.</summary>
 internal readonly record struct NtResult<T>(NtStatus Status, T Value = default!)
 {
     public static implicit operator NtResult<T>(NtStatus status) => new(status);

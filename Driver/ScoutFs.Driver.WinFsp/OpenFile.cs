@@ -5,9 +5,9 @@ using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>A name as it stands on the volume.</summary>
-/// <param name="Directory">Directory that it is in.</param>
-/// <param name="Name">Its bytes.</param>
+/// <summary>An on-disk directory entry.</summary>
+/// <param name="Directory">Inode number of the parent directory.</param>
+/// <param name="Name">The on-disk name.</param>
 internal sealed record VolumeEntry(ulong Directory, byte[] Name);
 
 /// <summary>A stream that was deleted while handles to it stay open. They share its data, in memory.</summary>
@@ -22,20 +22,22 @@ internal sealed class DeletedStream(byte[] value, bool isPending)
     public bool IsPending => isPending;
 }
 
-/// <summary>A file, directory or stream that programs have open through one object of the system.</summary>
-/// <remarks>The system orders what concerns one of them; only listings and times are kept here.</remarks>
+/// <summary>The state of one Windows file object: an open file, directory or stream.</summary>
+/// <remarks>Windows serializes the requests for a file object. Only listing and timestamp state is tracked
+/// here.</remarks>
 internal sealed class OpenFile
 {
     private RareState? _rare;
 
-    /// <summary>Inode; another one once a file has become a link.</summary>
+    /// <summary>Inode number. It changes when the file is converted to a link.</summary>
     public ulong Ino { get; set; }
 
-    /// <summary>Name by which it was found, or has got since; null: the root, and a file that has lost it.</summary>
-    /// <remarks>What is deleted or renamed is this entry, however the system writes its path.</remarks>
+    /// <summary>The entry through which the file was opened, updated on rename; null for the root or after the entry is
+    /// removed.</summary>
+    /// <remarks>Delete and rename act on this entry, regardless of the path that Windows passes.</remarks>
     public VolumeEntry? Entry { get; set; }
 
-    /// <summary>Directory that it is in; 0: none.</summary>
+    /// <summary>The parent directory; 0 if there is none.</summary>
     public ulong Directory => Entry?.Directory ?? 0;
 
     /// <summary>It is a directory, and not a link to one.</summary>
@@ -72,35 +74,35 @@ internal sealed class OpenFile
     /// <summary>Xattr that holds the stream; null: the file itself.</summary>
     public byte[]? Stream { get; set; }
 
-    /// <summary>What it was opened for.</summary>
+    /// <summary>The granted access.</summary>
     public AccessRights Granted { get; init; }
 
-    /// <summary>Writes are to be durable before they are answered.</summary>
+    /// <summary>FILE_WRITE_THROUGH: writes must be durable before they complete.</summary>
     public bool IsWriteThrough { get; init; }
 
-    /// <summary>Whoever opened it must not make the archive bring contents.</summary>
+    /// <summary>FILE_OPEN_NO_RECALL: I/O through this open must not recall offline data.</summary>
     public bool NeverRecalls { get; init; }
 
     /// <summary>Process that opened it; 0: unknown.</summary>
     public int ProcessId { get; init; }
 
-    /// <summary>Whoever opened it has the rights of administrators; false where that cannot matter.</summary>
+    /// <summary>The opener is an administrator. Left false if the open cannot be used for administration.</summary>
     public bool IsOfAdministrator { get; set; }
 
-    /// <summary>What administrators alone may do could be done through it. Most opens only look at a file, or delete
-    /// it.</summary>
+    /// <summary>The granted access would allow administrative operations. Most opens only query or delete a
+    /// file.</summary>
     public bool MayBeForAdministration => Stream is null && (Granted & ForAdministration) != 0;
 
     private const AccessRights ForAdministration =
         AccessRights.ReadData | AccessRights.WriteData | AccessRights.AppendData | AccessRights.WriteAttributes;
 
-    /// <summary>Spelling of its path when it was opened or renamed.</summary>
+    /// <summary>The normalized path at the time of the open or the last rename.</summary>
     public string Path { get; set; } = "";
 
     /// <summary>Its name in <see cref="OpenFiles"/>.</summary>
     public NameKey Key { get; set; }
 
-    /// <summary>Another file of the same inode in <see cref="OpenFiles"/>; null: this is the last.</summary>
+    /// <summary>The next open of the same inode in <see cref="OpenFiles"/>; null at the end of the list.</summary>
     public OpenFile? Next { get; set; }
 
     /// <summary>Allocation size that an application asked for; <see cref="OpenFiles"/> keeps it equal for all opens of
@@ -118,33 +120,34 @@ internal sealed class OpenFile
         set => Rare.ShownWriteTime = value;
     }
 
-    /// <summary>Time of writing that was set through it, which later writes leave; 0: none.</summary>
+    /// <summary>Last write time that was set through this open and that later writes must preserve; 0 if
+    /// none.</summary>
     public ulong KeptWriteTime
     {
         get => _rare?.KeptWriteTime ?? 0;
         set => Rare.KeptWriteTime = value;
     }
 
-    /// <summary>Something was written since that time was set.</summary>
+    /// <summary>Data was written after <c>KeptWriteTime</c> was set.</summary>
     public bool HasWrittenSince { get; set; }
 
-    /// <summary>How the last call of an agent through it ended, as Linux numbers errors: several of these are one
-    /// status of Windows.</summary>
+    /// <summary>The Linux errno of the last archive agent call through this open. Several errnos map to one
+    /// NTSTATUS.</summary>
     public int LastError { get; set; }
 
-    /// <summary>It has another time by now than the one that was set.</summary>
+    /// <summary>A write has replaced the explicitly set last write time, which must be restored.</summary>
     public bool MustKeepWriteTime => HasWrittenSince && KeptWriteTime != 0;
 
-    /// <summary>Its last handle is closed. The system forgets the file some time later.</summary>
+    /// <summary>The last handle is closed (cleanup). Windows closes the file object later.</summary>
     public bool HasNoHandle { get; set; }
 
-    /// <summary>What its last handle left to do, as long as that goes on.</summary>
+    /// <summary>Cleanup work that is still in progress.</summary>
     public Task CleaningUp { get; set; } = Task.CompletedTask;
 
-    /// <summary>Entries of the last reply of a listing: hash of the spelling and position.</summary>
+    /// <summary>The name hash and position of each entry in the last directory reply.</summary>
     public List<(ulong Hash, ulong Pos)> Listed => field ??= [];
 
-    /// <summary>Last position that its listing goes to: what was the last entry when that began.</summary>
+    /// <summary>The last position to list: that of the last entry when the listing began.</summary>
     public ulong LastListedPos { get; set; } = ulong.MaxValue;
 
     private RareState Rare => LazyInitializer.EnsureInitialized(ref _rare, static () => new RareState());
@@ -162,7 +165,7 @@ internal sealed class OpenFile
     }
 }
 
-/// <summary>What the system takes for one name: a directory and a name whatever its case.</summary>
+/// <summary>Identifies a name as Windows compares it: a directory and a case-folded name.</summary>
 /// <param name="Directory">Inode of the directory.</param>
 /// <param name="Hash">Hash of the name in upper case.</param>
 internal readonly record struct NameKey(ulong Directory, ulong Hash);

@@ -6,13 +6,13 @@ using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>All files that are open, by inode and by name.</summary>
-/// <remarks>Any thread.</remarks>
+/// <summary>The table of open files, indexed by inode and by name.</summary>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class OpenFiles
 {
     private readonly Lock _latch = new();
 
-    // The file that was opened last; it leads to the others.
+    // Head of each inode's linked list of opens, newest first.
     private readonly Dictionary<ulong, OpenFile> _byInode = [];
     private readonly Dictionary<NameKey, (ulong Ino, int Count)> _byName = [];
 
@@ -24,8 +24,8 @@ internal sealed class OpenFiles
     /// </summary>
     public long Stamp => Volatile.Read(ref _stamp);
 
-    /// <summary>Adds a file, unless another inode is open under a name that is the same to the system: it would take
-    /// both for one file.</summary>
+    /// <summary>Adds a file, unless another inode is open under an equivalent name. Windows would treat both as one
+    /// file.</summary>
     /// <param name="file">The file.</param>
     /// <param name="stamp"><see cref="Stamp"/> before its name was looked up.</param>
     /// <param name="holder">After a failure, an open file that holds the name; null: the name may have been deleted
@@ -101,7 +101,7 @@ internal sealed class OpenFiles
         return files;
     }
 
-    /// <summary>Removes a file; false when all were taken away before.</summary>
+    /// <summary>Removes a file; false if <c>Clear</c> has already removed it.</summary>
     public bool Remove(OpenFile file)
     {
         lock (_latch)
@@ -113,7 +113,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>A name does not lead to an inode any more, which stays open: the system gives the name to other
+    /// <summary>Detaches a name from an inode that stays open, so that Windows can reuse the name for other
     /// files.</summary>
     public void ForgetName(ulong ino, NameKey key)
     {
@@ -131,7 +131,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>An open file has got another name.</summary>
+    /// <summary>Records the rename of an open file.</summary>
     public void Rename(OpenFile file, NameKey key, string path, VolumeEntry entry)
     {
         lock (_latch)
@@ -142,7 +142,7 @@ internal sealed class OpenFiles
             var old = file.Key;
             for (var other = _byInode[file.Ino]; other is not null; other = other.Next)
             {
-                // Names of the same inode by which others opened it stay.
+                // Opens through other hard links keep their names.
                 if (other != file && other.Key != old)
                     continue;
                 GiveName(other.Key);
@@ -172,9 +172,9 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>Whether somebody may change a file's contents, also through a mapping.</summary>
+    /// <summary>Whether any open can modify the file's data, including through a mapping.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="except">An open file that does not count, or null.</param>
+    /// <param name="except">An open file to ignore, or null.</param>
     public bool IsOpenForWriting(ulong ino, OpenFile? except)
     {
         const AccessRights write = AccessRights.WriteData | AccessRights.AppendData;
@@ -190,7 +190,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>Whether the time of writing was set through any open file of an inode.</summary>
+    /// <summary>Whether the last write time was set through any open of an inode.</summary>
     public bool HasSetTime(ulong ino)
     {
         lock (_latch)
@@ -202,7 +202,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>Whether somebody without the rights of administrators has an inode open with some right.</summary>
+    /// <summary>Whether a non-administrator has a handle to the inode with any of the given rights.</summary>
     public bool IsOpenOfUser(ulong ino, AccessRights granted)
     {
         lock (_latch)
@@ -218,7 +218,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>Finds an inode that a process has open with some rights; null: it has not.</summary>
+    /// <summary>Finds a process's open of an inode that has all the given rights; null if there is none.</summary>
     public OpenFile? Find(ulong ino, int processId, AccessRights granted)
     {
         lock (_latch)
@@ -247,8 +247,8 @@ internal sealed class OpenFiles
         return [.. paths];
     }
 
-    /// <summary>Files that programs have open, with who opened them; directories do not count: Explorer and others
-    /// watch them all the time, and lose nothing with them.</summary>
+    /// <summary>Lists the open files and their PIDs. Directories are omitted: Explorer and other applications watch
+    /// them constantly, and lose no data at unmount.</summary>
     public List<(string Path, int ProcessId)> ListUsed()
     {
         lock (_latch)
@@ -264,7 +264,7 @@ internal sealed class OpenFiles
         }
     }
 
-    /// <summary>Takes all files away that the system did not close.</summary>
+    /// <summary>Removes and returns all files that Windows did not close.</summary>
     public List<OpenFile> Clear()
     {
         lock (_latch)
@@ -330,7 +330,7 @@ internal sealed class OpenFiles
 
     private bool TryTakeName(NameKey key, ulong ino)
     {
-        // The root, and what has lost its name.
+        // The root, or a file whose name was removed.
         if (key == default)
             return true;
         var (known, count) = _byName.GetValueOrDefault(key);

@@ -5,10 +5,10 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Requests on files that are not answered yet.</summary>
-/// <remarks>Until a request on a file is answered, the system keeps whoever opens the file waiting, and with a rename
-/// anywhere everybody who opens anything. So one that takes long is known here, and its file cannot be opened
-/// meanwhile. Any thread.</remarks>
+/// <summary>Tracks the blocked requests of each file.</summary>
+/// <remarks>While a request on a file is pending, WinFsp blocks opens of that file. If a rename then arrives anywhere,
+/// it blocks all opens. So slow requests are tracked here, and opens of their files fail instead.
+/// Thread-safe.</remarks>
 internal sealed class PendingRequests(TimeProvider time)
 {
     private readonly Lock _latch = new();
@@ -16,10 +16,10 @@ internal sealed class PendingRequests(TimeProvider time)
     private TaskCompletionSource? _none;
     private bool _isClosed;
 
-    // Read without the latch: most of the time there is none.
+    // Read without the lock, because it is usually zero.
     private volatile int _count;
 
-    /// <summary>One more; false when no more may come.</summary>
+    /// <summary>Registers a request; false after <c>CloseAsync</c>.</summary>
     public bool TryBegin(ulong ino)
     {
         lock (_latch)
@@ -34,7 +34,7 @@ internal sealed class PendingRequests(TimeProvider time)
         }
     }
 
-    /// <summary>One was answered.</summary>
+    /// <summary>Unregisters a completed request.</summary>
     public void End(ulong ino)
     {
         lock (_latch)
@@ -49,7 +49,7 @@ internal sealed class PendingRequests(TimeProvider time)
         }
     }
 
-    /// <summary>Whether a file has had one for longer than that.</summary>
+    /// <summary>Whether a file has had pending requests for longer than the timeout.</summary>
     public bool HasWaited(ulong ino, TimeSpan timeout)
     {
         if (_count == 0)
@@ -58,7 +58,7 @@ internal sealed class PendingRequests(TimeProvider time)
             return _files.TryGetValue(ino, out var waiting) && time.GetElapsedTime(waiting.Since) > timeout;
     }
 
-    /// <summary>Lets no more come, and completes when all are answered.</summary>
+    /// <summary>Rejects new requests, and completes when the pending ones have completed.</summary>
     public Task CloseAsync()
     {
         lock (_latch)

@@ -10,12 +10,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Requests that wait for the archive.</summary>
+/// <summary>Requests that wait for offline data to be recalled.</summary>
 /// <remarks>
-/// <para>While one waits, the system keeps whoever opens the file waiting, too, and with a rename anywhere everybody
-/// who opens anything. So the wait is short; the archive is asked on, and a second try succeeds. After a moment the
-/// file cannot be opened until the request has ended (<see cref="IsBlocked"/>).</para>
-/// <para>Any thread.</para>
+/// <para>While a request waits, WinFsp blocks opens of its file, and all opens once a rename arrives anywhere. So the
+/// wait is short. The recall continues after a timeout, and a later retry succeeds. After one second, opens of the file
+/// fail until the request completes (<see cref="IsBlocked"/>).</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class RecallWaiters : IDisposable
 {
@@ -33,13 +33,13 @@ internal sealed class RecallWaiters : IDisposable
     private readonly CancellationToken _end;
     private readonly ITimer _processCheck;
 
-    // Guarded by the latch.
+    // Guarded by _latch.
     private readonly Lock _latch = new();
     private readonly HashSet<Request> _requests = [];
     private readonly Dictionary<int, int> _countByProcess = [];
     private readonly HashSet<ulong> _asked = [];
 
-    /// <summary>Creates the set, empty.</summary>
+    /// <summary>Creates an empty set.</summary>
     public RecallWaiters(FileSystem fs, TimeProvider time)
     {
         _fs = fs;
@@ -49,25 +49,25 @@ internal sealed class RecallWaiters : IDisposable
         _processCheck = time.CreateTimer(_ => EndThoseOfDeadProcesses(), null, ProcessCheckPeriod, ProcessCheckPeriod);
     }
 
-    /// <summary>Whether a process still runs. Nothing else says that nobody wants an answer any more: the system waits
-    /// for it before it tells of a closed file.</summary>
+    /// <summary>Whether a process is still running. This is the only way to detect an abandoned request, because WinFsp
+    /// delays the file's cleanup until the request completes.</summary>
     public Func<int, bool> IsRunning { get; set; } = static _ => true;
 
-    /// <summary>Whether the system would keep an open of the file waiting.</summary>
+    /// <summary>Whether WinFsp would block an open of the file.</summary>
     public bool IsBlocked(ulong ino) => _waiting.HasWaited(ino, WaitTimeout);
 
-    /// <summary>Whether any request waits for contents of the file.</summary>
+    /// <summary>Whether any request is waiting for the file's data.</summary>
     public bool IsWaiting(ulong ino) => _waiting.HasWaited(ino, TimeSpan.MinValue);
 
-    /// <summary>Runs a step that may wait for the archive.</summary>
-    /// <param name="file">File whose contents it needs.</param>
-    /// <param name="limit">How long it may take.</param>
+    /// <summary>Runs an operation that may wait for a recall.</summary>
+    /// <param name="file">The file whose data it needs.</param>
+    /// <param name="limit">Timeout.</param>
     /// <param name="offset">First byte that it needs.</param>
-    /// <param name="needsAll">It needs everything behind that, too.</param>
-    /// <param name="step">The step; it ends with Cancelled when it takes longer.</param>
-    /// <param name="cancellationToken">Ends the wait before its time.</param>
-    /// <returns>What the step gives; Offline when it took too long, or too many wait; Cancelled when nobody wants the
-    /// answer any more; Isolated at the end of the mount.</returns>
+    /// <param name="needsAll">Whether it also needs all data after that offset.</param>
+    /// <param name="step">The operation. It returns Cancelled on timeout.</param>
+    /// <param name="cancellationToken">Ends the wait early.</param>
+    /// <returns>The operation's result; Offline on timeout or if too many requests are waiting; Cancelled if the
+    /// calling process has exited; Isolated during unmount.</returns>
     public async ValueTask<(FsError Error, T Value)> RunAsync<T>(
         OpenFile file,
         TimeSpan limit,
@@ -100,17 +100,17 @@ internal sealed class RecallWaiters : IDisposable
         }
     }
 
-    /// <summary>Lists the requests, without the names of their programs.</summary>
+    /// <summary>Lists the waiting requests, without process names.</summary>
     public List<ProgramRequest> List()
     {
         lock (_latch)
             return [.. _requests.Select(static request => request.Description)];
     }
 
-    /// <summary>Has the archive bring contents for which nobody waits now: whoever needed them comes again.</summary>
+    /// <summary>Starts a background recall, so that the caller's retry can succeed.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="needsAll">Everything behind that, too.</param>
+    /// <param name="needsAll">Whether to also recall all data after that offset.</param>
     public void Ask(ulong ino, ulong offset, bool needsAll)
     {
         lock (_latch)
@@ -122,7 +122,7 @@ internal sealed class RecallWaiters : IDisposable
         _ = BringAsync(ino, offset, needsAll);
     }
 
-    /// <summary>Ends all of them, and those that come.</summary>
+    /// <summary>Cancels all current and future waits.</summary>
     public void End()
     {
         if (!_end.IsCancellationRequested)
@@ -137,7 +137,7 @@ internal sealed class RecallWaiters : IDisposable
         _ended.Dispose();
     }
 
-    // A read of one byte waits for its block as any other, and agents see it.
+    // A one-byte read waits for its block like any other, which makes it visible to archive agents.
     private async Task BringAsync(ulong ino, ulong offset, bool needsAll)
     {
         var extents = new List<DataExtent>();
@@ -203,7 +203,7 @@ internal sealed class RecallWaiters : IDisposable
                     if (request.ProcessId != process)
                         continue;
 
-                    // Its continuation comes later: it must not change the set here.
+                    // Cancel asynchronously: the continuation must not modify the set during this enumeration.
                     request.IsOfNobody = true;
                     _ = request.Source.CancelAsync();
                 }
@@ -215,7 +215,7 @@ internal sealed class RecallWaiters : IDisposable
     {
         public int ProcessId => file.ProcessId;
 
-        // Of reads only the first byte is known here.
+        // For reads, only the first byte is known here.
         public ProgramRequest Description => new(
             file.Ino, offset, 1, isChange ? DataWaitOp.Write : DataWaitOp.Read, file.ProcessId, "");
 

@@ -11,22 +11,22 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Tells the system what other nodes have changed of files and directories that programs have open.</summary>
+/// <summary>Notifies Windows of other nodes' changes to files and directories that are open on this node.</summary>
 /// <remarks>
-/// <para>Of a volume that several nodes have, the system keeps nothing but pages of mapped files. It can be told to
-/// drop them, but takes the file from whoever is writing to it meanwhile, and he may wait for the very lock that is to
-/// go. So nobody waits for the system here: the lock goes at once, and a moment later the inode is looked at again. If
-/// it has changed, the system is told, which drops the pages and wakes programs that watch (windows §7.2, §7.3).</para>
-/// <para>Of directories the names are compared with those that were there before. Programs that watch one cannot be
-/// told from others that have it open, so this is done for those that stay open. A program may hear twice of what was
-/// changed on its own node. Any thread.</para>
+/// <para>In cluster mode Windows caches only the pages of mapped files. Invalidating them locks the file against
+/// writers, and a writer may be waiting for the very cluster lock that is being released. So the release never waits
+/// for Windows: the lock is released immediately, and the inode is polled shortly afterwards. If it has changed, a
+/// notification invalidates the pages and wakes the watching applications.</para>
+/// <para>For a directory, the entries are compared with the previous listing. Watchers cannot be distinguished from
+/// other opens, so this is done for every directory that stays open. An application may be notified twice of a change
+/// made on its own node. Thread-safe.</para>
 /// </remarks>
 internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
 {
-    // Of a larger directory it is only said that something in it has changed.
+    // For larger directories, only a change of the directory itself is reported.
     private const int MaxNames = 1000;
 
-    // Others mostly change several things at a time, and get the lock for all of them.
+    // Other nodes usually make several changes in a row. The delay lets them keep the lock for all of them.
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
     private readonly FileSystem _fs;
@@ -35,7 +35,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _end = new();
 
-    // One wish is as good as many.
+    // Wakeups coalesce.
     private readonly Channel<bool> _ready = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
@@ -45,26 +45,26 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
 
     private Task _task = Task.CompletedTask;
 
-    // The task's own.
+    // Accessed only by the polling task.
     private readonly Dictionary<ulong, Known> _known = [];
 
-    /// <summary>Creates it for a mount; it does not look yet.</summary>
+    /// <summary>Creates the watcher without starting it.</summary>
     public RemoteChangeWatcher(FileSystem fs, OpenFiles open, NameMap map, TimeProvider time) =>
         (_fs, _open, _map, _time) = (fs, open, map, time);
 
     /// <summary>Called with the path of a file that has changed.</summary>
     public Action<string> Changed { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a name that has come, and whether it is a directory's.</summary>
+    /// <summary>Called with the path of a new entry, and whether it is a directory.</summary>
     public Action<string, bool> Added { get; set; } = static (_, _) => { };
 
-    /// <summary>Called with the path of a name that has gone, and whether it was a directory's.</summary>
+    /// <summary>Called with the path of a removed entry, and whether it was a directory.</summary>
     public Action<string, bool> Removed { get; set; } = static (_, _) => { };
 
-    /// <summary>Begins to look, once it is known whom to tell.</summary>
+    /// <summary>Starts polling. The callbacks must be set first.</summary>
     public void Begin() => _task = Task.Run(RunAsync);
 
-    /// <summary>A program has opened a file or directory.</summary>
+    /// <summary>Starts watching a file or directory that an application has opened.</summary>
     public void Watch(ulong ino)
     {
         lock (_latch)
@@ -111,11 +111,11 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // The drive is taken away.
+            // The drive is being unmounted.
         }
         catch (Exception exception)
         {
-            _fs.Isolate($"The look for changes of other nodes met a broken invariant: {exception}");
+            _fs.Isolate($"Internal error while polling for changes by other nodes: {exception}");
         }
     }
 
@@ -160,7 +160,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         }
     }
 
-    // By position, which no other name ever gets; null: there are too many.
+    // Keyed by position, which is never reused; null if there are too many entries.
     private async ValueTask<Dictionary<ulong, Child>?> ListAsync(ulong directory)
     {
         var entries = new List<ListedEntry>();
@@ -170,7 +170,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
         var names = new Dictionary<ulong, Child>(entries.Count);
         foreach (var entry in entries)
         {
-            // One that has gone since it was listed is told with the next look.
+            // An entry that was removed after the listing is reported by the next poll.
             (error, var item) = await _fs.GetAttributesAsync(entry.Ino, _end.Token);
             ulong version = error == FsError.None ? item.Version.Value : 0;
             names[entry.Pos] = new Child(_map.Decode(entry.Name), entry.Type == DirentType.Directory, version);

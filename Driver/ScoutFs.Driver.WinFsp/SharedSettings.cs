@@ -8,25 +8,25 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What all nodes must do alike: how names are mapped, and who is who. It lies on the volume, in xattrs of its
-/// root directory.</summary>
+/// <summary>Settings that all nodes must share: the name mapping and the ID mapping. They are stored in xattrs of the
+/// volume's root directory.</summary>
 public static class SharedSettings
 {
-    /// <summary>Xattr that names the map of characters: "sfu", the default, or "sfm".</summary>
+    /// <summary>Xattr that selects the name mapping: "sfu" (the default) or "sfm".</summary>
     public const string NameMapXattr = "user.scoutfs.name_map";
 
-    /// <summary>Xattr that lists users and groups with ids of their own; <see cref="IdList"/> has its form.</summary>
+    /// <summary>Xattr with the explicit ID mappings, in the format of <see cref="IdList"/>.</summary>
     public const string IdMapXattr = "user.scoutfs.id_map";
 
-    /// <summary>Xattr that says where other users and groups have their ids from: "directory", that of the domain, or
-    /// "computed", the default.</summary>
+    /// <summary>Xattr that selects the source of all other IDs: "directory" (the domain's directory service) or
+    /// "computed" (the default).</summary>
     public const string IdSourceXattr = "user.scoutfs.id_source";
 
-    /// <summary>Takes the settings of a volume.</summary>
+    /// <summary>Merges the volume's settings into the mount options.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="options">What the machine says.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <exception cref="WinFspException">One cannot be read, or is none.</exception>
+    /// <param name="options">This host's options.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="WinFspException">A setting is unreadable or invalid.</exception>
     public static async ValueTask<WinFspOptions> ApplyAsync(
         FileSystem fs, WinFspOptions options, CancellationToken cancellationToken)
     {
@@ -34,24 +34,24 @@ public static class SharedSettings
         if (names is not ("" or "sfu" or "sfm"))
         {
             throw new WinFspException(
-                $"The volume has names of a map \"{names}\" ({NameMapXattr} of its root directory), which this version "
-                + "does not know. Use a newer version.");
+                $"The volume uses the name mapping \"{names}\" ({NameMapXattr} on its root directory), which this "
+                + "version does not support. Use a newer version.");
         }
 
         string ids = await ReadAsync(fs, IdMapXattr, cancellationToken);
         if (!IdList.TryParse(ids, out ImmutableArray<IdMapEntry> entries, out string fault))
         {
             throw new WinFspException(
-                $"The map of users and groups on the volume is damaged: {fault} \"scoutfs volume setxattr -x META "
-                + $"DATA / {IdMapXattr}\" removes it, and \"scoutfs volume windows\" makes a new one.");
+                $"The volume's ID map is invalid: {fault} Remove it with \"scoutfs volume setxattr -x META "
+                + $"DATA / {IdMapXattr}\", then create a new one with \"scoutfs volume windows\".");
         }
 
         string source = await ReadAsync(fs, IdSourceXattr, cancellationToken);
         if (source is not ("" or "computed" or "directory"))
         {
             throw new WinFspException(
-                $"Users and groups of the volume have their numbers from \"{source}\" ({IdSourceXattr} of its root "
-                + "directory), which this version does not know. Use a newer version.");
+                $"The volume uses the ID source \"{source}\" ({IdSourceXattr} on its root directory), which this "
+                + "version does not support. Use a newer version.");
         }
 
         return options with
@@ -71,7 +71,7 @@ public static class SharedSettings
             FsError.None => System.Text.Encoding.UTF8.GetString(value).TrimEnd('\n'),
             FsError.NoXattr => "",
             _ => throw new WinFspException(
-                $"{name} of the volume's root directory cannot be read ({FsErrorTable.TextOf(error)}). Check the "
+                $"Cannot read {name} on the volume's root directory ({FsErrorTable.TextOf(error)}). Check the "
                 + "volume."),
         };
     }

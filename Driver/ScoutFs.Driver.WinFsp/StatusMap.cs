@@ -2,12 +2,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Errors of the engine as Windows programs know them.</summary>
-/// <remarks>Where a status depends on what was asked for, the call itself says it: a directory that is missing on the
-/// way, for instance, or retention that keeps a file from being deleted.</remarks>
+/// <summary>Maps engine errors to NTSTATUS codes.</summary>
+/// <remarks>If the status depends on the request, the operation chooses it. Examples are a missing intermediate
+/// directory and a delete that retention prevents.</remarks>
 internal static class StatusMap
 {
-    /// <summary>The status of an error; total, which a test proves.</summary>
+    /// <summary>Returns the status for an error. A test verifies that every error is mapped.</summary>
     public static NtStatus Of(FsError error) => error switch
     {
         FsError.None => NtStatus.Success,
@@ -47,8 +47,8 @@ internal static class StatusMap
         _ => NtStatus.UnexpectedIoError,
     };
 
-    // The reason that an agent gives for contents that do not come is a number of Linux. Where it says no more than
-    // that (EIO, mostly), programs hear what they hear of every file that the archive does not bring.
+    // An agent reports a failed recall with a Linux errno. Those without a specific status (usually EIO) map to
+    // STATUS_FILE_IS_OFFLINE, like any other failed recall.
     private static NtStatus OfAgent(int errno) => errno switch
     {
         1 or 13 => NtStatus.AccessDenied,

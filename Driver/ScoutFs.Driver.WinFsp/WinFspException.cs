@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>A mount could not begin; the message is a full sentence for the user.</summary>
+/// <summary>A mount failed to start. The message is suitable for display to the user.</summary>
 public sealed class WinFspException : Exception
 {
     /// <summary>Creates the exception.</summary>
@@ -12,7 +12,7 @@ public sealed class WinFspException : Exception
     {
     }
 
-    /// <summary>Creates the exception with what was behind it.</summary>
+    /// <summary>Creates the exception with its cause.</summary>
     public WinFspException(string message, Exception innerException)
         : base(message, innerException)
     {

@@ -3,18 +3,17 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What Windows holds of files: pages that programs have mapped.</summary>
+/// <summary>Controls the file data that Windows caches, which is the pages of mapped files.</summary>
 /// <remarks>
-/// <para>Everything else comes to the engine before a program's call returns. The system gives mapped pages back when
-/// the last handle of a file is closed, and cannot be asked for them earlier by a way that says when it has. So a file
-/// is unsettled while anybody has it open for writing: agents get no version that they could remember, and cannot
-/// release it; they hear of it again.</para>
-/// <para>Whoever only reads a mapped file sees its new contents once the system was told of the change.</para>
+/// <para>All other writes reach the engine before the application's call returns. Windows writes mapped pages back when
+/// the last handle is closed, and offers no earlier flush that reports completion. So a file counts as dirty while it
+/// is open for writing: agents get no stable data_version and cannot release it, and it is reported to them again
+/// later.</para>
+/// <para>A process that only reads a mapped file sees the new data once Windows has been notified.</para>
 /// </remarks>
 /// <param name="open">Files that are open.</param>
-/// <param name="changed">Tells the system that a file has changed, by its path.</param>
-/// <param name="agent">The open file by which an agent calls, and through which it maps nothing; null: it has
-/// none.</param>
+/// <param name="changed">Notifies Windows that the file at a path has changed.</param>
+/// <param name="agent">The open through which the agent calls, which it does not map; null if there is none.</param>
 internal sealed class WinFspFileCaches(OpenFiles open, Action<string> changed, OpenFile? agent) : IPageCacheControl
 {
     /// <inheritdoc/>

@@ -6,18 +6,18 @@ using ScoutFs.Driver.WinFsp.Hosting;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <content>Reads, writes and listings: answered at once when everything is in memory, else by whoever completes
-/// them.</content>
+/// <content>Reads, writes and directory listings. They complete synchronously if everything is cached. Otherwise they
+/// return STATUS_PENDING, and the completing thread sends the response.</content>
 internal sealed partial class WinFspFileSystem
 {
-    // Made once, since each costs an object.
+    // Cached, because creating a delegate allocates.
     private Action<ulong, NtResult<int>> _sendRead = null!;
     private Action<ulong, NtResult<int>> _sendReadDirectory = null!;
     private Action<ulong, NtResult<WrittenBytes>> _sendWrite = null!;
 
     private long _countTransfers;
 
-    /// <summary>Requests so far.</summary>
+    /// <summary>Number of requests since the mount.</summary>
     public ulong RequestCount => (ulong)(_waits.BegunCount + Volatile.Read(ref _countTransfers));
 
     private PendingRequests Unanswered => _operations.Unanswered;
@@ -39,7 +39,7 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _countTransfers);
         var target = RequestMemory.Take(Buffer, Length);
-        int status = NtResult(
+        int status = Complete(
             FileOf(FileDesc).Ino,
             _operations.ReadAsync(FileOf(FileDesc), Offset, target.Memory, CancellationToken.None),
             target,
@@ -64,7 +64,7 @@ internal sealed partial class WinFspFileSystem
         _ = Interlocked.Increment(ref _countTransfers);
         var source = RequestMemory.Take(Buffer, Length);
         var forms = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
-        int status = NtResult(
+        int status = Complete(
             FileOf(FileDesc).Ino,
             _operations.WriteAsync(FileOf(FileDesc), Offset, source.Memory, forms, CancellationToken.None),
             source,
@@ -87,7 +87,7 @@ internal sealed partial class WinFspFileSystem
     {
         _ = Interlocked.Increment(ref _countTransfers);
         var target = RequestMemory.Take(Buffer, Length);
-        int status = NtResult(
+        int status = Complete(
             FileOf(FileDesc).Ino,
             _operations.ListAsync(FileOf(FileDesc), Pattern, Marker, target.Memory, CancellationToken.None),
             target,
@@ -97,7 +97,7 @@ internal sealed partial class WinFspFileSystem
         return status;
     }
 
-    private int NtResult<T>(
+    private int Complete<T>(
         ulong ino,
         ValueTask<NtResult<T>> answer,
         RequestMemory memory,
@@ -121,7 +121,7 @@ internal sealed partial class WinFspFileSystem
         return (int)done.Status;
     }
 
-    // Once the volume is being unmounted, later answers come too late: the memory of requests goes with it.
+    // During unmount, requests must complete synchronously, because the unmount frees their buffers.
     private NtResult<T> WaitAtTheEnd<T>(ValueTask<NtResult<T>> answer)
     {
 #pragma warning disable VSTHRD002 // The unmount waits for this thread, and the engine uses others.
@@ -138,14 +138,14 @@ internal sealed partial class WinFspFileSystem
         Unanswered.End(ino);
     }
 
-    // The system waits for the answer whatever happens.
+    // Windows needs a response even if the operation throws.
     private async ValueTask<NtResult<T>> ResultAsync<T>(ValueTask<NtResult<T>> answer)
     {
         try
         {
             return await answer;
         }
-#pragma warning disable CA1031 // Whatever it is, the engine is broken.
+#pragma warning disable CA1031 // Any exception here is an internal error.
         catch (Exception exception)
 #pragma warning restore CA1031
         {

@@ -12,9 +12,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What WinFsp calls: hands requests to <see cref="WinFspOperations"/> and waits for those that must be
-/// answered at once.</summary>
-/// <remarks>Reads, writes and listings that have to wait are answered later, and keep no thread.</remarks>
+/// <summary>Implements the WinFsp callbacks. Forwards requests to <see cref="WinFspOperations"/>, and blocks for those
+/// that must complete synchronously.</summary>
+/// <remarks>Reads, writes and listings that have to wait complete asynchronously and hold no thread.</remarks>
 internal sealed partial class WinFspFileSystem : FileSystemBase
 {
     private readonly WinFspOperations _operations;
@@ -24,11 +24,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     private FileSystemHost _host = null!;
 
     /// <summary>Creates the file system.</summary>
-    /// <param name="operations">What requests mean.</param>
-    /// <param name="waits">Waits of the system's threads.</param>
-    /// <param name="properties">What the system is told of the volume.</param>
-    /// <param name="failed">Called with what a request ended with that must not happen, and whether the engine did it:
-    /// then nothing more may be written.</param>
+    /// <param name="operations">Implements the requests.</param>
+    /// <param name="waits">Blocks dispatcher threads.</param>
+    /// <param name="properties">The volume parameters.</param>
+    /// <param name="failed">Called with an unexpected exception from a request, and whether the engine threw it. If so,
+    /// all writing must stop.</param>
     public WinFspFileSystem(
         WinFspOperations operations, DispatcherWaits waits, MountProperties properties, Action<Exception, bool> failed)
     {
@@ -38,20 +38,19 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         _failed = failed;
     }
 
-    /// <summary>Called when the volume is mounted, before requests come.</summary>
+    /// <summary>Called when the volume is mounted, before the first request.</summary>
     public Action<FileSystemHost> Prepare { get; set; } = static _ => { };
 
-    /// <summary>Says whether whoever makes the request to open that this thread handles is an administrator.</summary>
+    /// <summary>Returns whether the caller of this thread's open request is an administrator.</summary>
     public Func<bool> IsAdministrator { get; set; } = CallerToken.IsAdministrator;
 
-    /// <summary>Says the share mode of the request to open that this thread handles.</summary>
+    /// <summary>Returns the share mode of this thread's open request.</summary>
     public Func<System.IO.FileShare> GetShareMode { get; set; } = CreationRetry.GetShareMode;
 
-    /// <summary>Keeps the system from caching contents for whoever makes the request to open that this thread
-    /// handles.</summary>
+    /// <summary>Disables the system cache for this thread's open request.</summary>
     public Action DisableCache { get; set; } = CreationRetry.DisableCache;
 
-    /// <summary>Called when the system does not send requests any more; false: because of an error.</summary>
+    /// <summary>Called when the dispatcher stops; the argument is false if it stopped because of an error.</summary>
     public Action<bool> Stopped { get; set; } = static _ => { };
 
     /// <inheritdoc/>
@@ -181,7 +180,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             AllocationSize));
         extra.GiveBack();
 
-        // The open has failed with it: no cleanup follows, and the close may take a while.
+        // A failed overwrite fails the open. No cleanup follows, and the close may be delayed.
         if (facts.Status != NtStatus.Success)
             _operations.ReleaseClaim(FileOf(FileDesc));
         return Tell(facts, out FileInfo);
@@ -199,7 +198,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             return;
         }
 
-        // What it does holds however long it takes: the program has been told that its file is closed, or deleted.
+        // Cleanup must finish however long it takes: the application already considers the file closed or deleted.
         var work = CleanUpAsync(file, (CleanupTasks)Flags);
         if (work.IsCompleted)
             return;
@@ -394,7 +393,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         uint OutputBufferLength,
         out uint BytesTransferred)
     {
-        // Both may be the same buffer.
+        // The input and output buffers may be the same.
         var input = RequestMemory.Take(InputBuffer, InputBufferLength);
         using var call = _waits.Begin(FileDesc as OpenFile);
         var (status, answer) = call.Finish(_operations.ControlAsync(
@@ -422,14 +421,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         {
             _ = await _operations.CleanUpAsync(file, tasks, CancellationToken.None);
         }
-#pragma warning disable CA1031 // Nobody could handle it.
+#pragma warning disable CA1031 // There is no caller to handle it.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
             _ = ExceptionHandler(exception);
         }
 
-        // Only now: nobody may open a file that is about to be deleted.
+        // Release last, so that no other node opens a file that is about to be deleted.
         _operations.ReleaseClaim(file);
         if (isCounted)
             Unanswered.End(ino);
@@ -437,7 +436,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
 
     private async Task CloseBehindAsync(OpenFile file)
     {
-#pragma warning disable VSTHRD003 // It was begun here, and waits for none of the system's threads.
+#pragma warning disable VSTHRD003 // The task was started here and depends on no dispatcher thread.
         await file.CleaningUp;
 #pragma warning restore VSTHRD003
         _operations.Close(file);
@@ -468,8 +467,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         return Tell(new NtResult<FileStat>(Final(opened.Status), opened.Value.Facts), out info);
     }
 
-    // WinFsp takes every status without the mark of an error for a success, and follows links when it looks for a file.
-    // Whoever opens one inside the kernel does not look, and a link may have come since.
+    // WinFsp treats every non-error status as success, and normally resolves links during its own lookup. But
+    // kernel-mode opens skip that lookup, and a link may have been created since.
     private static NtStatus Final(NtStatus status) =>
         status == NtStatus.Reparse ? NtStatus.ReparsePointNotResolved : status;
 

@@ -11,10 +11,10 @@ using ScoutFs.Driver.WinFsp.Hosting;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>WinFsp on this machine: its assembly and library are used from where it was installed, from nowhere
-/// else.</summary>
-/// <remarks>The assembly looks for its library in the current folder, too, where anybody may have put another one. So
-/// it is loaded before, by its full path.</remarks>
+/// <summary>Locates WinFsp on this host. Its assembly and native library are loaded only from its installation
+/// directory.</summary>
+/// <remarks>The assembly also searches the current directory for its library, which would allow DLL planting. So the
+/// library is loaded first, by its full path.</remarks>
 public static class WinFspInstallation
 {
     private const string RegistryKey = @"HKEY_LOCAL_MACHINE\SOFTWARE\WOW6432Node\WinFsp";
@@ -23,24 +23,24 @@ public static class WinFspInstallation
     /// <summary>The release that <see cref="FindFault(ILogger)"/> accepted; null before that.</summary>
     public static WinFspRelease? Release { get; private set; }
 
-    /// <summary>Where WinFsp is installed; null: nowhere.</summary>
+    /// <summary>Returns WinFsp's installation directory; null if it is not installed.</summary>
     public static string? FindFolder() => OperatingSystem.IsWindows()
         ? Registry.GetValue(RegistryKey, "InstallDir", null) as string
         : null;
 
-    /// <summary>Prepares the use of <see cref="WinFspMount"/>; called before anything else of it is touched.</summary>
-    /// <param name="log">Hears why not.</param>
-    /// <returns>Null, or what is missing or unsuitable, and what to do: full sentences.</returns>
+    /// <summary>Loads and checks WinFsp. Must be called before any use of <see cref="WinFspMount"/>.</summary>
+    /// <param name="log">Receives the error.</param>
+    /// <returns>Null, or an error message that says what is missing or unsuitable and what to do.</returns>
     public static string? FindFault(ILogger log)
     {
         return FindFault(FindFolder(), AssemblyLoadContext.Default, static () => FileSystemHost.Version(), log);
     }
 
-    /// <summary>Prepares the use of WinFsp in a folder.</summary>
-    /// <param name="root">Where it is installed; null: nowhere.</param>
-    /// <param name="context">Loads the assembly once it is needed.</param>
-    /// <param name="readVersion">Asks it for its version.</param>
-    /// <param name="log">Hears why not.</param>
+    /// <summary>Loads and checks the WinFsp installation in a directory.</summary>
+    /// <param name="root">The installation directory; null if it is not installed.</param>
+    /// <param name="context">Loads the assembly on demand.</param>
+    /// <param name="readVersion">Reads the version from the assembly.</param>
+    /// <param name="log">Receives the error.</param>
     internal static string? FindFault(string? root, AssemblyLoadContext context, Func<Version> readVersion, ILogger log)
     {
         if (root is null)
@@ -52,7 +52,7 @@ public static class WinFspInstallation
         try
         {
             if (System.Reflection.AssemblyName.GetAssemblyName(file).Name != AssemblyName)
-                throw new BadImageFormatException($"{file} is another assembly.");
+                throw new BadImageFormatException($"{file} is not the WinFsp assembly.");
             if (OperatingSystem.IsWindows())
                 _ = NativeLibrary.Load(library);
             context.Resolving += (loader, name) => Resolve(loader, name, file);
@@ -80,7 +80,7 @@ public static class WinFspInstallation
 
     private static string Missing(ILogger log, string reason)
     {
-        string fault = $"WinFsp is missing, without which there are no drives of volumes. {reason} Install it from "
+        string fault = $"WinFsp is missing, and is required to mount volumes. {reason} Install it from "
             + "https://winfsp.dev";
         log.WinFspMissing(fault);
         return fault;

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What the front end logs.</summary>
+/// <summary>Log messages of the WinFsp front end.</summary>
 internal static partial class WinFspMessages
 {
     [LoggerMessage(1002, LogLevel.Error, "{Fault}")]
@@ -27,23 +27,22 @@ internal static partial class WinFspMessages
         + "later to use it")]
     public static partial void KernelCacheDisabled(this ILogger log, string mountPoint);
 
-    [LoggerMessage(3104, LogLevel.Warning, "{Path} was to be deleted and stays: {Status}")]
+    [LoggerMessage(3104, LogLevel.Warning, "Failed to delete {Path}: {Status}")]
     public static partial void DeletionFailed(this ILogger log, string path, NtStatus status);
 
-    [LoggerMessage(3105, LogLevel.Warning, "{Path} was to be deleted; another file has its name by now and stays")]
+    [LoggerMessage(3105, LogLevel.Warning, "{Path} was not deleted: the name now refers to a different file")]
     public static partial void DeletionMissed(this ILogger log, string path);
 
     [LoggerMessage(
         3201,
         LogLevel.Warning,
-        "{Path} cannot be opened: its name differs in case alone from that of another file that is open. Rename one of "
-        + "them")]
+        "{Path} cannot be opened: its name differs only in case from that of another open file. Rename one of them")]
     public static partial void NamesCollide(this ILogger log, string path);
 
     [LoggerMessage(
         3202,
         LogLevel.Warning,
-        "Directory {Ino} has too many names to find them whatever their case; they are found as they are written")]
+        "Directory {Ino} has too many entries for case-insensitive lookup; names in it must match exactly")]
     public static partial void NameIndexTooLarge(this ILogger log, ulong ino);
 
     [LoggerMessage(
@@ -56,63 +55,63 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3301,
         LogLevel.Warning,
-        "{Sid} has no number on the volume, and for Linux his files are nobody's. \"scoutfs volume windows --user "
-        + "{Sid}=NUMBER\" gives him one, from the next mount on")]
+        "{Sid} has no UID on the volume, so Linux shows its files as owned by UID 65534. Map it with \"scoutfs volume "
+        + "windows --user {Sid}=NUMBER\", which takes effect at the next mount")]
     public static partial void IdMissing(this ILogger log, string sid);
 
-    [LoggerMessage(3302, LogLevel.Warning, "Users and groups keep the numbers that they had an hour ago. {Reason}")]
+    [LoggerMessage(3302, LogLevel.Warning, "Cannot refresh UIDs and GIDs; keeping the previous mappings. {Reason}")]
     public static partial void DirectoryUnreadable(this ILogger log, string reason);
 
-    [LoggerMessage(4101, LogLevel.Information, "{Path} is in the archive, and a program waits for it")]
+    [LoggerMessage(4101, LogLevel.Information, "{Path} is offline; an application is waiting for its recall")]
     public static partial void RecallBegun(this ILogger log, string path);
 
     [LoggerMessage(
         4102,
         LogLevel.Information,
-        "{Path} is in the archive and is not brought for the program that wants to read or change it")]
+        "{Path} is offline, and the application that accessed it is not allowed to recall it")]
     public static partial void RecallRefused(this ILogger log, string path);
 
     [LoggerMessage(
         4103,
         LogLevel.Warning,
-        "The archive has not brought {Path} in time, and a program has got an error. A later try succeeds once the "
-        + "contents are there")]
+        "Recall of {Path} timed out, and the application received STATUS_FILE_IS_OFFLINE. A retry will succeed once "
+        + "the data is staged")]
     public static partial void RecallTimedOut(this ILogger log, string path);
 
     [LoggerMessage(
         4107,
         LogLevel.Error,
-        "{Path} does not have what a program has changed in it through a mapping ({Status}). Let the program save it "
-        + "again")]
+        "Changes made to {Path} through a memory mapping were lost ({Status}). Save the file again from the "
+        + "application")]
     public static partial void WriteLost(this ILogger log, string path, NtStatus status);
 
     [LoggerMessage(
         4110,
         LogLevel.Error,
-        "Windows was to write out what it keeps of files on {MountPoint} and has not: {Reason}. What programs have "
-        + "written last to files that are open may be missing")]
+        "Failed to flush the system cache of {MountPoint}: {Reason}. Recent writes to files that are still open may "
+        + "be lost")]
     public static partial void NotFlushed(this ILogger log, string mountPoint, string reason);
 
     [LoggerMessage(
         3210,
         LogLevel.Warning,
-        "The leader, or a node that has had {Path} open, has not said in time whether it may be used, and a program "
-        + "has got an error. \"scoutfs status\" on the node that leads shows who is gone")]
+        "The share mode check for {Path} timed out waiting for the leader or a node that had the file open, and the "
+        + "application received an error. Run \"scoutfs status\" on the leader to find unresponsive nodes")]
     public static partial void SharingTimedOut(this ILogger log, string path);
 
     [LoggerMessage(
         3211,
         LogLevel.Warning,
-        "Share modes cannot be read from this version of WinFsp: programs of this node keep nobody on other nodes "
-        + "from their files. With WinFsp 2.1 or 2.2 they do")]
+        "Share modes cannot be read from this version of WinFsp, so opens on this node do not restrict access from "
+        + "other nodes. Use WinFsp 2.1 or 2.2 to enforce them")]
     public static partial void ShareModesUnknown(this ILogger log);
 
-    [LoggerMessage(3901, LogLevel.Critical, "A request met a broken invariant; the mount is isolated")]
+    [LoggerMessage(3901, LogLevel.Critical, "Internal error while handling a request; the mount is isolated")]
     public static partial void RequestBroke(this ILogger log, Exception exception);
 
-    [LoggerMessage(3903, LogLevel.Error, "A request failed; its program gets an I/O error")]
+    [LoggerMessage(3903, LogLevel.Error, "A request failed; the application receives an I/O error")]
     public static partial void RequestFailed(this ILogger log, Exception exception);
 
-    [LoggerMessage(3902, LogLevel.Error, "WinFsp sends no more requests: its driver is gone")]
+    [LoggerMessage(3902, LogLevel.Error, "WinFsp stopped sending requests: the connection to its driver was lost")]
     public static partial void DriverGone(this ILogger log);
 }

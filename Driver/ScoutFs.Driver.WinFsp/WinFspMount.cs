@@ -18,11 +18,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>A filesystem mounted as a drive or directory of Windows.</summary>
-/// <remarks>The filesystem stays its owner's, who can unmount the volume when this is disposed. Any thread.</remarks>
+/// <summary>A filesystem mounted on a Windows drive letter or directory.</summary>
+/// <remarks>The caller keeps ownership of the filesystem, and can unmount the volume after disposing this object.
+/// Thread-safe.</remarks>
 public sealed class WinFspMount : IAsyncDisposable
 {
-    // Most callbacks are answered before they return, and some cause others.
+    // Most callbacks complete synchronously, and some trigger further callbacks.
     private const int MinThreads = 64;
     private const int ThreadsPerProcessor = 4;
     private const int ThreadsNeverWaiting = 16;
@@ -30,7 +31,7 @@ public sealed class WinFspMount : IAsyncDisposable
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan DirectoryInterval = TimeSpan.FromHours(1);
 
-    // Enough to know what to close.
+    // Enough processes to tell the user what to close.
     private const int NamedUsers = 5;
 
     private readonly bool _isCached;
@@ -99,7 +100,7 @@ public sealed class WinFspMount : IAsyncDisposable
                 }
 
                 log.RequestBroke(exception);
-                fs.Isolate($"A request of Windows met a broken invariant: {exception.Message}");
+                fs.Isolate($"Internal error while handling a Windows request: {exception.Message}");
             })
         {
             Prepare = prepare,
@@ -120,21 +121,21 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>Drive or directory.</summary>
     public string MountPoint { get; }
 
-    /// <summary>WinFsp's side of it.</summary>
+    /// <summary>The WinFsp host object.</summary>
     internal FileSystemHost Host => _host;
 
     /// <summary>Releases names that other nodes have replaced.</summary>
     internal NameEvictions Evictions => _operations.Evictions;
 
-    /// <summary>Completes when the system sends no more requests.</summary>
+    /// <summary>Completes when WinFsp stops sending requests.</summary>
     public Task Completion => _stopped.Task;
 
-    /// <summary>Mounts; programs can use the drive when it returns.</summary>
+    /// <summary>Mounts the filesystem. The drive is usable when the task completes.</summary>
     /// <param name="fs">The filesystem of a mounted volume.</param>
-    /// <param name="options">Where and how.</param>
-    /// <param name="log">Where to tell what goes wrong later.</param>
+    /// <param name="options">Mount point and options.</param>
+    /// <param name="log">Receives errors that occur after the mount.</param>
     /// <param name="cancellationToken">Ends a wait for the volume.</param>
-    /// <exception cref="WinFspException">It cannot be mounted there.</exception>
+    /// <exception cref="WinFspException">The mount failed.</exception>
     public static Task<WinFspMount> StartAsync(
         FileSystem fs, WinFspOptions options, ILogger log, CancellationToken cancellationToken) => StartAsync(
         fs,
@@ -148,18 +149,19 @@ public sealed class WinFspMount : IAsyncDisposable
         TimeProvider.System,
         cancellationToken);
 
-    /// <summary>Mounts.</summary>
+    /// <summary>Mounts the filesystem, with replaceable native hooks.</summary>
     /// <param name="fs">The filesystem of a mounted volume.</param>
-    /// <param name="options">Where and how.</param>
-    /// <param name="log">Where to tell what goes wrong later.</param>
-    /// <param name="prepare">What WinFsp's assembly does not offer, called before requests come.</param>
+    /// <param name="options">Mount point and options.</param>
+    /// <param name="log">Receives errors that occur after the mount.</param>
+    /// <param name="prepare">Applies native settings that WinFsp's assembly does not expose, before the first
+    /// request.</param>
     /// <param name="time">Clock for waits.</param>
     /// <param name="cancellationToken">Ends a wait for the volume.</param>
-    /// <param name="isAdministrator">Says so of whoever opens a file, on the thread that handles the request; null: by
-    /// the token that WinFsp has.</param>
-    /// <param name="disableCache">Keeps the system from caching contents for him, likewise; null: by WinFsp's
-    /// response.</param>
-    /// <param name="getShareMode">Says his share mode, likewise; null: by WinFsp's request.</param>
+    /// <param name="isAdministrator">Called on the thread of an open request; returns whether its caller is an
+    /// administrator. Null uses the token from WinFsp.</param>
+    /// <param name="disableCache">Called on that thread to disable the system cache for the open. Null sets the flag in
+    /// WinFsp's response.</param>
+    /// <param name="getShareMode">Called on that thread for the open's share mode. Null reads WinFsp's request.</param>
     internal static async Task<WinFspMount> StartAsync(
         FileSystem fs,
         WinFspOptions options,
@@ -175,7 +177,7 @@ public sealed class WinFspMount : IAsyncDisposable
         if (error != FsError.None)
         {
             throw new WinFspException(
-                $"The root of the volume cannot be read ({FsErrorTable.TextOf(error)}). Check the volume.");
+                $"Cannot read the volume's root directory ({FsErrorTable.TextOf(error)}). Check the volume.");
         }
 
         // Without notifications Windows would keep data and attributes that an archive agent has replaced.
@@ -220,27 +222,27 @@ public sealed class WinFspMount : IAsyncDisposable
         return mount;
     }
 
-    /// <summary>What Windows holds of files, for agents that have none of them open.</summary>
+    /// <summary>Control of the system cache, for agents that do not call through an open file.</summary>
     public IPageCacheControl Caches => _operations.Caches;
 
     /// <inheritdoc cref="WinFspOperations.SetRecalls"/>
     public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) =>
         _operations.SetRecalls(recallsFiles, neverRecalling);
 
-    /// <summary>Lists what programs wait for from the archive of some files.</summary>
+    /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IReadOnlyList<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => [.. _operations.ListRequests(inos)];
 
-    /// <summary>Finds an inode by its path as Windows shows it, from the root and with "/" between names.</summary>
-    /// <returns>None and the number; NotFound, also for what lies behind a link; Io.</returns>
+    /// <summary>Finds an inode by its Windows path from the root, with "/" as the separator.</summary>
+    /// <returns>None and the inode number; NotFound, also if the path passes through a link; Io.</returns>
     public ValueTask<(FsError Error, ulong Ino)> FindAsync(string path, CancellationToken cancellationToken) =>
         _operations.FindAsync('\\' + path.Replace('/', '\\'), cancellationToken);
 
-    /// <summary>Gives an inode another name.</summary>
+    /// <summary>Creates a hard link.</summary>
     /// <param name="ino">The inode.</param>
-    /// <param name="path">The new path, as above.</param>
+    /// <param name="path">The new path from the root, with "/" as the separator.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None; Exists, NotPermitted for directories, Invalid for a name that Windows does not have, NotFound,
-    /// NoSpace, Io.</returns>
+    /// <returns>None; Exists; NotPermitted for directories; Invalid for an invalid Windows name; NotFound; NoSpace;
+    /// Io.</returns>
     public ValueTask<FsError> LinkAsync(ulong ino, string path, CancellationToken cancellationToken) =>
         _operations.LinkAsync(ino, '\\' + path.Replace('/', '\\'), cancellationToken);
 
@@ -251,7 +253,7 @@ public sealed class WinFspMount : IAsyncDisposable
         return (_files.RequestCount, read, written);
     }
 
-    /// <summary>Says which programs have files open, in a sentence; empty: none.</summary>
+    /// <summary>Describes which processes have files open, as a sentence; empty if there are none.</summary>
     public string DescribeUsers()
     {
         var used = _operations.ListUsed();
@@ -265,8 +267,8 @@ public sealed class WinFspMount : IAsyncDisposable
         return $"{used[0].Path}{others} is open in {string.Join(", ", programs)}.";
     }
 
-    /// <summary>Takes the drive away: whoever uses it gets errors. What waits for the archive ends first, as the system
-    /// waits for every answer.</summary>
+    /// <summary>Unmounts the drive; applications that still use it get errors. Recall waits are canceled first, because
+    /// WinFsp waits for every pending request.</summary>
     public ValueTask DisposeAsync()
     {
         lock (_latch)
@@ -285,7 +287,7 @@ public sealed class WinFspMount : IAsyncDisposable
         elsewhere.Removed = notifier.AddRemoval;
     }
 
-    // Who had no number yesterday may have one today.
+    // Picks up accounts that were given IDs after the mount.
     private async Task ReadDirectoryAgainAsync(
         Func<CancellationToken, Task<DirectoryIds>> read, TimeProvider time)
     {
@@ -307,7 +309,7 @@ public sealed class WinFspMount : IAsyncDisposable
         }
     }
 
-    // Of files that are still open. Those of a directory are lost: nothing stands for its volume.
+    // Flushes files that are still open. A directory mount has no volume device to open, so its dirty data is lost.
     private async Task FlushAsync()
     {
         if (!OperatingSystem.IsWindows() || !MountPoint.EndsWith(':'))
@@ -350,7 +352,7 @@ public sealed class WinFspMount : IAsyncDisposable
         }
         catch (Exception exception) when (exception is ArgumentException or InvalidOperationException)
         {
-            // It has ended.
+            // The process has exited.
             return "";
         }
     }

@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Times that a program sets; 0 leaves one alone.</summary>
+/// <summary>Times that an application sets; 0 leaves a time unchanged.</summary>
 internal readonly record struct NewTimes(ulong Creation, ulong Access, ulong Write, ulong Change);
 
 /// <content>Attributes and times.</content>
@@ -20,7 +20,7 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Sets attributes and times.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="attributes">All of them; or <see cref="WindowsAttributes.Unchanged"/>.</param>
+    /// <param name="attributes">The complete new attributes, or <see cref="WindowsAttributes.Unchanged"/>.</param>
     /// <param name="times">Times.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     public async ValueTask<NtResult<FileStat>> SetBasicAsync(
@@ -74,8 +74,8 @@ internal sealed partial class WinFspOperations
 
     private static bool IsTime(ulong time) => time is > 0 and <= long.MaxValue;
 
-    // What to keep with the attributes; 0: what is there. Samba knows the time of creation from them alone, and else
-    // takes the earliest of the others, which programs set to any time.
+    // The creation time to store in user.DOSATTRIB; 0 keeps the current one. Samba reads it only from that xattr, and
+    // otherwise uses the earliest of the other times, which applications can set freely.
     private static ulong TimeOfCreation(NewTimes times, in InodeItem item, WindowsMetadata traits)
     {
         if (IsTime(times.Creation))
@@ -83,8 +83,7 @@ internal sealed partial class WinFspOperations
         return IsTime(times.Write) && traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;
     }
 
-    // The xattr that keeps attributes and time of creation; null: it stays as it is. What says no more than its absence
-    // is not stored.
+    // Returns the change to the DOSATTRIB xattr; null if there is none. A value equal to the defaults is not stored.
     private XattrChange[]? ToXattrs(
         OpenFile file, in InodeItem item, WindowsMetadata traits, WindowsAttributes wanted, ulong creationTime)
     {

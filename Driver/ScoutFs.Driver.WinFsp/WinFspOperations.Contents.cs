@@ -13,26 +13,26 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Where a write goes.</summary>
+/// <summary>How a write treats the end of the file.</summary>
 [Flags]
 internal enum WriteMode
 {
     None = 0,
 
-    /// <summary>At the end of the file, wherever that is.</summary>
+    /// <summary>Write at the current EOF.</summary>
     Appends = 1 << 0,
 
-    /// <summary>Never beyond the end: the system writes out what programs have changed in memory.</summary>
+    /// <summary>Never extend the file. Used for paging I/O, which writes back modified pages.</summary>
     KeepsSize = 1 << 1,
 }
 
-/// <summary>What a write has done.</summary>
+/// <summary>The result of a write.</summary>
 internal readonly record struct WrittenBytes(int Bytes, FileStat Facts);
 
-/// <content>Contents of files.</content>
+/// <content>File data.</content>
 internal sealed partial class WinFspOperations
 {
-    // How long a thread of the system waits for the archive.
+    // Maximum time that a dispatcher thread waits for a recall.
     private static readonly TimeSpan ThreadTimeout = TimeSpan.FromSeconds(5);
 
     private long _readBytes;
@@ -42,9 +42,9 @@ internal sealed partial class WinFspOperations
     public (ulong Read, ulong Written) GetTransferred() =>
         ((ulong)Volatile.Read(ref _readBytes), (ulong)Volatile.Read(ref _writtenBytes));
 
-    /// <summary>Reads; waits for the archive where contents are offline.</summary>
-    /// <returns>Bytes read, less than asked for at the end of the file; EndOfFile at its end and behind; FileIsOffline
-    /// where the archive takes too long, or must not be asked.</returns>
+    /// <summary>Reads file data, waiting for a recall if it is offline.</summary>
+    /// <returns>Bytes read, which may be short at EOF; EndOfFile at or past EOF; FileIsOffline if the recall times out
+    /// or is not allowed.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<NtResult<int>> ReadAsync(
         OpenFile file, ulong offset, Memory<byte> target, CancellationToken cancellationToken)
@@ -61,7 +61,7 @@ internal sealed partial class WinFspOperations
         return bytes == 0 && target.Length > 0 ? NtStatus.EndOfFile : bytes;
     }
 
-    /// <summary>Writes; the whole file must be online for that, and is brought from the archive.</summary>
+    /// <summary>Writes file data. The whole file must be online, so offline data is recalled first.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<NtResult<WrittenBytes>> WriteAsync(
         OpenFile file,
@@ -82,12 +82,12 @@ internal sealed partial class WinFspOperations
             source = source[..(int)Math.Min((ulong)source.Length, item.Size - Math.Min(item.Size, offset))];
         }
 
-        // What programs have changed in memory is done: quota has no say in it, and a time that was set since holds.
+        // Writeback of modified pages bypasses quotas, and must preserve an mtime that was set explicitly since.
         var traits = WriteFlags.NeverWaits;
         if (keepsSize)
             traits |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
 
-        // Programs expect all or an error, and the engine may stop between pieces.
+        // Applications expect a complete write or an error, but the engine can stop between chunks.
         bool isAppend = (forms & WriteMode.Appends) != 0;
         if (!keepsSize && source.Length > WriteOperation.MaxBytes)
             error = await ReserveAsync(file.Ino, isAppend ? null : offset, (ulong)source.Length, cancellationToken);
@@ -106,7 +106,7 @@ internal sealed partial class WinFspOperations
             written += more;
         }
 
-        // Nobody hears of it but the system, which has answered the program long ago.
+        // Only Windows sees this error. The application's write completed long ago.
         if (error != FsError.None && keepsSize)
             WriteLost(file.Path, StatusMap.Of(error));
         file.HasWrittenSince = true;
@@ -122,8 +122,8 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Sets a file's size.</summary>
-    /// <returns>What the file is then; FileIsOffline when it needs contents that the archive does not bring at once:
-    /// they are on their way then, and a later try succeeds.</returns>
+    /// <returns>The new metadata; FileIsOffline if a required recall does not finish promptly. The recall continues, so
+    /// a later retry succeeds.</returns>
     public async ValueTask<NtResult<FileStat>> SetSizeAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
@@ -140,7 +140,7 @@ internal sealed partial class WinFspOperations
         }
         else if (error == FsError.None && size > item.Size && _options.IsCached)
         {
-            // Contents come once the program has long been told that they are written: they must find room.
+            // Allocate now: cached data is written back after the application was told that its write succeeded.
             error = await _fs.FallocateAsync(
                 file.Ino, item.Size, size - item.Size, keepsSize: false, cancellationToken);
             if (error == FsError.None)
@@ -168,7 +168,7 @@ internal sealed partial class WinFspOperations
         return error != FsError.None ? StatusMap.Of(error) : await DescribeAsync(file, item, cancellationToken);
     }
 
-    /// <summary>Takes space for a file ahead of its contents, or cuts contents that lie beyond the space.</summary>
+    /// <summary>Sets the allocation size: preallocates space, or truncates the file if it is larger.</summary>
     public async ValueTask<NtResult<FileStat>> SetAllocationAsync(
         OpenFile file, ulong bytes, CancellationToken cancellationToken)
     {
@@ -177,7 +177,7 @@ internal sealed partial class WinFspOperations
             return StatusMap.Of(error);
         if (file.HasDataInXattr)
         {
-            // Streams have no space of their own, and the system asks for whole blocks.
+            // Streams have no blocks of their own, and Windows requests whole blocks.
             _open.SetAllocation(file, bytes);
             var facts = await GetFactsAsync(file, cancellationToken);
             return facts.Status == NtStatus.Success && bytes < facts.Value.SizeBytes
@@ -201,7 +201,7 @@ internal sealed partial class WinFspOperations
         return await GetFactsAsync(file, cancellationToken);
     }
 
-    /// <summary>Makes a file durable; without one, everything.</summary>
+    /// <summary>Makes a file durable, or the whole volume if the file is null.</summary>
     public async ValueTask<NtResult<FileStat>> FlushAsync(OpenFile? file, CancellationToken cancellationToken)
     {
         var error = file is null
@@ -212,7 +212,8 @@ internal sealed partial class WinFspOperations
         return file is null ? default(FileStat) : await GetFactsAsync(file, cancellationToken);
     }
 
-    // A write of several pieces gets its blocks first, so that it cannot run out of space half-way. Null: at EOF.
+    // A multi-chunk write allocates its blocks first, so that it cannot run out of space halfway. A null offset means
+    // EOF.
     private async ValueTask<FsError> ReserveAsync(
         ulong ino, ulong? offset, ulong length, CancellationToken cancellationToken)
     {
@@ -222,14 +223,14 @@ internal sealed partial class WinFspOperations
             : await _fs.FallocateAsync(ino, offset ?? item.Size.Value, length, keepsSize: true, cancellationToken);
     }
 
-    // After a change of more than contents: what a program does through such a file is durable before it is answered.
+    // Makes a metadata change through a write-through handle durable before the request completes.
     private async ValueTask<NtStatus> WriteThroughAsync(
         OpenFile file, NtStatus status, CancellationToken cancellationToken) =>
         status == NtStatus.Success && file.IsWriteThrough
             ? StatusMap.Of(await _fs.SyncFileAsync(cancellationToken))
             : status;
 
-    // These have lambdas, which cost an object a call where they are.
+    // Separate methods, because a lambda allocates its closure on every call of the method that contains it.
     private async ValueTask<(FsError Error, int Bytes)> ReadFromArchiveAsync(
         OpenFile file, ulong offset, Memory<byte> target)
     {
@@ -239,7 +240,8 @@ internal sealed partial class WinFspOperations
             needsAll: false,
             token => _fs.ReadAsync(file.Ino, offset, target, waitsForStaging: true, token, isAccess: true));
 
-        // Whoever reads what he may write is going to: through a mapping perhaps, whose pages cannot wait for long.
+        // A reader with write access is likely to write, possibly through a mapping, and paging writes cannot wait
+        // long.
         if (error == FsError.None && (file.Granted & AccessRights.WriteData) != 0)
             _recalls.Ask(file.Ino, 0, needsAll: true);
         return (error, bytes);
@@ -252,7 +254,7 @@ internal sealed partial class WinFspOperations
         needsAll: true,
         token => _fs.WriteAsync(file.Ino, offset, source, isAppend, true, token));
 
-    // The system takes no later answer: one of its threads waits.
+    // This request cannot complete asynchronously, so a dispatcher thread blocks.
     private ValueTask<(FsError Error, InodeItem Item)> ResizeFromArchiveAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken) => RecallAsync(
         file,
@@ -305,7 +307,7 @@ internal sealed partial class WinFspOperations
         return false;
     }
 
-    // Space behind the end, the time that a program has set before its last writes, and the attribute for archives.
+    // Frees preallocation past EOF, restores an explicitly set mtime, and sets the archive attribute.
     private async ValueTask<FsError> TidyUpAsync(
         OpenFile file, CleanupTasks tasks, CancellationToken cancellationToken)
     {

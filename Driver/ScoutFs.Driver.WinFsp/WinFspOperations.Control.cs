@@ -14,50 +14,50 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Calls of archive agents, by their function numbers.</summary>
+/// <summary>Function numbers of the DeviceIoControl calls for archive agents.</summary>
 internal enum ControlFunction
 {
-    /// <summary>Version of these calls, 1.</summary>
+    /// <summary>Returns the interface version, 1.</summary>
     Version = 0x800,
 
-    /// <summary>Versions and blocks of the file.</summary>
+    /// <summary>Returns the file's versions and block counts.</summary>
     Stat = 0x801,
 
-    /// <summary>Frees blocks that the archive has.</summary>
+    /// <summary>Releases archived blocks.</summary>
     Release = 0x802,
 
-    /// <summary>Lists who waits for the archive.</summary>
+    /// <summary>Lists operations that are waiting for offline data.</summary>
     ListWaiting = 0x803,
 
-    /// <summary>Ends waits for the archive with an error; for administrators.</summary>
+    /// <summary>Fails waiting operations with an error. Administrators only.</summary>
     FailWaiting = 0x804,
 
-    /// <summary>Lists the ranges of the file that have contents here or in the archive.</summary>
+    /// <summary>Lists the file's online and offline ranges.</summary>
     ListRanges = 0x805,
 
-    /// <summary>Makes offline blocks holes.</summary>
+    /// <summary>Turns offline blocks into holes.</summary>
     PunchOffline = 0x806,
 
-    /// <summary>Gives the file another name.</summary>
+    /// <summary>Creates a hard link.</summary>
     AddLink = 0x807,
 
-    /// <summary>Lists the names of the file.</summary>
+    /// <summary>Lists the file's hard links.</summary>
     ListLinks = 0x808,
 
-    /// <summary>Says whether the file is to stay on the volume.</summary>
+    /// <summary>Sets the file's pin state.</summary>
     SetPin = 0x809,
 
-    /// <summary>Archive attributes of the file; with a flag they are set, for administrators.</summary>
+    /// <summary>Gets the file's archive attributes. With a flag, sets them (administrators only).</summary>
     GetAttributes = 0x80a,
 
-    /// <summary>How the last call through this open file ended, as Linux numbers errors; 0: well.</summary>
+    /// <summary>Returns the Linux errno of the last call through this open; 0 for success.</summary>
     LastError = 0x80b,
 }
 
-/// <content>Calls of archive agents.</content>
-/// <remarks>A call has one buffer, in which the structures of Linux's calls lie as they do there; addresses in them
-/// count from its start. The answer is the call's count as 8 bytes, and then that buffer as the call left it, as far as
-/// the caller takes it.</remarks>
+/// <content>DeviceIoControl calls for archive agents.</content>
+/// <remarks>A call has one buffer, which holds the structures of the Linux ioctl in their Linux layout. Pointers in
+/// them are offsets from the start of the buffer. The output is the call's 8-byte count followed by the updated buffer,
+/// truncated to the caller's output size.</remarks>
 internal sealed partial class WinFspOperations
 {
     private const uint DeviceType = 0xa5c0;
@@ -71,16 +71,16 @@ internal sealed partial class WinFspOperations
 
     private static readonly byte[] PinXattr = Pin.XattrName.ToArray();
 
-    /// <summary>What Windows holds of files, for agents that have none of them open.</summary>
+    /// <summary>Control of the system cache, for agents that do not call through an open file.</summary>
     public IPageCacheControl Caches => new WinFspFileCaches(_open, Changed, agent: null);
 
-    /// <summary>Lists what programs wait for from the archive of some files.</summary>
+    /// <summary>Lists the application requests that are waiting for recalls of the given inodes.</summary>
     public IEnumerable<ProgramRequest> ListRequests(IReadOnlySet<ulong> inos) => _recalls.List()
         .Where(request => inos.Contains(request.Ino))
         .Select(request => request with { Program = ProgramOf(request.ProcessId) });
 
-    /// <summary>Finds an inode by a path as Windows gives it.</summary>
-    /// <returns>None and the number; NotFound, also for what lies behind a link; Io.</returns>
+    /// <summary>Finds an inode by its Windows path.</summary>
+    /// <returns>None and the inode number; NotFound, also if the path passes through a link; Io.</returns>
     public async ValueTask<(FsError Error, ulong Ino)> FindAsync(string path, CancellationToken cancellationToken)
     {
         byte[] name = new byte[NameLookup.BufferBytes];
@@ -95,13 +95,13 @@ internal sealed partial class WinFspOperations
         return (error, found.Ino);
     }
 
-    /// <summary>Makes a call on an open file.</summary>
+    /// <summary>Handles a DeviceIoControl call on an open file.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="code">Control code; rights that it asks for are checked by what the call does.</param>
+    /// <param name="code">Control code. Its access bits are ignored; each function checks access itself.</param>
     /// <param name="input">The buffer.</param>
-    /// <param name="outputBytes">Bytes that the caller takes.</param>
+    /// <param name="outputBytes">Size of the caller's output buffer.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>The answer; InvalidDeviceRequest for an unknown call; what the call ends with.</returns>
+    /// <returns>The output; InvalidDeviceRequest for an unknown function; otherwise the function's error.</returns>
     public async ValueTask<NtResult<byte[]>> ControlAsync(
         OpenFile file, uint code, ReadOnlyMemory<byte> input, int outputBytes, CancellationToken cancellationToken)
     {
@@ -150,7 +150,7 @@ internal sealed partial class WinFspOperations
                 request = TakeFlag(memory.Span) ? ArchiveRequest.SetAttrX : ArchiveRequest.GetAttrX;
                 break;
             case ControlFunction.ListLinks when memory.Length >= sizeof(ulong):
-                // The caller may know the names of the file that it has open, of no other.
+                // The caller may list the links of its open file only.
                 BinaryPrimitives.WriteUInt64LittleEndian(memory.Span, file.Ino);
                 request = ArchiveRequest.GetReferringEntries;
                 break;
@@ -166,10 +166,11 @@ internal sealed partial class WinFspOperations
         return new NtResult<byte[]>(StatusMap.Of(error), answer[..answerBytes]);
     }
 
-    // Of calls that have nothing to say but how they ended.
+    // The output of calls that return only a status.
     private static NtResult<byte[]> Done(NtStatus status) => new(status, new byte[ByteCount]);
 
-    // Getting and setting are one call with one structure. Linux knows no such flag in it.
+    // Get and set share one function and structure. The flag that selects set does not exist on Linux, so it is
+    // removed.
     private static bool TakeFlag(Span<byte> attributes)
     {
         if (attributes.Length < AttributeFlagsOffset + sizeof(ulong))
@@ -180,7 +181,7 @@ internal sealed partial class WinFspOperations
         return (flags & SetsAttributes) != 0;
     }
 
-    // The directory of the new name, and then the name.
+    // The input is the inode number of the parent directory, followed by the name.
     private async ValueTask<NtStatus> AddLinkAsync(
         OpenFile file, ReadOnlyMemory<byte> input, CancellationToken cancellationToken)
     {
@@ -208,13 +209,13 @@ internal sealed partial class WinFspOperations
         return StatusMap.Of(error);
     }
 
-    // Files under retention are read-only, and nobody can open such a one for writing. So administrators need no more
-    // than the right to change attributes.
+    // Files under retention are read-only and cannot be opened for writing. So administrators need only
+    // FILE_WRITE_ATTRIBUTES.
     private static bool MaySteer(OpenFile file) =>
         (file.Granted & AccessRights.WriteData) != 0
         || (file.IsOfAdministrator && (file.Granted & AccessRights.WriteAttributes) != 0);
 
-    // Of a range of bytes: offset, length, and what the range is.
+    // Each output record holds a byte offset, a length and flags.
     private async ValueTask<NtResult<byte[]>> ListRangesAsync(
         OpenFile file, byte[] answer, int answerBytes, CancellationToken cancellationToken)
     {
@@ -244,7 +245,7 @@ internal sealed partial class WinFspOperations
         return answer[..at];
     }
 
-    // Who has the file open: rights come from that alone. Of the memory the caller gets the beginning back.
+    // The caller's rights come only from its open file. Only the first returnedBytes of the buffer are copied back.
     private sealed class ControlCaller(OpenFile file, Memory<byte> memory, int returnedBytes)
         : IArchiveCaller, ICallerMemory
     {

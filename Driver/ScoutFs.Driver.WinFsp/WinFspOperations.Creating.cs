@@ -13,37 +13,37 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What a program creates.</summary>
+/// <summary>The parameters of a create request.</summary>
 internal readonly record struct Creation()
 {
     /// <summary>Path of the new file, directory or stream.</summary>
     public required string Path { get; init; }
 
-    /// <summary>How it is opened.</summary>
+    /// <summary>Create options.</summary>
     public OpenOptions Options { get; init; }
 
-    /// <summary>What it is opened for.</summary>
+    /// <summary>The granted access.</summary>
     public AccessRights Granted { get; init; }
 
-    /// <summary>What programs of other nodes may do with it meanwhile.</summary>
+    /// <summary>The share mode to enforce on other nodes.</summary>
     public System.IO.FileShare Share { get; init; } = WinFspOperations.ShareAll;
 
     /// <summary>Its attributes.</summary>
     public WindowsAttributes Attributes { get; init; }
 
-    /// <summary>Its security descriptor, with what it inherits; empty for a stream.</summary>
+    /// <summary>Its security descriptor, including inherited entries; empty for a stream.</summary>
     public ReadOnlyMemory<byte> Descriptor { get; init; }
 
     /// <summary>List of its extended attributes; empty: none.</summary>
     public ReadOnlyMemory<byte> ExtendedAttributes { get; init; }
 
-    /// <summary>Data of the reparse point that it is; empty: it is none.</summary>
+    /// <summary>Reparse data; empty if it is not a reparse point.</summary>
     public ReadOnlyMemory<byte> ReparseData { get; init; }
 
-    /// <summary>Space that it is going to need; 0: unknown.</summary>
+    /// <summary>Initial allocation size; 0 if not specified.</summary>
     public ulong AllocatedBytes { get; init; }
 
-    /// <summary>Who creates it.</summary>
+    /// <summary>PID of the caller.</summary>
     public int ProcessId { get; init; }
 }
 
@@ -58,8 +58,8 @@ internal sealed partial class WinFspOperations
     private readonly NewRights?[] _newRights = new NewRights?[64];
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
-    /// <returns>The file; ObjectNameCollision when its name exists, whatever its case; ObjectNameInvalid for a name
-    /// that the volume cannot have; InvalidSecurityDescriptor…</returns>
+    /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
+    /// stored; InvalidSecurityDescriptor…</returns>
     public async ValueTask<NtResult<OpenedFile>> CreateAsync(Creation creation, CancellationToken cancellationToken)
     {
         var list = new List<ExtendedAttribute>();
@@ -79,13 +79,13 @@ internal sealed partial class WinFspOperations
         return created;
     }
 
-    /// <summary>Empties an open file, and takes its streams and extended attributes away.</summary>
+    /// <summary>Truncates an open file to zero, and removes its streams and extended attributes.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="attributes">Attributes that it gets besides that for archives.</param>
-    /// <param name="replacesAttributes">It loses those that it has.</param>
+    /// <param name="attributes">Attributes to set, in addition to FILE_ATTRIBUTE_ARCHIVE.</param>
+    /// <param name="replacesAttributes">Whether to discard the existing attributes (supersede).</param>
     /// <param name="extendedAttributes">List of its new extended attributes; empty: none.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="allocatedBytes">Space that it is going to need; 0: unknown.</param>
+    /// <param name="allocatedBytes">New allocation size; 0 if not specified.</param>
     public async ValueTask<NtResult<FileStat>> OverwriteAsync(
         OpenFile file,
         WindowsAttributes attributes,
@@ -94,7 +94,7 @@ internal sealed partial class WinFspOperations
         CancellationToken cancellationToken,
         ulong allocatedBytes = 0)
     {
-        // Whatever it was opened for: to overwrite is to write, to supersede is to delete.
+        // Regardless of the granted access, overwrite counts as a write and supersede as a delete.
         var claim = new ShareClaim(
             ShareKeyOf(file), BitsOf(replacesAttributes ? AccessRights.Delete : AccessRights.WriteData));
         var status = await AcquireAsync(claim, file.Path, cancellationToken);
@@ -148,7 +148,7 @@ internal sealed partial class WinFspOperations
 
             if (error == FsError.None && !InodeAccess.IsRegular(item))
             {
-                // Who opens a link itself to overwrite it wants a file there.
+                // Overwriting a link or special file itself turns it into a regular file.
                 status = await BecomeAsync(
                     file, item, new StoredReparse(FileMode.Regular, [], null), cancellationToken);
                 if (status != NtStatus.Success)
@@ -253,7 +253,7 @@ internal sealed partial class WinFspOperations
                 traits = traits with { ReparseData = xattr.Value };
             }
 
-            // The name was missing whatever its case as long as nothing was added to the directory since.
+            // The case-insensitive lookup stays valid as long as the directory's next position has not changed.
             ulong pos = _options.IsCaseSensitive ? 0 : found.NextPos;
             var (error, ino, item, directoryVersion) = await _fs.CreateInUseAsync(
                 found.Directory, name.AsMemory(0, bytes), mode, linux.Device ?? 0, reparse.Target, creator,
@@ -266,7 +266,7 @@ internal sealed partial class WinFspOperations
             _names.Add(found.Directory, pos, name.AsSpan(0, bytes));
             _traits.KeepAfterChange(found.Directory, directoryVersion);
 
-            // Nothing but what was planned: it need not be read.
+            // The inode has only the planned xattrs, so its metadata can be cached without reading them.
             if (item.NextXattrId == (ulong)xattrs.Count)
                 _traits.Keep(traits with { Ino = ino, Mode = item.Mode, Version = item.Version });
 
@@ -303,7 +303,7 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    // What a new inode gets: owner, mode, and the xattrs that say more than these.
+    // Computes the owner, mode and xattrs of a new inode.
     private NtStatus Plan(
         in Creation creation,
         List<ExtendedAttribute> list,
@@ -337,8 +337,8 @@ internal sealed partial class WinFspOperations
         if (!isDirectory && isDirectoryLink != true)
             attributes |= WindowsAttributes.Archive;
 
-        // Always: Samba takes files without it for archived, and the earliest of their times for that of their
-        // creation; directories without it would hide once they get a name with a dot.
+        // Always store DOSATTRIB. Without it, Samba reports the archive attribute and uses the earliest timestamp as
+        // the creation time, and a directory would become hidden when renamed to a dot name.
         bool hasUserXattrs = isDirectory || type == FileMode.Regular;
         DosAttributes? kept = null;
         if (hasUserXattrs || type == FileMode.Symlink || attributes != WindowsAttributes.Archive)
@@ -376,7 +376,7 @@ internal sealed partial class WinFspOperations
         return NtStatus.Success;
     }
 
-    // Null: the descriptor is none.
+    // Returns null if the descriptor is invalid.
     private NewRights? PlanRights(
         ReadOnlySpan<byte> descriptor, uint type, in InodeItem parent, in LinuxAttributes linux)
     {
@@ -401,8 +401,8 @@ internal sealed partial class WinFspOperations
         };
         uint mode = isSymlink ? wanted.Mode : linux.ModeOf(wanted, isOthers: true);
 
-        // As the engine will make it, which the descriptor is kept with. Windows has put into the descriptor what the
-        // directory passes on.
+        // Predict the inode that the engine will create, because the stored descriptor includes its hash. Windows has
+        // already merged the inherited entries into the descriptor.
         var inherited = InheritedRights.Of(parent, null, mode, new Creator(wanted.Uid, wanted.Gid, default));
         var item = new InodeItem { Uid = wanted.Uid, Gid = inherited.Gid, Mode = inherited.Mode };
         byte[] accessAcl = isSymlink || linux.Mode is not null ? [] : rights.AccessAcl ?? [];
@@ -422,7 +422,7 @@ internal sealed partial class WinFspOperations
         return known;
     }
 
-    // What takes all streams and extended attributes away, and sets these.
+    // Returns the xattr changes that remove all streams and extended attributes and set the given ones.
     private async ValueTask<(FsError Error, List<XattrChange> Xattrs)> ReplaceExtrasAsync(
         ulong ino, WindowsMetadata traits, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
     {
@@ -448,7 +448,7 @@ internal sealed partial class WinFspOperations
         return (error, xattrs);
     }
 
-    // Sets an xattr, or removes it when the value is null: whoever does that wants it to be gone, by whom ever.
+    // Sets an xattr, or removes it if the value is null. Removing a missing xattr succeeds.
     private async ValueTask<FsError> StoreXattrAsync(
         ulong ino, ReadOnlyMemory<byte> name, byte[]? value, CancellationToken cancellationToken)
     {

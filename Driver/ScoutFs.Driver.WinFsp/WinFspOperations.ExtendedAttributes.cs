@@ -51,7 +51,7 @@ internal sealed partial class WinFspOperations
                 return NtStatus.EaTooLarge;
         }
 
-        // Who has room for none but those that were set wants no others.
+        // The WSL attributes are optional: omit those that do not fit.
         foreach (var (name, value) in SaysMoreThanWindows(item, traits) ? LinuxAttributes.Of(item) : [])
         {
             if (!ExtendedAttributes.TryAdd(target.Span, ref last, ref used, name, value))
@@ -70,8 +70,8 @@ internal sealed partial class WinFspOperations
         return (error == FsError.NoXattr ? FsError.None : error, list);
     }
 
-    // Whether owner, group and mode are somebody's on Linux. Those of a file that Windows programs have made follow
-    // from its descriptor; WSL shows such a file as the user's own, and programs that list attributes expect none.
+    // Whether the owner, group and mode were set from Linux. For a file created on Windows they derive from its
+    // descriptor. WSL shows such a file as the user's own, and applications that list EAs expect none.
     private bool SaysMoreThanWindows(in InodeItem item, WindowsMetadata traits)
     {
         bool isDirectory = InodeAccess.IsDirectory(item);
@@ -83,7 +83,7 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Sets extended attributes, and removes those without a value.</summary>
-    /// <returns>What the file is then; InvalidEaName, EaListInconsistent, EaTooLarge.</returns>
+    /// <returns>The new metadata; InvalidEaName, EaListInconsistent, EaTooLarge.</returns>
     public async ValueTask<NtResult<FileStat>> SetExtendedAttributesAsync(
         OpenFile file, ReadOnlyMemory<byte> list, CancellationToken cancellationToken)
     {
@@ -95,7 +95,7 @@ internal sealed partial class WinFspOperations
         if (status != NtStatus.Success)
             return status;
 
-        // Linux goes by them, so that they need more than the right to write extended attributes.
+        // Linux enforces the WSL attributes, so changing them needs more than FILE_WRITE_EA.
         var needed = (linux.Uid ?? linux.Gid) is null ? AccessRights.None : AccessRights.WriteOwner;
         needed |= linux.Mode is null ? AccessRights.None : AccessRights.WriteDac;
         if ((file.Granted & needed) != needed)
@@ -103,7 +103,8 @@ internal sealed partial class WinFspOperations
             if (attributes.Count == 0)
                 return NtStatus.AccessDenied;
 
-            // A program that copies a file sets all that the other one has. The copy is its own.
+            // An application that copies a file sets all of the source's EAs. Ignore the WSL ones, so that it owns the
+            // copy.
             linux = default;
         }
 
@@ -139,7 +140,7 @@ internal sealed partial class WinFspOperations
         return error != FsError.None ? StatusMap.Of(error) : await GetFactsAsync(file, cancellationToken);
     }
 
-    // Owner, group and mode as a WSL program sets them. They say nothing to Windows: the descriptor stays.
+    // Applies the owner, group and mode that WSL sets. They do not affect Windows, so the descriptor is preserved.
     private AttributeChanges Own(
         InodeItem item, WindowsMetadata traits, in LinuxAttributes linux, List<XattrChange> xattrs)
     {
@@ -168,7 +169,7 @@ internal sealed partial class WinFspOperations
         var xattrs = new List<XattrChange>();
         foreach (var attribute in attributes)
         {
-            // Under the name that it has, whatever its case.
+            // Reuse the existing name, which may differ in case.
             int known = names.FindIndex(xattr => ExtendedAttributes.AreEqual(xattr.Name, attribute.Name));
             byte[] name = known < 0 ? attribute.Name : names[known].Name;
             byte[]? value = attribute.Value.Length > 0 ? attribute.Value : null;

@@ -19,18 +19,18 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] LinkKindXattr = ReparsePoint.LinkKindXattrName.ToArray();
     private static readonly byte[] LinkDataXattr = ReparsePoint.LinkDataXattrName.ToArray();
 
-    // What a reparse point is on the volume: an inode of some type with a target, or, where the type is 0, a file or
-    // directory; and the xattr that keeps what these do not say.
+    // The on-disk form of a reparse point: an inode type and target (type 0 is a regular file or directory), and an
+    // xattr for anything that they cannot express.
     private readonly record struct StoredReparse(uint Type, byte[] Target, NewXattr? Xattr);
 
-    /// <summary>Gives an open file another name.</summary>
-    /// <param name="file">The file, open to change attributes.</param>
-    /// <param name="directory">Directory of the name. The same process has it open to add files: so the system has said
-    /// that it may.</param>
-    /// <param name="spelling">The name as Windows sees it.</param>
+    /// <summary>Creates a hard link to an open file.</summary>
+    /// <param name="file">The file, opened with FILE_WRITE_ATTRIBUTES.</param>
+    /// <param name="directory">The parent directory. The same process must have it open with FILE_ADD_FILE, which
+    /// proves that Windows granted that access.</param>
+    /// <param name="spelling">The Windows name.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Success; AccessDenied; FileIsADirectory, which have one name; ObjectNameCollision when the name exists,
-    /// whatever its case; ObjectNameInvalid…</returns>
+    /// <returns>Success; AccessDenied; FileIsADirectory; ObjectNameCollision if the name exists in any case;
+    /// ObjectNameInvalid…</returns>
     public async ValueTask<NtStatus> LinkAsync(
         OpenFile file, ulong directory, string spelling, CancellationToken cancellationToken)
     {
@@ -47,12 +47,12 @@ internal sealed partial class WinFspOperations
         };
     }
 
-    /// <summary>Gives an inode another name, for an administrator.</summary>
+    /// <summary>Creates a hard link on behalf of an administrator.</summary>
     /// <param name="ino">The inode.</param>
     /// <param name="path">The new path, as Windows gives it.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None; Exists, whatever the name's case; NotPermitted for directories; Invalid for a name that Windows
-    /// does not have; NotFound when there is no such directory; NoSpace, TooManyLinks, Io.</returns>
+    /// <returns>None; Exists if the name exists in any case; NotPermitted for directories; Invalid for an invalid
+    /// Windows name; NotFound if the parent is missing; NoSpace, TooManyLinks, Io.</returns>
     public async ValueTask<FsError> LinkAsync(ulong ino, string path, CancellationToken cancellationToken)
     {
         int start = PathParts.NameStart(path);
@@ -80,7 +80,7 @@ internal sealed partial class WinFspOperations
             if (error != FsError.NotFound)
                 break;
 
-            // The name was missing whatever its case as long as nothing was added to the directory since.
+            // The case-insensitive lookup stays valid as long as the directory's next position has not changed.
             ulong pos = _options.IsCaseSensitive ? 0 : found.NextPos;
             (error, _) = await _fs.LinkAsync(
                 ino, directory, name.AsMemory(0, bytes), isUnnamed: false, cancellationToken, pos);
@@ -95,8 +95,8 @@ internal sealed partial class WinFspOperations
         return error;
     }
 
-    /// <summary>Reads the reparse point that a path leads to.</summary>
-    /// <returns>Its data; NotAReparsePoint; as for any path.</returns>
+    /// <summary>Reads the reparse data at a path.</summary>
+    /// <returns>The data; NotAReparsePoint; or a path resolution error.</returns>
     public async ValueTask<NtResult<byte[]>> GetReparsePointAsync(string path, CancellationToken cancellationToken)
     {
         byte[] name = RentName();
@@ -107,7 +107,7 @@ internal sealed partial class WinFspOperations
             : await GetReparsePointAsync(found.Ino, found.Item, cancellationToken);
     }
 
-    /// <summary>Reads the reparse point that an open file is.</summary>
+    /// <summary>Reads the reparse data of an open file.</summary>
     public async ValueTask<NtResult<byte[]>> GetReparsePointAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
@@ -117,9 +117,8 @@ internal sealed partial class WinFspOperations
     }
 
     /// <summary>Makes an open file a reparse point.</summary>
-    /// <remarks>A symlink is another inode: it takes the file's name in one step with it. A file that has data,
-    /// extended attributes or hard links would lose them that way; it stays, with the reparse point in an xattr.
-    /// </remarks>
+    /// <remarks>A symlink is a new inode that atomically replaces the file. A file with data, extended attributes or
+    /// hard links would lose them, so it keeps its inode and stores the reparse data in an xattr.</remarks>
     /// <param name="file">The file.</param>
     /// <param name="data">Data of the reparse point.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
@@ -146,7 +145,7 @@ internal sealed partial class WinFspOperations
             return known;
         if (ReparsePoint.TagOf(item.Mode.Value) == ReparsePoint.TagOf(data.Span))
         {
-            // WSL has said so before, in extended attributes.
+            // WSL has already set this file type through extended attributes.
             return NtStatus.Success;
         }
 
@@ -194,7 +193,7 @@ internal sealed partial class WinFspOperations
         if (status != NtStatus.Success)
             return status;
 
-        // Programs compare what they read with what they have written.
+        // Applications expect to read back exactly what they wrote, so keep the original if it does not round-trip.
         bool saysAll = data.Span.SequenceEqual(ReparsePoint.OfSymlink(target, _names.Map, _options.SymlinkRoot));
         reparse = new StoredReparse(type, target, saysAll ? null : new NewXattr(LinkXattr, data.ToArray()));
         return NtStatus.Success;
@@ -237,8 +236,8 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    // Another inode gets the file's name, descriptor, streams and handles. First under a name of its own, so that there
-    // is no moment without either.
+    // A new inode takes over the file's name, descriptor, streams and handles. It is created under a temporary name and
+    // renamed, so that the name always exists.
     private async ValueTask<NtStatus> BecomeInTurnAsync(
         OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
     {
@@ -265,7 +264,7 @@ internal sealed partial class WinFspOperations
         if (reparse.Xattr is { } xattr)
             xattrs.Add(xattr);
 
-        // Positions are never used again, and thus these names.
+        // Positions are never reused, so this name is unique.
         byte[] other = Encoding.ASCII.GetBytes($".scoutfs-link-{parent.NextReaddirPos.Value:x}");
         (error, ulong ino, _, _) = await _fs.CreateInUseAsync(
             entry.Directory, other, mode, 0, reparse.Target, creator, cancellationToken,
@@ -320,7 +319,7 @@ internal sealed partial class WinFspOperations
         return error;
     }
 
-    // Each open holds one use of its inode. The creation of the new inode holds one more, which ends here.
+    // Each open holds one reference to its inode. Creating the new inode took one more, which is dropped here.
     private void MoveHandles(ulong from, VolumeEntry entry, ulong to, uint type)
     {
         var files = _open.ListOf(from).FindAll(file => file.Entry is { } own && IsSame(own, entry));

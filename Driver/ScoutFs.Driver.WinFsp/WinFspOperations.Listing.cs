@@ -12,10 +12,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <content>Listings of directories.</content>
+/// <content>Directory listings.</content>
 internal sealed partial class WinFspOperations
 {
-    // What an entry takes in a reply besides its name, at least.
+    // Minimum size of a reply entry, excluding its name.
     private const int EntryBytes = 104;
     private const int NamesAtATime = 1024;
 
@@ -23,9 +23,9 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Lists entries of an open directory.</summary>
     /// <param name="file">The directory.</param>
-    /// <param name="pattern">Names that are wanted; null: all.</param>
-    /// <param name="marker">Last name that the caller has; null: from the start.</param>
-    /// <param name="target">Receives entries as the system takes them.</param>
+    /// <param name="pattern">Search pattern; null matches all names.</param>
+    /// <param name="marker">The last name returned to the caller; null starts from the beginning.</param>
+    /// <param name="target">Receives the entries in WinFsp's format.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>Bytes of the reply.</returns>
     public async ValueTask<NtResult<int>> ListAsync(
@@ -58,12 +58,12 @@ internal sealed partial class WinFspOperations
                 : await AddMatchesAsync(file, index, pattern, pos, reply, cancellationToken);
         }
 
-        // What was found before an error comes first; whoever goes on meets it.
+        // Return the entries found before an error. The next request reports the error.
         return status == NtStatus.Success || reply.Bytes > 0 ? reply.Bytes : status;
     }
 
     /// <summary>Finds one entry of an open directory.</summary>
-    /// <returns>Its own spelling, and what it is; ObjectNameNotFound.</returns>
+    /// <returns>Its actual name and metadata; ObjectNameNotFound.</returns>
     public async ValueTask<NtResult<(string Name, FileStat Facts)>> FindEntryAsync(
         OpenFile file, string name, CancellationToken cancellationToken)
     {
@@ -121,7 +121,8 @@ internal sealed partial class WinFspOperations
             pos = entries[^1].Pos + 1;
         }
 
-        // Without an entry there was either no more, or no room for the next: then the next reply says so.
+        // An empty batch means either the end or a full buffer. If the buffer may be full, the next reply marks the
+        // end.
         if (!isFull && status == NtStatus.Success && reply.RoomBytes >= DirectoryReply.MaxEntryBytes)
             reply.End();
         entries.Clear();
@@ -129,7 +130,7 @@ internal sealed partial class WinFspOperations
         return status;
     }
 
-    // Inodes are read of those alone that are wanted.
+    // Reads the inodes of matching entries only.
     private async ValueTask<NtStatus> AddMatchesAsync(
         OpenFile file,
         CaseFoldIndex? index,
@@ -155,7 +156,7 @@ internal sealed partial class WinFspOperations
                     continue;
                 (error, var item) = await _fs.GetAttributesAsync(entry.Ino, cancellationToken);
 
-                // Removed since.
+                // Removed after it was listed.
                 if (error == FsError.NotFound)
                     continue;
                 if (error != FsError.None)
@@ -226,7 +227,7 @@ internal sealed partial class WinFspOperations
     private bool MayMatch(string? pattern, string name) =>
         pattern is null || NamePattern.MayMatch(pattern, name, _names.Upcase);
 
-    // Position of the last name that the caller has. Where that is gone, the listing goes on behind what came with it.
+    // Returns the position of the marker. If that entry no longer exists, the listing resumes after the previous reply.
     private async ValueTask<ulong> FindPosAsync(
         OpenFile file, string marker, CancellationToken cancellationToken)
     {
@@ -246,7 +247,7 @@ internal sealed partial class WinFspOperations
         if (found.Error != FsError.None)
             return behind;
 
-        // An inode knows the entries that name it.
+        // Find the position through the inode's link backrefs.
         var links = new List<InodeLink>();
         for (ulong pos = 0; ;)
         {

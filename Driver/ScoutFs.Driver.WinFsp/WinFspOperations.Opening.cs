@@ -13,17 +13,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What WinFsp decides by whether somebody may open a file.</summary>
+/// <summary>The attributes and descriptor that WinFsp uses for the access check of an open.</summary>
 internal readonly record struct FileSecurityView(WindowsAttributes Attributes, byte[] Descriptor);
 
-/// <summary>An open file, what it is, and its path in its own spelling.</summary>
+/// <summary>The result of an open.</summary>
 /// <param name="File">The file.</param>
-/// <param name="Facts">What it is.</param>
-/// <param name="Path">Its path.</param>
-/// <param name="IsUncached">The system must not keep contents of it.</param>
+/// <param name="Facts">Its metadata.</param>
+/// <param name="Path">Its normalized path.</param>
+/// <param name="IsUncached">Whether Windows must not cache its data.</param>
 internal readonly record struct OpenedFile(OpenFile File, FileStat Facts, string Path, bool IsUncached);
 
-/// <summary>How to open a file, by the bits of Windows.</summary>
+/// <summary>The CreateOptions flags of NtCreateFile.</summary>
 [Flags]
 internal enum OpenOptions : uint
 {
@@ -41,15 +41,16 @@ internal enum OpenOptions : uint
 /// <content>Opening and closing.</content>
 internal sealed partial class WinFspOperations
 {
-    // What a disk may take. A file whose requests take longer than that cannot be opened until they end.
+    // Allowance for disk latency. A file with a request pending for longer cannot be opened until the request
+    // completes.
     private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(10);
 
-    // The system knows longer ones in upper case.
+    // WinFsp tracks longer paths in upper case.
     private const int MaxCachedPath = 1024;
 
-    /// <summary>Finds out what a path leads to before it is opened.</summary>
-    /// <returns>Attributes, and the descriptor where it is wanted; ObjectNameNotFound, ObjectPathNotFound; Reparse for
-    /// a link on the way; FileIsOffline while the system would keep the open waiting.</returns>
+    /// <summary>Looks up a path for the access check that precedes an open.</summary>
+    /// <returns>The attributes and, if requested, the descriptor; ObjectNameNotFound, ObjectPathNotFound; Reparse if
+    /// the path passes through a link; FileIsOffline while WinFsp would block the open.</returns>
     public ValueTask<NtResult<FileSecurityView>> GetSecurityByNameAsync(
         string path, bool wantsDescriptor, CancellationToken cancellationToken)
     {
@@ -91,15 +92,15 @@ internal sealed partial class WinFspOperations
         return new NtResult<FileSecurityView>(status, new FileSecurityView(attributes, descriptor));
     }
 
-    /// <summary>Opens what exists.</summary>
+    /// <summary>Opens an existing file, directory or stream.</summary>
     /// <param name="path">Path.</param>
-    /// <param name="options">How.</param>
-    /// <param name="granted">What it is opened for.</param>
-    /// <param name="processId">Who opens it.</param>
+    /// <param name="options">Create options.</param>
+    /// <param name="granted">The granted access.</param>
+    /// <param name="processId">PID of the caller.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="share">What programs of other nodes may do with it meanwhile.</param>
-    /// <returns>The file; else as <see cref="GetSecurityByNameAsync"/>, and SharingViolation when the system would take
-    /// it for another file that is open, or when an open on another node conflicts.</returns>
+    /// <param name="share">The share mode to enforce on other nodes.</param>
+    /// <returns>The file; an error as from <see cref="GetSecurityByNameAsync"/>; SharingViolation if Windows would
+    /// confuse it with another open file, or if an open on another node conflicts.</returns>
     public ValueTask<NtResult<OpenedFile>> OpenAsync(
         string path,
         OpenOptions options,
@@ -157,7 +158,7 @@ internal sealed partial class WinFspOperations
                 return NtStatus.SharingViolation;
             }
 
-            // Two names that differ in case alone: once all names are known, the older one is meant.
+            // Two names differ only in case. Index the directory and retry, so that the lookup finds the older one.
             isAgain = true;
             var (error, directory) = await _fs.GetAttributesAsync(found.Directory, cancellationToken);
             if (error == FsError.None)
@@ -167,7 +168,7 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    /// <summary>Ends the use of an open file.</summary>
+    /// <summary>Closes an open file and drops its inode reference.</summary>
     public void Close(OpenFile file)
     {
         ReleaseClaim(file);
@@ -175,7 +176,7 @@ internal sealed partial class WinFspOperations
             _fs.Close(file.Ino, hasNoLinks: false);
     }
 
-    // An open that the system would keep waiting behind a request, and everybody else behind that, fails at once.
+    // Fails an open that WinFsp would block behind a pending request, because it could in turn block all other opens.
     private NtStatus CheckWaiting(ulong ino)
     {
         if (_recalls.IsBlocked(ino))
@@ -236,7 +237,7 @@ internal sealed partial class WinFspOperations
                 return NtStatus.AccessDenied;
         }
 
-        // The system does not ask again before it deletes.
+        // Windows does not check again before a delete-on-close.
         return Has(options, OpenOptions.DeletesOnClose) && InodeAccess.IsRetained(item)
             ? NtStatus.CannotDelete
             : NtStatus.Success;
@@ -274,8 +275,8 @@ internal sealed partial class WinFspOperations
         return new OpenedFile(file, facts, path, isUncached);
     }
 
-    // The system keeps contents by path, and writes them later: then every name must lead to the same ones, and every
-    // block must have its place already.
+    // Windows caches data by path and writes it back later. So the file must have a single link, and all of its blocks
+    // must already be allocated.
     private static bool MayCache(in InodeItem item, string path) => item.Nlink == 1U && item.OfflineBlocks == 0UL
         && item.OnlineBlocks >= FileIoContext.BlocksOf(item.Size) && path.Length <= MaxCachedPath;
 

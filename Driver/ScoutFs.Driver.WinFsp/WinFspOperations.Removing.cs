@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>What the last handle of an open file leaves to do, by the bits of WinFsp.</summary>
+/// <summary>WinFsp's cleanup flags: the work to do when the last handle of a file object is closed.</summary>
 [Flags]
 internal enum CleanupTasks : uint
 {
@@ -24,10 +24,10 @@ internal enum CleanupTasks : uint
 /// <content>Deleting and renaming.</content>
 internal sealed partial class WinFspOperations
 {
-    // Times that a change is tried again because names were added to a directory meanwhile.
+    // Maximum attempts of an operation that conflicts with concurrent additions to the directory.
     private const int NameAttempts = 100;
 
-    /// <summary>Says whether an open file may be deleted when its last handle is closed.</summary>
+    /// <summary>Checks whether an open file may be deleted when its last handle is closed.</summary>
     /// <returns>Success; DirectoryNotEmpty; CannotDelete under retention; ObjectNameNotFound when the file now has
     /// other names only, as after a rename on another node.</returns>
     public async ValueTask<NtStatus> CheckDeletionAsync(OpenFile file, CancellationToken cancellationToken)
@@ -52,18 +52,18 @@ internal sealed partial class WinFspOperations
         return isFull ? NtStatus.DirectoryNotEmpty : NtStatus.Success;
     }
 
-    /// <summary>Whether the last handle of an open file leaves nothing to do, as most do.</summary>
+    /// <summary>Whether cleanup has no work to do, which is the common case.</summary>
     public static bool HasNothingToCleanUp(OpenFile file, CleanupTasks tasks)
     {
         const CleanupTasks all = CleanupTasks.Delete | CleanupTasks.SetAllocation | CleanupTasks.SetArchive;
         return (tasks & all) == 0 && !file.MustKeepWriteTime;
     }
 
-    /// <summary>Does what the last handle of an open file leaves to do.</summary>
+    /// <summary>Performs the cleanup after the last handle of a file object is closed.</summary>
     /// <param name="file">The file.</param>
     /// <param name="tasks">What to do.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>For the log: nobody waits for it.</returns>
+    /// <returns>The status, for logging only: cleanup cannot report errors to the application.</returns>
     public async ValueTask<NtStatus> CleanUpAsync(
         OpenFile file, CleanupTasks tasks, CancellationToken cancellationToken)
     {
@@ -85,11 +85,11 @@ internal sealed partial class WinFspOperations
     /// <summary>Renames an open file, or moves it to another directory.</summary>
     /// <param name="file">The file.</param>
     /// <param name="newPath">Its new path.</param>
-    /// <param name="replaces">A file of that name goes.</param>
+    /// <param name="replaces">Whether to replace an existing file.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Success; ObjectNameCollision; AccessDenied to replace a directory, or by one; CannotDelete under
-    /// retention; InvalidParameter for a directory that would contain itself; SharingViolation to replace a file
-    /// that another node does not let be deleted…</returns>
+    /// <returns>Success; ObjectNameCollision; AccessDenied if a directory would replace or be replaced; CannotDelete
+    /// under retention; InvalidParameter if a directory would contain itself; SharingViolation if another node has the
+    /// target open without FILE_SHARE_DELETE…</returns>
     public async ValueTask<NtStatus> RenameAsync(
         OpenFile file, string newPath, bool replaces, CancellationToken cancellationToken)
     {
@@ -99,7 +99,7 @@ internal sealed partial class WinFspOperations
             status = await TryRenameAsync(file, newPath, replaces, name, cancellationToken);
         ReturnName(name);
 
-        // MoveFileEx opens the file so when it is to return after the file has moved on the disk.
+        // MoveFileEx opens the file write-through for MOVEFILE_WRITE_THROUGH.
         return await WriteThroughAsync(file, status, cancellationToken);
     }
 
@@ -114,8 +114,8 @@ internal sealed partial class WinFspOperations
         if (file.Stream is not null)
             return StatusMap.Of(await DeleteStreamAsync(file, cancellationToken));
 
-        // Without a name, or when somebody has removed it, nothing is left to do. Where another file has it by now,
-        // that is not the one to delete.
+        // If the name is already removed, there is nothing to do. If it now refers to another file, that file must not
+        // be deleted.
         if (file.Entry is not { } entry)
             return NtStatus.Success;
         file.IsBeingDeleted = true;
@@ -129,7 +129,7 @@ internal sealed partial class WinFspOperations
         return error == FsError.NotFound ? NtStatus.Success : StatusMap.Of(error);
     }
 
-    // FileInvalid: somebody has changed the new directory meanwhile.
+    // Returns FileInvalid if the target directory changed concurrently.
     private async ValueTask<NtStatus> TryRenameAsync(
         OpenFile file, string newPath, bool replaces, byte[] buffer, CancellationToken cancellationToken)
     {
@@ -140,7 +140,7 @@ internal sealed partial class WinFspOperations
         if ((!isTaken && target.Status != NtStatus.ObjectNameNotFound) || target.Directory == 0)
             return isTaken ? NtStatus.AccessDenied : target.Status;
 
-        // The way that the name will be written; what is there now may have another one.
+        // The new name as it will be stored. The existing entry may differ in case.
         byte[] wanted = new byte[NameLookup.BufferBytes];
         int start = PathParts.NameStart(newPath);
         int bytes = _names.Map.Encode(newPath.AsSpan(start), wanted);
@@ -164,7 +164,8 @@ internal sealed partial class WinFspOperations
             return NtStatus.Success;
         bool isReplacing = isTaken && !isItself;
 
-        // To replace a file is to delete it. The position makes sure that no other one has got its name meanwhile.
+        // Replacing a file counts as deleting it. The position check ensures that no other file has taken the name
+        // since.
         var claim = isReplacing ? new ShareClaim(new ShareKey(target.Ino), BitsOf(AccessRights.Delete)) : default;
         var status = await AcquireAsync(claim, target.Path, cancellationToken);
         if (status != NtStatus.Success)
@@ -172,7 +173,7 @@ internal sealed partial class WinFspOperations
         bool takesAnyPos = _options.IsCaseSensitive && claim.Bits == ShareBits.None;
         var terms = new RenamePreconditions(file.Ino, takesAnyPos ? 0 : target.NextPos);
 
-        // It takes the place of a name that may differ in case, and gets its own.
+        // The replaced entry may differ in case. The file gets the name that the caller asked for.
         bool isRespelled = isReplacing && !IsSame(there, to);
         FsError error;
         try
@@ -182,7 +183,7 @@ internal sealed partial class WinFspOperations
                 isRespelled ? terms with { Replaced = there.Name } : terms);
             if (error == FsError.Exists && isRespelled)
             {
-                // That is there as well, made on Linux. So it gets the other's.
+                // The exact name also exists, created on Linux. Use the name of the replaced entry instead.
                 to = there;
                 error = await _fs.RenameAsync(
                     from.Directory, from.Name, to.Directory, to.Name, false, cancellationToken, terms);
@@ -203,7 +204,7 @@ internal sealed partial class WinFspOperations
         return NtStatus.Success;
     }
 
-    // Both names lead to the file: the one that it was opened by goes.
+    // Both names are links to the same file: remove the one through which it was opened.
     private async ValueTask<NtStatus> GiveUpNameAsync(
         OpenFile file, VolumeEntry name, VolumeEntry other, string path, CancellationToken cancellationToken)
     {
@@ -225,7 +226,7 @@ internal sealed partial class WinFspOperations
 
     private XattrChange[]? SetArchive(OpenFile file, in InodeItem item, WindowsMetadata traits)
     {
-        // Samba takes a file without attributes for archived.
+        // Samba reports the archive attribute for a file without DOSATTRIB.
         ulong creation = traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;
         var attributes = KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName);
         return ToXattrs(file, item, traits, attributes | WindowsAttributes.Archive, creation);

@@ -18,12 +18,12 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] AccessAclXattr = PosixAcl.AccessName.ToArray();
     private static readonly byte[] DefaultAclXattr = PosixAcl.DefaultName.ToArray();
 
-    // Whoever sets a part of a descriptor keeps what others have set meanwhile.
+    // Serializes read-modify-write of descriptors, so that concurrent changes to different sections are not lost.
     private readonly AsyncMutex _securityTurn = new();
 
     private readonly KnownDescriptor?[] _descriptors = new KnownDescriptor?[256];
 
-    // Guarded by itself.
+    // Guarded by its own monitor.
     private readonly HashSet<string> _strangers = [];
 
     /// <summary>Reads the security descriptor of an open file.</summary>
@@ -35,7 +35,8 @@ internal sealed partial class WinFspOperations
             : await GetDescriptorAsync(file.Ino, item, cancellationToken);
     }
 
-    /// <summary>Sets parts of it. Owner, group, mode and POSIX ACLs follow, as far as they can say the same.</summary>
+    /// <summary>Sets sections of the descriptor, and updates the owner, group, mode and POSIX ACLs to match as closely
+    /// as possible.</summary>
     /// <returns>Success; InvalidSecurityDescriptor, InvalidOwner; AccessDenied under retention.</returns>
     public async ValueTask<NtStatus> SetSecurityAsync(
         OpenFile file,
@@ -66,7 +67,7 @@ internal sealed partial class WinFspOperations
         }
     }
 
-    // Says once of each that he has no number: only the descriptor knows then whose a file is.
+    // Reports each owner without a UID once. Only the descriptor then records who owns the file.
     private void CheckOwner(SecurityParts parts)
     {
         if (parts.Owner.IsEmpty || _ids.UserOf(parts.Owner) is not null)
@@ -91,8 +92,8 @@ internal sealed partial class WinFspOperations
     private byte[] DescriptorOf(in InodeItem item, WindowsMetadata traits) =>
         traits.NtDescriptor ?? Synthesize(item, traits.AccessAcl, traits.DefaultAcl);
 
-    // On Linux the permissions of a symlink say nothing, and nobody can change it. Here whoever may write could make it
-    // lead elsewhere.
+    // Linux ignores a symlink's permissions, and its target is immutable. On Windows, write access allows retargeting
+    // it.
     private byte[] Synthesize(InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl)
     {
         const uint writeOfOthers = 0x12;
@@ -146,10 +147,10 @@ internal sealed partial class WinFspOperations
         return merged.Length > MaxDescriptorBytes ? NtStatus.InvalidSecurityDescriptor : NtStatus.Success;
     }
 
-    // What the volume is to say about a file with this descriptor.
+    // Computes the owner, mode and xattrs to store for a descriptor.
     private InodeRights Describe(InodeItem item, byte[] descriptor, in PosixRights rights)
     {
-        // Links have all permissions, always, and no ACL. Programs that run as their owner do not run as the next one.
+        // Symlinks always have mode 0777 and no ACL. Changing a file's owner or group clears setuid and setgid.
         bool isSymlink = InodeAccess.IsSymlink(item);
         bool isDirectory = InodeAccess.IsDirectory(item);
         bool isOthers = rights.Uid != item.Uid || rights.Gid != item.Gid;
@@ -167,7 +168,7 @@ internal sealed partial class WinFspOperations
         ]);
     }
 
-    // Null: owner, mode and POSIX ACLs say all.
+    // Returns null if the owner, mode and POSIX ACLs fully express the descriptor.
     private byte[]? DescribeNew(in InodeItem item, byte[]? accessAcl, byte[]? defaultAcl, byte[] descriptor)
     {
         if (descriptor.AsSpan().SequenceEqual(Synthesize(item, accessAcl, defaultAcl)))

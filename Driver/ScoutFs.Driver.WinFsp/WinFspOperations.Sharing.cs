@@ -10,27 +10,26 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <content>Share modes between nodes (windows §7.4). Among programs of one node the system sees to them.</content>
+/// <content>Enforces share modes between nodes. Windows enforces them between processes on one node.</content>
 internal sealed partial class WinFspOperations
 {
     /// <summary>The share mode that denies nothing.</summary>
     public const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
-    // Beside the open files, which so cost no more on a node that is alone.
+    // Stored separately from OpenFile, so that standalone mode does not pay for it.
     private readonly ConcurrentDictionary<OpenFile, ShareClaim> _claims = new();
 
-    /// <summary>Called with the path of a file of which other nodes have not said in time whether they use it.
-    /// </summary>
+    /// <summary>Called with the path of a file whose share mode check timed out waiting for other nodes.</summary>
     public Action<string> SharingTimedOut { get; set; } = static _ => { };
 
-    /// <summary>An open file is in nobody's way on other nodes any more; harmless a second time.</summary>
+    /// <summary>Releases an open file's share claim on other nodes. Idempotent.</summary>
     public void ReleaseClaim(OpenFile file)
     {
         if (_shares is not null && _claims.TryRemove(file, out var claim))
             _shares.Release(claim);
     }
 
-    // As on NTFS, who wants neither contents nor name denies nothing either. None as well on a node that is alone.
+    // As on NTFS, an open without read, write or delete access denies nothing. Standalone mode needs no claims.
     private ShareBits BitsOf(AccessRights granted, FileShare share = ShareAll)
     {
         if (_shares is null)
@@ -64,8 +63,8 @@ internal sealed partial class WinFspOperations
     private Action<ulong> ClaimOnCreation(ShareBits bits) =>
         ino => _shares!.AcquireNew(new ShareClaim(new ShareKey(ino), bits));
 
-    // Whoever had the file until now may have changed, renamed or deleted it since it was found: so it is looked for
-    // once more. FileInvalid: the path leads to another one by now.
+    // The previous holder may have modified, renamed or deleted the file since the lookup, so the path is resolved
+    // again. Returns FileInvalid if it now refers to another file.
     private async ValueTask<NtResult<OpenedFile>> ClaimOrCloseAsync(
         string path, OpenedFile opened, ShareBits bits, CancellationToken cancellationToken)
     {

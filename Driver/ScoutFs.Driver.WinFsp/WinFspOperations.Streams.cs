@@ -11,13 +11,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>A stream of a file; the one without a name is the file itself.</summary>
+/// <summary>A stream of a file. The unnamed stream is the file's own data.</summary>
 internal readonly record struct StreamStat(string Name, ulong SizeBytes, ulong AllocatedBytes);
 
-/// <content>Streams: small, since each is an xattr. The system lets one request at a time change a stream.</content>
+/// <content>Alternate data streams. They are small, because each is an xattr. Windows serializes changes to a
+/// stream.</content>
 internal sealed partial class WinFspOperations
 {
-    // Who writes into a stream reads it first; under another name of the file the system does not keep others away.
+    // A stream write is a read-modify-write, and Windows does not serialize opens through different hard links.
     private readonly AsyncMutex _streamTurn = new();
 
     /// <summary>Lists the streams of an open file.</summary>
@@ -50,14 +51,14 @@ internal sealed partial class WinFspOperations
             streams.Add(new StreamStat(StreamNames.NameOf(xattr.Name), size, SpaceOf(size)));
         }
 
-        // As on NTFS; the contents themselves have no name and come first.
+        // Sorted as on NTFS, with the unnamed stream first.
         streams.Sort(static (left, right) => string.Compare(
             left.Name, right.Name, StringComparison.OrdinalIgnoreCase));
 
         return new NtResult<List<StreamStat>>(StatusMap.Of(error), streams);
     }
 
-    // The xattr of a stream, whatever the name's case; else ObjectNameNotFound, or DeletePending.
+    // Finds a stream's xattr, ignoring case; otherwise returns ObjectNameNotFound or DeletePending.
     private async ValueTask<NtResult<byte[]>> FindStreamAsync(
         ulong ino, ReadOnlyMemory<char> name, CancellationToken cancellationToken)
     {
@@ -130,7 +131,7 @@ internal sealed partial class WinFspOperations
         return attributes == 0 ? WindowsAttributes.Normal : attributes;
     }
 
-    // Readers take no turn, so the stream may be deleted during the read: the in-memory copy is checked afterwards.
+    // Readers take no lock, so the stream may be deleted during the read: the in-memory copy is checked afterwards.
     private async ValueTask<(FsError Error, byte[] Value)> LoadStreamAsync(
         OpenFile file, CancellationToken cancellationToken)
     {
@@ -231,7 +232,7 @@ internal sealed partial class WinFspOperations
             _streamTurn.Leave();
         }
 
-        // Nobody else's turn waits for the disks.
+        // Sync outside the lock, so that other stream writers do not wait for the disks.
         var status = await WriteThroughAsync(file, written.Status, cancellationToken);
         return status == NtStatus.Success ? written : status;
     }
@@ -292,7 +293,7 @@ internal sealed partial class WinFspOperations
         ulong old = ContentsOf(value.Length);
         if (error == FsError.None && size != old)
         {
-            // Cut first: what is behind the new end, the zero among it, must not come back.
+            // Shrink first, so that data past the new end, including the trailing NUL, does not reappear.
             Array.Resize(ref value, (int)Math.Min(size, old));
             Array.Resize(ref value, (int)size + 1);
             error = await StoreStreamAsync(file, value, cancellationToken);
@@ -303,6 +304,6 @@ internal sealed partial class WinFspOperations
 
     private static ulong SpaceOf(ulong bytes) => FileIoContext.BlocksOf(bytes) * FormatConstants.SmallBlockBytes;
 
-    // Without the zero behind them.
+    // Excludes the trailing NUL.
     private static ulong ContentsOf(int valueBytes) => (ulong)Math.Max(0, valueBytes - 1);
 }

@@ -17,16 +17,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp;
 
-/// <summary>Size and name of a volume.</summary>
+/// <summary>Size, free space and label of a volume.</summary>
 internal readonly record struct VolumeSizeAndLabel(ulong TotalBytes, ulong FreeBytes, string Label);
 
-/// <summary>What requests of Windows mean for the filesystem: paths and bytes in, statuses and bytes out, without a
-/// call to WinFsp or the system.</summary>
+/// <summary>Implements Windows requests on the filesystem. Takes paths and bytes, returns statuses and bytes, and never
+/// calls WinFsp or Windows.</summary>
 /// <remarks>
-/// <para>WinFsp checks rights itself, by the security descriptors that it gets here. Retention and quota are the
-/// engine's.</para>
-/// <para>Any number of requests may be handled at a time. One that finds everything in memory completes at once;
-/// whoever calls decides how to wait for others.</para>
+/// <para>WinFsp checks access itself, using the security descriptors returned here. The engine enforces retention and
+/// quotas.</para>
+/// <para>Any number of requests may run concurrently. A request whose data is cached completes synchronously; the
+/// caller decides how to wait for the others.</para>
 /// </remarks>
 internal sealed partial class WinFspOperations : IDisposable
 {
@@ -47,9 +47,9 @@ internal sealed partial class WinFspOperations : IDisposable
 
     /// <summary>Creates the operations of a mount.</summary>
     /// <param name="fs">The filesystem.</param>
-    /// <param name="options">How it appears.</param>
+    /// <param name="options">Mount options.</param>
     /// <param name="time">Clock for waits.</param>
-    /// <exception cref="ArgumentException">An identifier of a user or group is none.</exception>
+    /// <exception cref="ArgumentException">A SID is malformed.</exception>
     public WinFspOperations(FileSystem fs, WinFspOptions options, TimeProvider time)
     {
         _fs = fs;
@@ -77,58 +77,56 @@ internal sealed partial class WinFspOperations : IDisposable
         fs.SetCaches(Elsewhere);
     }
 
-    /// <summary>Looks what other nodes change; null: there are none.</summary>
+    /// <summary>Watches for changes by other nodes; null in standalone mode.</summary>
     public RemoteChangeWatcher? Elsewhere { get; }
 
-    /// <summary>Requests that the system has not got an answer to yet, but for the archive's.</summary>
+    /// <summary>Pending requests, excluding those that wait for a recall.</summary>
     public PendingRequests Unanswered { get; }
 
-    /// <summary>What the directory of the domain says of users and groups.</summary>
+    /// <summary>The ID mappings from the domain's directory service.</summary>
     public DirectoryIds Directory
     {
         set => _ids.Directory = value;
     }
 
-    /// <summary>Names the program of a process, "" when it has ended.</summary>
+    /// <summary>Returns the name of a process; "" if it has exited.</summary>
     public Func<int, string> ProgramOf { get; set; } = static _ => "";
 
-    /// <summary>Says whether a process still runs.</summary>
+    /// <summary>Returns whether a process is still running.</summary>
     public Func<int, bool> IsRunning
     {
         set => _recalls.IsRunning = value;
     }
 
-    /// <summary>Called with the path of an open file that somebody changed without the system.</summary>
+    /// <summary>Called with the path of an open file that was changed without going through Windows.</summary>
     public Action<string> Changed { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a name that a file has got without the system.</summary>
+    /// <summary>Called with the path of a hard link that was created without going through Windows.</summary>
     public Action<string> Linked { get; set; } = static _ => { };
 
-    /// <summary>Called with a directory that has so many names that case counts in it.</summary>
+    /// <summary>Called with a directory that is too large for case-insensitive lookup.</summary>
     public Action<ulong> NameIndexTooLarge { get; set; } = static _ => { };
 
-    /// <summary>Called with a path that cannot be opened: for the system it is that of another file, which is
-    /// open.</summary>
+    /// <summary>Called with a path that cannot be opened because Windows would confuse it with another open
+    /// file.</summary>
     public Action<string> NamesCollide { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file that was to be deleted, and why it was not.</summary>
+    /// <summary>Called with the path and status of a failed delete.</summary>
     public Action<string, NtStatus> DeletionFailed { get; set; } = static (_, _) => { };
 
-    /// <summary>Called with an identifier that has no number on the volume: its files are nobody's for Linux.</summary>
+    /// <summary>Called with a SID that has no UID. Linux shows its files as owned by UID 65534.</summary>
     public Action<string> IdMissing { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file whose contents a program begins to wait for.</summary>
+    /// <summary>Called with the path of a file when an application starts to wait for its recall.</summary>
     public Action<string> RecallBegun { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file whose contents are not brought from the archive for who wants
-    /// them.</summary>
+    /// <summary>Called with the path of an offline file that the caller is not allowed to recall.</summary>
     public Action<string> RecallRefused { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file for whose contents somebody has waited in vain.</summary>
+    /// <summary>Called with the path of a file whose recall timed out.</summary>
     public Action<string> RecallTimedOut { get; set; } = static _ => { };
 
-    /// <summary>Called with the path of a file that does not have what a program has changed through a mapping, and
-    /// why.</summary>
+    /// <summary>Called with the path and status of a failed writeback of mapped pages.</summary>
     public Action<string, NtStatus> WriteLost { get; set; } = static (_, _) => { };
 
     /// <summary>Reads size, free space and label.</summary>
@@ -146,11 +144,12 @@ internal sealed partial class WinFspOperations : IDisposable
             label.Length > 0 ? System.Text.Encoding.UTF8.GetString(label) : _options.Label);
     }
 
-    /// <summary>Sets the label; an empty one gives the volume the configured one again.</summary>
-    /// <remarks>The system asks without saying for whom. It lets programs do that who have the volume itself open for
-    /// writing, as administrators alone can, or its root directory: users may have that, too.</remarks>
-    /// <returns>Size and name; AccessDenied when it may be a user who asks.</returns>
-    public async ValueTask<NtResult<VolumeSizeAndLabel>> SetLabelAsync(string label, CancellationToken cancellationToken)
+    /// <summary>Sets the label. An empty label restores the configured one.</summary>
+    /// <remarks>The request does not identify its caller. Windows allows it through a write handle to the volume, which
+    /// only administrators can open, or to the root directory, which users may be able to open.</remarks>
+    /// <returns>Size and label; AccessDenied if the request could come from a non-administrator.</returns>
+    public async ValueTask<NtResult<VolumeSizeAndLabel>> SetLabelAsync(
+        string label, CancellationToken cancellationToken)
     {
         if (_open.IsOpenOfUser(FormatConstants.RootIno, AccessRights.WriteData))
             return NtStatus.AccessDenied;
@@ -161,22 +160,22 @@ internal sealed partial class WinFspOperations : IDisposable
             : StatusMap.Of(error);
     }
 
-    /// <summary>Files that programs have open, and the processes that opened them.</summary>
+    /// <summary>Lists the open files and the processes that opened them.</summary>
     public List<(string Path, int ProcessId)> ListUsed() => _open.ListUsed();
 
-    /// <summary>Ends whatever waits for the archive, and does not wait for it any more.</summary>
+    /// <summary>Cancels all current and future recall waits.</summary>
     public void EndRecalls() => _recalls.End();
 
-    /// <summary>Says who brings contents from the archive, from now on.</summary>
-    /// <param name="recallsFiles">Programs do at all.</param>
-    /// <param name="neverRecalling">Names of programs that do not, without ".exe".</param>
+    /// <summary>Changes which applications may trigger recalls.</summary>
+    /// <param name="recallsFiles">Whether accessing offline data triggers a recall at all.</param>
+    /// <param name="neverRecalling">Names of processes that never trigger one, without ".exe".</param>
     public void SetRecalls(bool recallsFiles, ImmutableArray<string> neverRecalling) => _options = _options with
     {
         RecallsFiles = recallsFiles,
         NeverRecallingPrograms = neverRecalling,
     };
 
-    /// <summary>The volume is not mounted any more: ends the uses of files that the system did not close.</summary>
+    /// <summary>Drops the references of files that Windows did not close. Called after the unmount.</summary>
     public void Dispose()
     {
         _recalls.Dispose();
@@ -193,7 +192,7 @@ internal sealed partial class WinFspOperations : IDisposable
 
     private static void ReturnName(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
 
-    /// <summary>Reads what Windows is told of an open file.</summary>
+    /// <summary>Reads the metadata of an open file.</summary>
     public ValueTask<NtResult<FileStat>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken) =>
         TryGetFacts(file, out var facts) ? new(facts) : GetFactsSlowAsync(file, cancellationToken);
 
@@ -213,7 +212,7 @@ internal sealed partial class WinFspOperations : IDisposable
         return new NtResult<FileStat>(status, facts);
     }
 
-    // An inode and what its xattrs say.
+    // Reads an inode and its Windows metadata.
     private async ValueTask<(FsError Error, InodeItem Item, WindowsMetadata Traits)> GetTraitsAsync(
         ulong ino, CancellationToken cancellationToken)
     {
@@ -234,7 +233,7 @@ internal sealed partial class WinFspOperations : IDisposable
             : DescribeStreamAsync(file, item, cancellationToken);
     }
 
-    // Space that is taken ahead counts: programs look whether they have got it.
+    // Includes preallocated space, because applications check that they received it.
     private async ValueTask<NtResult<FileStat>> DescribeWithSpaceAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
@@ -246,7 +245,7 @@ internal sealed partial class WinFspOperations : IDisposable
             status, facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, file.TakenBytes) });
     }
 
-    // What Windows is told of an inode; the directory is that of the name by which it was found.
+    // Builds the metadata of an inode. The directory is the one in which it was looked up.
     private ValueTask<NtResult<FileStat>> DescribeAsync(
         ulong ino, in InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken) =>
         FindPlainTraits(ino, item) is { } traits
@@ -303,8 +302,8 @@ internal sealed partial class WinFspOperations : IDisposable
         };
     }
 
-    // NTFS has no holes below 64 KiB, and programs expect that contents whose end they have set have their space. Where
-    // the system keeps contents in memory it goes by that space, and no hole may show.
+    // NTFS has no holes smaller than 64 KiB, and applications expect space to be allocated after they set EOF. The
+    // system cache relies on the allocation size, so holes must be hidden when it is enabled.
     private ulong AllocatedBytesOf(in InodeItem item, ulong size)
     {
         const ulong leastHole = (64 << 10) / FormatConstants.SmallBlockBytes;
@@ -342,8 +341,8 @@ internal sealed partial class WinFspOperations : IDisposable
         return attributes == 0 ? WindowsAttributes.Normal : attributes;
     }
 
-    // What a program has set, or would keep if it set one of them. A file that nobody on Linux may write is read-only
-    // until a program says otherwise: only then can it be deleted.
+    // The stored attributes, or their defaults. A file without any write permission is read-only until an application
+    // clears the attribute, which it must do before it can delete the file.
     private WindowsAttributes KeptAttributes(
         in InodeItem item, WindowsMetadata traits, bool isDirectory, bool isDotName)
     {

@@ -5,12 +5,13 @@ using Fsp.Interop;
 namespace Fsp;
 
 /// <summary>
-/// A file system: Windows calls these members, which return an NTSTATUS. FileNode and FileDesc are whatever Open or
-/// Create gave; both are null where a request concerns the volume, and after an Open that answered PENDING.
+/// Base class of a file system. WinFsp calls these members, which return an NTSTATUS. FileNode and FileDesc are the
+/// values returned by Open or Create. Both are null for volume requests, and after an Open that returned
+/// STATUS_PENDING.
 /// </summary>
 public partial class FileSystemBase
 {
-    /// <summary>Gives the result of a callback that threw.</summary>
+    /// <summary>Returns the status for a callback that threw.</summary>
     public virtual int ExceptionHandler(Exception ex) => STATUS_UNEXPECTED_IO_ERROR;
 
     public virtual int Init(object Host) => STATUS_SUCCESS;
@@ -85,7 +86,7 @@ public partial class FileSystemBase
         IntPtr Ea, uint EaLength, out FileInfo FileInfo)
         => Overwrite(FileNode, FileDesc, FileAttributes, ReplaceFileAttributes, AllocationSize, out FileInfo);
 
-    /// <param name="FileName">Null unless the flags say Delete.</param>
+    /// <param name="FileName">Null unless the flags include CleanupDelete.</param>
     public virtual void Cleanup(object? FileNode, object? FileDesc, string? FileName, uint Flags)
     {
     }
@@ -123,7 +124,7 @@ public partial class FileSystemBase
         return STATUS_INVALID_DEVICE_REQUEST;
     }
 
-    /// <param name="FileAttributes">0xFFFFFFFF leaves them; so does 0 for each time.</param>
+    /// <param name="FileAttributes">0xFFFFFFFF leaves the attributes unchanged, as 0 does for each time.</param>
     public virtual int SetBasicInfo(
         object? FileNode, object? FileDesc, uint FileAttributes, ulong CreationTime, ulong LastAccessTime,
         ulong LastWriteTime, ulong ChangeTime, out FileInfo FileInfo)
@@ -162,7 +163,8 @@ public partial class FileSystemBase
         => SeekableReadDirectory(
             FileNode, FileDesc, Pattern, Marker, Buffer, Length, out BytesTransferred);
 
-    /// <param name="Context">Null at the first call of a request, then what the one before left.</param>
+    /// <param name="Context">Null on the first call of a request; afterwards the value set by the previous
+    /// call.</param>
     public virtual bool ReadDirectoryEntry(
         object? FileNode, object? FileDesc, string? Pattern, string? Marker, ref object? Context,
         out string? FileName, out FileInfo FileInfo)
@@ -254,14 +256,14 @@ public partial class FileSystemBase
         => NativeSide.Current.ReadDirectory(
             this, FileNode, FileDesc, Pattern, Marker, Buffer, Length, out BytesTransferred);
 
-    /// <summary>The same for file systems that can list a directory only from its start.</summary>
+    /// <summary>Fills a reply for file systems that can list a directory only from its start.</summary>
     public int BufferedReadDirectory(
         DirectoryBuffer DirectoryBuffer, object? FileNode, object? FileDesc, string? Pattern, string? Marker,
         IntPtr Buffer, uint Length, out uint BytesTransferred)
         => NativeSide.Current.ReadBufferedDirectory(
             this, DirectoryBuffer, FileNode, FileDesc, Pattern, Marker, Buffer, Length, out BytesTransferred);
 
-    /// <summary>True when a directory on the way to the name is a reparse point, with its place in the name.</summary>
+    /// <summary>Returns true and the component's index if a directory in the path is a reparse point.</summary>
     public bool FindReparsePoint(string FileName, out uint ReparsePointIndex)
         => NativeSide.Current.FindReparsePoint(this, FileName, out ReparsePointIndex);
 
@@ -273,7 +275,7 @@ public partial class FileSystemBase
 
     public static uint Win32FromNtStatus(int Status) => NativeSide.Current.Win32FromNtStatus(Status);
 
-    /// <summary>The process behind the callback that runs on this thread: known in Create, Open and Rename.</summary>
+    /// <summary>The PID of the caller of this thread's callback. Available in Create, Open and Rename.</summary>
     public static int GetOperationProcessId() => NativeSide.Current.GetOperationProcessId();
 
     public static int ModifySecurityDescriptorEx(

@@ -4,15 +4,15 @@ using Fsp.Interop;
 namespace Fsp;
 
 /// <summary>
-/// Mounts a <see cref="FileSystemBase"/>. Properties are set until its Init returns; the boolean ones only set:
-/// assigning false takes nothing back.
+/// Mounts a <see cref="FileSystemBase"/>. Properties can be set until its Init returns. Boolean properties can only be
+/// turned on: assigning false has no effect.
 /// </summary>
 public class FileSystemHost : IDisposable
 {
     private readonly FileSystemBase _fileSystem;
     private MountedVolume? _volume;
 
-    /// <summary>The native side, from shortly before Mounted on.</summary>
+    /// <summary>The native volume; available from shortly before Mounted is called.</summary>
     internal MountedVolume? Native => _volume;
 
     public FileSystemHost(FileSystemBase FileSystem) => _fileSystem = FileSystem;
@@ -55,14 +55,14 @@ public class FileSystemHost : IDisposable
 
     public static int SetDebugLogFile(string FileName) => NativeSide.Current.SetDebugLogFile(FileName);
 
-    /// <summary>Says whether a mount point could be used.</summary>
+    /// <summary>Checks whether a mount point is usable.</summary>
     public int Preflight(string? MountPoint) => NativeSide.Current.Preflight(MountPoint);
 
     public int Mount(
         string? MountPoint, byte[]? SecurityDescriptor = null, bool Synchronized = false, uint DebugLog = 0)
         => MountEx(MountPoint, 0, SecurityDescriptor, Synchronized, DebugLog);
 
-    /// <param name="ThreadCount">Threads for callbacks; 0 is one a processor.</param>
+    /// <param name="ThreadCount">Number of dispatcher threads; 0 means one per CPU.</param>
     public int MountEx(
         string? MountPoint, uint ThreadCount, byte[]? SecurityDescriptor = null, bool Synchronized = false,
         uint DebugLog = 0)
@@ -80,7 +80,7 @@ public class FileSystemHost : IDisposable
 
     public FileSystemBase FileSystem() => _fileSystem;
 
-    /// <summary>Names the request whose callback runs on this thread, to answer it after PENDING.</summary>
+    /// <summary>Identifies this thread's request, so that it can be completed after STATUS_PENDING.</summary>
     public ulong GetOperationRequestHint() => Volume.RequestHint;
 
     public void SendReadResponse(ulong RequestHint, int Status, uint BytesTransferred)
@@ -92,7 +92,8 @@ public class FileSystemHost : IDisposable
     public void SendReadDirectoryResponse(ulong RequestHint, int Status, uint BytesTransferred)
         => Volume.SendReadDirectoryResponse(RequestHint, Status, BytesTransferred);
 
-    /// <summary>Holds renames off until <see cref="NotifyEnd"/>; CANT_WAIT when one runs for too long.</summary>
+    /// <summary>Blocks renames until <see cref="NotifyEnd"/>. Returns STATUS_CANT_WAIT if a rename outlasts the
+    /// timeout.</summary>
     public int NotifyBegin(uint Timeout) => Volume.NotifyBegin(Timeout);
 
     public int NotifyEnd() => Volume.NotifyEnd();

@@ -10,7 +10,7 @@ internal abstract class MountedVolume
 
     public abstract IntPtr Handle { get; }
 
-    /// <summary>Names the request whose callback runs on this thread.</summary>
+    /// <summary>Identifies the request whose callback runs on this thread.</summary>
     public abstract ulong RequestHint { get; }
 
     public abstract void SendReadResponse(ulong requestHint, int status, uint bytesTransferred);

@@ -5,15 +5,15 @@ using Fsp.Interop;
 namespace Fsp;
 
 /// <summary>
-/// What the package asks of WinFsp's native library. This assembly is compiled against and has none; tests install a
-/// simulated one.
+/// The functions that the winfsp.net package needs from WinFsp's native library. This reference assembly has no
+/// implementation; tests install a simulated one.
 /// </summary>
 internal abstract class NativeSide
 {
     private static NativeSide? _installed;
 
-    /// <summary>The one in place.</summary>
-    /// <exception cref="PlatformNotSupportedException">None is.</exception>
+    /// <summary>The installed implementation.</summary>
+    /// <exception cref="PlatformNotSupportedException">No implementation is installed.</exception>
     public static NativeSide Current
     {
         get => _installed ?? throw new PlatformNotSupportedException(

@@ -4,7 +4,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Opens disks, partitions and image files. The only entry to real devices.</summary>
+/// <summary>Opens disks, partitions and image files. This is the only entry point to real devices.</summary>
 public static class BlockDevices
 {
     /// <summary>Opens a device, unbuffered where the operating system allows it.</summary>
@@ -12,8 +12,8 @@ public static class BlockDevices
     /// An image file; on Linux a block device (<c>/dev/sdb</c>); on Windows a disk by its unique id (<c>naa.600…</c>,
     /// <c>eui.…</c>, <c>serial:…</c>) or by its number (<c>\\.\PhysicalDrive1</c>), or a volume (<c>\\.\E:</c>).
     /// </param>
-    /// <param name="options">What for.</param>
-    /// <returns>The device or the reason; never throws because of what the path names.</returns>
+    /// <param name="options">Access mode and options.</param>
+    /// <returns>The device or the error. A bad path never causes an exception.</returns>
     public static DeviceOpenResult Open(string path, DeviceOpenOptions options)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
@@ -34,7 +34,8 @@ public static class BlockDevices
             throw new VolumeException(failure.Error, failure.Message);
     }
 
-    /// <summary>A device's name in any working directory: its absolute path, or its unique id.</summary>
+    /// <summary>Returns a name that does not depend on the working directory: the absolute path or the unique
+    /// ID.</summary>
     public static string FullNameOf(string path) =>
         OperatingSystem.IsWindows() && DiskId.IsId(path) ? path : Path.GetFullPath(path);
 }

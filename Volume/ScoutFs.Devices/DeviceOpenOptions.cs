@@ -1,6 +1,6 @@
 namespace ScoutFs.Devices;
 
-/// <summary>What a device is opened for.</summary>
+/// <summary>The access mode of a device.</summary>
 public enum DeviceAccess
 {
     /// <summary>Reading.</summary>
@@ -13,40 +13,41 @@ public enum DeviceAccess
 /// <summary>How to open a device.</summary>
 public sealed record DeviceOpenOptions
 {
-    /// <summary>For reading, and nothing else.</summary>
+    /// <summary>Read-only access.</summary>
     public static DeviceOpenOptions ForReading { get; } = new();
 
-    /// <summary>For reading and writing by one program at a time.</summary>
+    /// <summary>Exclusive read-write access.</summary>
     public static DeviceOpenOptions ForWriting { get; } = new()
     {
         Access = DeviceAccess.ReadWrite,
         Exclusive = true,
     };
 
-    /// <summary>What the device is opened for.</summary>
+    /// <summary>The access mode.</summary>
     public DeviceAccess Access { get; init; }
 
     /// <summary>
-    /// Refuse a device that another program has opened exclusively, or that is mounted, and keep others out likewise.
-    /// On Windows openers that did not ask for exclusiveness are kept out as well, but may read whole disks.
+    /// Fail if the device is mounted or another process has it open exclusively, and block other exclusive opens. On
+    /// Windows this also blocks nonexclusive opens, except reads of whole disks.
     /// </summary>
     public bool Exclusive { get; init; }
 
     /// <summary>
-    /// Other machines write to the device, too. A disk then gets every write past its cache: a flush of theirs that
-    /// fails may lose what anybody has there, and only they would hear of it. On Windows all devices are written so.
+    /// Other hosts also write to the device. Disks are then opened write-through, because another host's failed flush
+    /// can lose this host's cached writes, and only that host would see the error. On Windows all devices are
+    /// write-through.
     /// </summary>
     public bool HasOtherWriters { get; init; }
 
     /// <summary>
-    /// Give blocks that nobody needs any more back: holes in an image file, discards to a disk. Null does so for image
-    /// files alone.
+    /// Discard freed blocks: punch holes in an image file, or send TRIM or UNMAP to a disk. Null enables this for image
+    /// files only.
     /// </summary>
     public bool? Discards { get; init; }
 
     /// <summary>
-    /// Creates an image file of this size first, all holes; a positive multiple of 4096. The file must not exist. Null
-    /// opens what exists.
+    /// Creates a sparse image file of this size first. The size must be a positive multiple of 4096, and the file must
+    /// not exist. Null opens an existing device.
     /// </summary>
     public long? CreateSizeBytes { get; init; }
 }

@@ -3,7 +3,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>An opened device, or why there is none.</summary>
+/// <summary>An open device, or the error that prevented opening it.</summary>
 public sealed class DeviceOpenResult
 {
     private DeviceOpenResult(FsError error, string message, RawBlockDevice? device)
@@ -14,14 +14,14 @@ public sealed class DeviceOpenResult
     }
 
     /// <summary>
-    /// None, DeviceNotFound (nothing of that name now: a disk may still come), AccessDenied, DeviceBusy, TooSmall,
-    /// Misaligned (sectors of more than 4096 bytes), Unsupported (no device and no file), ReadOnly (write protected),
-    /// Exists or Invalid (creating), Io; on Windows also Invalid (several disks of one id) and NotPermitted (the SAN
+    /// None, DeviceNotFound (a disk may still appear later), AccessDenied, DeviceBusy, TooSmall, Misaligned (sectors
+    /// larger than 4096 bytes), Unsupported (neither a device nor a file), ReadOnly (write protected), Exists or
+    /// Invalid (when creating), Io. On Windows also Invalid (several disks have the same ID) and NotPermitted (the SAN
     /// policy).
     /// </summary>
     public FsError Error { get; }
 
-    /// <summary>What went wrong, with the path, and what to do about it: full sentences. Empty on success.</summary>
+    /// <summary>An error message with the path and the next step. Empty on success.</summary>
     public string Message { get; }
 
     /// <summary>The device, to be disposed of by the caller; null on failure.</summary>

@@ -8,25 +8,25 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Something that a device was found to hold.</summary>
-/// <param name="Name">What, for a sentence: "ext4 filesystem", "LVM2 physical volume".</param>
-/// <param name="OffsetBytes">Where its mark is.</param>
+/// <summary>A signature found on a device.</summary>
+/// <param name="Name">Description for messages: "ext4 filesystem", "LVM2 physical volume".</param>
+/// <param name="OffsetBytes">Offset of the magic value.</param>
 public sealed record DeviceSignature(string Name, long OffsetBytes);
 
-/// <summary>What a device was found to hold.</summary>
-/// <param name="Error">None, or why the device could not be read to the end.</param>
-/// <param name="Found">Every mark, by offset; empty on a device that holds nothing known.</param>
+/// <summary>The result of probing a device.</summary>
+/// <param name="Error">None, or the read error.</param>
+/// <param name="Found">All signatures, ordered by offset; empty if none was recognized.</param>
 public sealed record DeviceProbeResult(FsError Error, IReadOnlyList<DeviceSignature> Found);
 
-/// <summary>Recognises what is on a device, before something else is written there.</summary>
+/// <summary>Detects existing content on a device before it is overwritten.</summary>
 /// <remarks>
-/// Looks for marks in the first and last MiB. Where a mark is short and may occur by chance (ext, FAT, partition
-/// tables) fields around it must make sense too. A mark that is left over from an older use counts: whether it still
-/// means anything is for the user to say. An empty first sector without 55 AA is nothing.
+/// Searches the first and last MiB for signatures. For short magic values that can occur by chance (ext, FAT, partition
+/// tables), the surrounding fields must also be plausible. Stale signatures are reported too: the user decides whether
+/// they matter. A first sector without 55 AA is not a boot sector.
 /// </remarks>
 public static class DeviceProbe
 {
-    // The mark of VMFS is right behind the first MiB.
+    // The VMFS signature is just past the first MiB.
     private const int HeadBytes = (1 << 20) + BlockPool.BlockBytes;
     private const int TailBytes = 1 << 20;
 
@@ -55,7 +55,7 @@ public static class DeviceProbe
         return new DeviceProbeResult(FsError.None, Find(new ProbedBytes(device.SizeBytes, head, tail)));
     }
 
-    /// <summary>Looks for marks in what has been read.</summary>
+    /// <summary>Searches the bytes read for signatures.</summary>
     private static List<DeviceSignature> Find(ProbedBytes bytes)
     {
         var found = new List<DeviceSignature>();
@@ -68,7 +68,7 @@ public static class DeviceProbe
         foreach (var look in SignatureTable.Looks)
             look(bytes, found);
 
-        // On a small device beginning and end overlap.
+        // On a small device, the head and tail overlap.
         return [.. found.Distinct().OrderBy(signature => signature.OffsetBytes)];
     }
 

@@ -7,11 +7,11 @@ using System.Text;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Unique ids of disks, which stay when Windows numbers its disks anew, and are the same on every machine:
-/// <c>naa.600…</c>, <c>eui.…</c>, <c>serial:…</c>.</summary>
+/// <summary>Unique disk IDs, which survive renumbering by Windows and are the same on every host: <c>naa.600…</c>,
+/// <c>eui.…</c>, <c>serial:…</c>.</summary>
 /// <remarks>
-/// The first two are what the disk calls itself (SCSI page 83). A disk may have several of them; each finds it. Only a
-/// disk without any goes by its serial number: arrays give the same one to all their disks.
+/// The first two forms come from SCSI VPD page 83h. A disk may have several, and any of them identifies it. The serial
+/// number is used only if there are none, because arrays report the same serial number for all their disks.
 /// </remarks>
 internal static class DiskId
 {
@@ -25,19 +25,19 @@ internal static class DiskId
     private const int PageHeaderBytes = 12;
     private const int EntryHeaderBytes = 16;
 
-    /// <summary>True for a unique id, of whatever disk; false for a path.</summary>
-    /// <remarks>A file of such a name is named with its folder: <c>.\naa.600</c>.</remarks>
+    /// <summary>Whether the text has the form of a unique ID rather than a path.</summary>
+    /// <remarks>To open a file with such a name, include its directory: <c>.\naa.600</c>.</remarks>
     public static bool IsId(string text) => text.StartsWith(Serial, StringComparison.OrdinalIgnoreCase)
         || ((text.StartsWith(Naa, StringComparison.OrdinalIgnoreCase)
             || text.StartsWith(Eui, StringComparison.OrdinalIgnoreCase))
             && text.Length > Naa.Length
             && !text.AsSpan(Naa.Length).ContainsAnyExcept(HexDigits));
 
-    /// <summary>True when two ids mean one disk.</summary>
+    /// <summary>Whether two IDs are equal.</summary>
     public static bool AreSame(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The ids in an answer to StorageDeviceIdProperty, the longest first: it says most.</summary>
-    /// <remarks>The page may end early or make no sense; then what comes before counts.</remarks>
+    /// <summary>Extracts the IDs from a StorageDeviceIdProperty response, longest (most specific) first.</summary>
+    /// <remarks>If the page is truncated or malformed, the IDs before that point are returned.</remarks>
     public static IReadOnlyList<string> OfPage(ReadOnlySpan<byte> page)
     {
         var ids = new List<string>();
@@ -58,13 +58,13 @@ internal static class DiskId
             rest = rest[nextBytes..];
         }
 
-        // Ordered, since a disk may list them in any order.
+        // Sort, because a disk may list them in any order.
         return [.. ids.Distinct()
             .OrderByDescending(id => id.Length)
             .ThenByDescending(id => id, StringComparer.Ordinal)];
     }
 
-    /// <summary>The id of a disk that has nothing but a serial number, or null.</summary>
+    /// <summary>Returns the ID for a serial number; null if it is empty.</summary>
     public static string? OfSerial(string serial) => serial.Length > 0 ? Serial + serial : null;
 
     private static string? OfEntry(ReadOnlySpan<byte> header, ReadOnlySpan<byte> id)
@@ -76,7 +76,7 @@ internal static class DiskId
         uint codeSet = BinaryPrimitives.ReadUInt32LittleEndian(header);
         uint type = BinaryPrimitives.ReadUInt32LittleEndian(header[4..]);
 
-        // Ids of the port or of the whole array are those of other disks as well; zeros are the id of none.
+        // Port and target IDs are shared with other disks, and an all-zero ID is invalid.
         uint association = BinaryPrimitives.ReadUInt32LittleEndian(header[12..]);
         if (association != 0 || !id.ContainsAnyExcept((byte)0))
             return null;

@@ -5,8 +5,8 @@ using System.Text;
 
 namespace ScoutFs.Devices;
 
-/// <summary>What a disk of Windows says of itself.</summary>
-/// <remarks>Wine, and drivers of image files, answer few of the questions or none: what is not known is null.</remarks>
+/// <summary>The properties that Windows reports for a disk.</summary>
+/// <remarks>Wine and disk image drivers support few or none of the queries. Unknown properties are null.</remarks>
 internal sealed record DiskProperties
 {
     public const uint GetNumber = 0x2d1080; // IOCTL_STORAGE_GET_DEVICE_NUMBER
@@ -21,16 +21,16 @@ internal sealed record DiskProperties
     /// <summary>StorageDeviceIdProperty: page 83.</summary>
     public const byte IdPage = 2;
 
-    // More than the partitions of any disk take.
+    // Large enough for the partition layout of any disk.
     private const int AnswerBytes = 64 << 10;
 
-    /// <summary>N of <c>\\.\PhysicalDriveN</c>. Null: no disk, but a volume or a file, or nobody knows.</summary>
+    /// <summary>The N in <c>\\.\PhysicalDriveN</c>; null for a volume or file, or if unknown.</summary>
     public int? Number { get; init; }
 
-    /// <summary>Its unique ids, the best first. Empty: it has none.</summary>
+    /// <summary>Its unique IDs, preferred first; empty if it has none.</summary>
     public IReadOnlyList<string> Ids { get; init; } = [];
 
-    /// <summary>Manufacturer and product, or nothing.</summary>
+    /// <summary>Manufacturer and product; may be empty.</summary>
     public string Model { get; init; } = "";
 
     /// <summary>Its size, or null.</summary>
@@ -39,21 +39,20 @@ internal sealed record DiskProperties
     /// <summary>Size of its logical sectors, or null.</summary>
     public int? SectorBytes { get; init; }
 
-    /// <summary>Windows leaves it alone.</summary>
+    /// <summary>The disk is offline, so Windows itself does not write to it.</summary>
     public bool? IsOffline { get; init; }
 
-    /// <summary>Windows lets nobody write to it.</summary>
+    /// <summary>The disk has the read-only attribute.</summary>
     public bool? IsReadOnly { get; init; }
 
     /// <summary>How many partitions it has.</summary>
     public int? PartitionCount { get; init; }
 
-    /// <summary>The error number of Windows where it failed to find out whether the disk is offline or has partitions,
-    /// although it can tell; else 0.</summary>
+    /// <summary>The Win32 error if the attribute or layout query is supported but failed; otherwise 0.</summary>
     public int Failure { get; init; }
 
-    /// <summary>Asks who a disk is: number, ids, model. Windows knows that without asking the disk itself, which may
-    /// hang.</summary>
+    /// <summary>Reads a disk's number, IDs and model. Windows has these cached, so this cannot hang on an unresponsive
+    /// disk.</summary>
     public static DiskProperties ReadIdentity(IDiskIoctls disk)
     {
         byte[] room = new byte[AnswerBytes];
@@ -64,10 +63,15 @@ internal sealed record DiskProperties
         string model = $"{TextAt(description, 12)} {TextAt(description, 16)}".Trim();
         string? serial = DiskId.OfSerial(TextAt(description, 24));
         var ids = DiskId.OfPage(Ask(disk, QueryProperty, PropertyQuery(IdPage), room, out _));
-        return new DiskProperties { Number = number, Ids = ids.Count > 0 || serial is null ? ids : [serial], Model = model };
+        return new DiskProperties
+        {
+            Number = number,
+            Ids = ids.Count > 0 || serial is null ? ids : [serial],
+            Model = model,
+        };
     }
 
-    /// <summary>Asks a disk everything.</summary>
+    /// <summary>Reads all properties of a disk.</summary>
     public static DiskProperties Read(IDiskIoctls disk)
     {
         var facts = ReadIdentity(disk);
@@ -75,7 +79,7 @@ internal sealed record DiskProperties
             return facts;
         byte[] room = new byte[AnswerBytes];
 
-        // DISK_GEOMETRY_EX: bytes of a sector at 20, of the disk at 24.
+        // DISK_GEOMETRY_EX: sector size at offset 20, disk size at offset 24.
         var geometry = Ask(disk, GetGeometry, [], room, out _);
         if (geometry.Length >= 32)
         {
@@ -130,8 +134,8 @@ internal sealed record DiskProperties
         return [];
     }
 
-    /// <summary>STORAGE_DEVICE_NUMBER: type, number, partition. A whole disk has partition 0, or -1 where it cannot be
-    /// divided.</summary>
+    /// <summary>Parses STORAGE_DEVICE_NUMBER: type, number, partition. A whole disk has partition 0, or -1 if it cannot
+    /// be partitioned.</summary>
     private static int? NumberOf(ReadOnlySpan<byte> answer)
     {
         const int DiskType = 7;
@@ -141,7 +145,7 @@ internal sealed record DiskProperties
             : null;
     }
 
-    /// <summary>A text of STORAGE_DEVICE_DESCRIPTOR, by the field that says where it is.</summary>
+    /// <summary>Reads a string of STORAGE_DEVICE_DESCRIPTOR, given the position of its offset field.</summary>
     private static string TextAt(ReadOnlySpan<byte> description, int field)
     {
         if (description.Length < field + 4)
@@ -154,7 +158,8 @@ internal sealed record DiskProperties
         return Encoding.Latin1.GetString(end < 0 ? text : text[..end]).Trim();
     }
 
-    /// <summary>DRIVE_LAYOUT_INFORMATION_EX: kind of table, count, entries of 144 bytes from 48 on.</summary>
+    /// <summary>Parses DRIVE_LAYOUT_INFORMATION_EX: partition style, count, then 144-byte entries from offset
+    /// 48.</summary>
     private static int? CountPartitions(ReadOnlySpan<byte> layout)
     {
         const int Mbr = 0;

@@ -6,14 +6,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Which disks of Windows may be written to: those that Windows itself leaves alone.</summary>
+/// <summary>Decides which Windows disks may be written: only those that Windows itself does not write to.</summary>
 /// <remarks>
-/// Windows writes to disks that are online whenever it likes: volumes, partition tables, signatures. And it refuses
-/// writes into the volumes that it has mounted, which would show only in the middle of a commit.
+/// Windows may write volumes, partition tables and signatures to an online disk at any time. It also rejects writes
+/// into mounted volumes, which would surface only in the middle of a commit.
 /// </remarks>
 internal static class DiskRules
 {
-    /// <summary>The setting that opens disks under any SAN policy.</summary>
+    /// <summary>The environment variable that allows opening disks under any SAN policy.</summary>
     public const string AnyPolicyVariable = "SCOUTFS_ANY_SAN_POLICY";
 
     /// <summary>Why a disk without partitions must not be online.</summary>
@@ -27,10 +27,10 @@ internal static class DiskRules
         FormattableString.Invariant($"Set-Disk -Number {number} -IsOffline $true");
 
     /// <summary>Finds the first reason not to write to a disk.</summary>
-    /// <param name="disk">What to call it.</param>
-    /// <param name="facts">What it says of itself; its number is known.</param>
-    /// <param name="windows">The machine.</param>
-    /// <returns>Null, or a refusal that names the command that mends it.</returns>
+    /// <param name="disk">Name of the disk, for messages.</param>
+    /// <param name="facts">Its properties, which must include its number.</param>
+    /// <param name="windows">This host.</param>
+    /// <returns>Null, or an error that names the command that fixes the problem.</returns>
     public static DeviceOpenResult? FindFault(string disk, DiskProperties facts, IWindowsDisks windows)
     {
         if (facts.SectorBytes is { } sectorBytes and > RawBlockDevice.Alignment)
@@ -39,7 +39,7 @@ internal static class DiskRules
         if (volumes.Contains(windows.WindowsDrive, StringComparer.OrdinalIgnoreCase))
         {
             return DeviceOpenResult.Failed(
-                FsError.DeviceBusy, $"{disk} is the disk that Windows runs from. Name another disk.");
+                FsError.DeviceBusy, $"{disk} is the disk that Windows runs from. Specify another disk.");
         }
 
         return FindForeignWriter(disk, facts, volumes)
@@ -58,18 +58,18 @@ internal static class DiskRules
             string which = volumes.Count > 0 ? $" ({names})" : "";
             return DeviceOpenResult.Failed(
                 FsError.DeviceBusy,
-                $"{disk} is online and has {what}{which}, where Windows may write at any time. If nobody needs what is "
-                + $"there, {takeOffline}");
+                $"{disk} is online and has {what}{which}, where Windows may write at any time. If its data is no "
+                + $"longer needed, {takeOffline}");
         }
 
         if (volumes.Count > 0)
         {
-            // Only a volume that has a place somewhere can be dismounted by it.
+            // mountvol can dismount a volume only by its mount point.
             string? place = volumes.FirstOrDefault(volume => !volume.StartsWith(@"\\", StringComparison.Ordinal));
-            string mend = place is null ? takeOffline : $"dismount it: \"mountvol {place} /P\".";
+            string fix = place is null ? takeOffline : $"dismount it: \"mountvol {place} /P\".";
             return DeviceOpenResult.Failed(
                 FsError.DeviceBusy,
-                $"{disk} has a volume that Windows has mounted: {names}. If nobody needs what is there, {mend}");
+                $"{disk} has a volume that Windows has mounted: {names}. If its data is no longer needed, {fix}");
         }
 
         if (facts.IsOffline != true && facts.Failure != 0)
@@ -78,7 +78,7 @@ internal static class DiskRules
             return DeviceOpenResult.Failed(
                 FsError.Io,
                 $"Windows cannot tell whether {disk} is offline or has partitions ({why}). Check the disk and its "
-                + $"cables; if it is well, {takeOffline}");
+                + $"cables; if it is healthy, {takeOffline}");
         }
 
         if (facts.IsOffline != false)
@@ -96,15 +96,15 @@ internal static class DiskRules
         ? null
         : DeviceOpenResult.Failed(
             FsError.ReadOnly,
-            $"{disk} is read-only: Windows lets nobody write to it. This makes it writable: "
+            $"{disk} is read-only. Make it writable: "
             + FormattableString.Invariant($"\"Set-Disk -Number {facts.Number} -IsReadOnly $false\"."));
 
     private static DeviceOpenResult? FindPolicyFault(string disk, int? policy) => policy != OnlineAll
         ? null
         : DeviceOpenResult.Failed(
             FsError.NotPermitted,
-            $"{disk} is not opened for writing, because the SAN policy of this machine is OnlineAll: Windows takes "
-            + "every new disk online, also those that it shares with other machines. This changes it: "
-            + $"\"Set-StorageSetting -NewDiskPolicy OfflineShared\". With {AnyPolicyVariable}=1 in the environment the "
-            + "disk is opened all the same.");
+            $"Cannot open {disk} for writing, because the SAN policy of this host is OnlineAll: Windows brings every "
+            + "new disk online, including disks shared with other hosts. Change the policy with "
+            + $"\"Set-StorageSetting -NewDiskPolicy OfflineShared\", or set {AnyPolicyVariable}=1 in the environment "
+            + "to open the disk anyway.");
 }

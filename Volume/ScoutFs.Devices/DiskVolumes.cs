@@ -10,16 +10,16 @@ internal static class DiskVolumes
 {
     public const uint GetExtents = 0x560000; // IOCTL_VOLUME_GET_VOLUME_DISK_EXTENTS
 
-    // Room for the 2700 places that a volume may be put together from.
+    // Large enough for a volume of 2700 extents.
     private const int AnswerBytes = 64 << 10;
 
-    /// <summary>Where the volumes of a disk are mounted, or what they are called when they are nowhere.</summary>
+    /// <summary>Returns the mount points of a disk's volumes, or the GUID path of a volume that has none.</summary>
     public static IReadOnlyList<string> Find(IWindowsDisks windows, int diskNumber)
     {
         var names = new List<string>();
         foreach (string volume in windows.FindVolumes())
         {
-            // With the backslash at the end it would be the volume's root directory.
+            // With a trailing backslash, this would open the volume's root directory.
             using var opened = windows.TryOpen(volume.TrimEnd('\\'));
             if (opened is null || !IsOn(opened, diskNumber))
                 continue;
@@ -30,8 +30,8 @@ internal static class DiskVolumes
         return [.. names.Order(StringComparer.OrdinalIgnoreCase)];
     }
 
-    /// <summary>VOLUME_DISK_EXTENTS: count, then from 8 on entries of 24 bytes that begin with the disk's number.
-    /// </summary>
+    /// <summary>Parses VOLUME_DISK_EXTENTS: a count, then from offset 8, 24-byte entries that begin with the disk
+    /// number.</summary>
     private static bool IsOn(IDiskIoctls volume, int diskNumber)
     {
         byte[] answer = new byte[AnswerBytes];

@@ -3,39 +3,38 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Devices;
 
-/// <summary>What a disk or volume answers to the control codes of Windows.</summary>
-/// <remarks>The seam between what Windows says, which needs Windows, and what it means, which is tested anywhere.
-/// </remarks>
+/// <summary>Sends DeviceIoControl requests to a disk or volume.</summary>
+/// <remarks>Separates the calls, which need Windows, from their interpretation, which is tested on any OS.</remarks>
 internal interface IDiskIoctls : IDisposable
 {
-    /// <summary>Sends a control code and waits for the answer.</summary>
+    /// <summary>Sends a control code and waits for the result.</summary>
     /// <param name="code">IOCTL_….</param>
-    /// <param name="question">Its argument.</param>
-    /// <param name="answer">Receives the answer.</param>
-    /// <param name="answerBytes">Bytes of the answer.</param>
-    /// <returns>0, or the error number of Windows.</returns>
+    /// <param name="question">Input buffer.</param>
+    /// <param name="answer">Output buffer.</param>
+    /// <param name="answerBytes">Bytes returned.</param>
+    /// <returns>0, or the Win32 error.</returns>
     int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes);
 }
 
-/// <summary>What a machine with Windows knows of its disks.</summary>
+/// <summary>Enumerates the disks and volumes of a Windows host.</summary>
 internal interface IWindowsDisks
 {
-    /// <summary>The policy by which new disks come online: 1 is OnlineAll. Null: it is not known, or the user does not
-    /// care.</summary>
+    /// <summary>The SAN policy, which decides whether new disks come online; 1 is OnlineAll. Null if it is unknown or
+    /// the user has disabled the check.</summary>
     int? SanPolicy { get; }
 
     /// <summary>Where Windows itself is installed: <c>C:\</c>.</summary>
     string WindowsDrive { get; }
 
-    /// <summary>A path to each disk that is there now.</summary>
+    /// <summary>Returns a path to each disk that is present.</summary>
     IReadOnlyList<string> FindDisks();
 
     /// <summary>All volumes, as <c>\\?\Volume{…}\</c>.</summary>
     IReadOnlyList<string> FindVolumes();
 
-    /// <summary>Where a volume is mounted: <c>E:\</c>. Often there is one place, sometimes none.</summary>
+    /// <summary>Returns a volume's mount points, such as <c>E:\</c>. There may be none.</summary>
     IReadOnlyList<string> FindMountPoints(string volume);
 
-    /// <summary>Opens a disk or volume to ask it, without the right to read or write. Null: it is not there.</summary>
+    /// <summary>Opens a disk or volume for queries, without read or write access; null if that fails.</summary>
     IDiskIoctls? TryOpen(string path);
 }

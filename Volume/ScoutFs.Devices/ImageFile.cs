@@ -4,11 +4,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Creates image files: files that stand in for disks.</summary>
+/// <summary>Creates image files, which are used in place of disks.</summary>
 internal static class ImageFile
 {
-    /// <summary>Creates a file that is all holes and takes no room until it is written to.</summary>
-    /// <returns>Null, or why it could not be created; then nothing is left behind.</returns>
+    /// <summary>Creates a sparse file that uses no space until it is written.</summary>
+    /// <returns>Null, or the error. No file is left behind on failure.</returns>
     public static DeviceOpenResult? Create(string path, long sizeBytes)
     {
         if (sizeBytes <= 0 || sizeBytes % 4096 != 0)
@@ -42,7 +42,7 @@ internal static class ImageFile
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            // The length was refused, for instance: half an image is worse than none.
+            // Do not leave an incomplete image, for example if setting the length failed.
             if (isCreated)
                 File.Delete(path);
             var error = e switch

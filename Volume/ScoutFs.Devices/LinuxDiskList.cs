@@ -6,12 +6,12 @@ using System.Linq;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Lists disks by what the kernel shows in /sys and udev in /dev.</summary>
+/// <summary>Lists disks from sysfs and the udev links in /dev.</summary>
 internal static class LinuxDiskList
 {
-    private const int SysfsSectorBytes = 512; // whatever the disk's own sectors are
+    private const int SysfsSectorBytes = 512; // independent of the disk's sector size
 
-    // Links to one disk are many. These say who it is on every machine; the others say how it is connected.
+    // A disk has many links. These identify it on every host; the others describe how it is connected.
     private static readonly string[] BestLinks =
         ["wwn-", "nvme-eui.", "nvme-uuid.", "dm-uuid-", "scsi-3", "scsi-", "nvme-"];
 
@@ -45,13 +45,13 @@ internal static class LinuxDiskList
 
     private static string ModelOf(string folder)
     {
-        // Virtual disks have the number of a vendor there, which tells nobody anything.
+        // Virtual disks report a numeric vendor ID, which is not useful to show.
         string vendor = Read(folder, "device/vendor");
         string model = Read(folder, "device/model");
         return vendor.StartsWith("0x", StringComparison.Ordinal) ? model : $"{vendor} {model}".Trim();
     }
 
-    /// <summary>The links to each device, the best first, by its kernel name.</summary>
+    /// <summary>Returns the links to each device, preferred first, keyed by kernel name.</summary>
     private static ILookup<string, string> FindLinks(string folder) =>
         (Try(() => Directory.GetFileSystemEntries(folder)) ?? [])
             .OrderBy(RankOf)
@@ -68,7 +68,7 @@ internal static class LinuxDiskList
     private static string Read(string folder, string file) =>
         Try(() => File.ReadAllText(Path.Combine(folder, file)))?.Trim() ?? "";
 
-    /// <summary>Files there come and go with what they describe.</summary>
+    /// <summary>Ignores I/O errors, because these files disappear when their device does.</summary>
     private static T? Try<T>(Func<T?> read)
         where T : class
     {

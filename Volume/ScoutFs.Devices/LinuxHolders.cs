@@ -8,10 +8,10 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Finds out who uses a device, from what the kernel shows in /proc and /sys.</summary>
+/// <summary>Finds what is using a device, from /proc and /sys.</summary>
 /// <remarks>
-/// For messages, once the kernel has decided that a device is in use. But a loop device on top of an image file, and
-/// write protection, are decided here.
+/// Mainly used for messages after the kernel has reported a device as busy. Loop devices on an image file and write
+/// protection are detected only here.
 /// </remarks>
 internal static class LinuxHolders
 {
@@ -21,7 +21,7 @@ internal static class LinuxHolders
     public static bool IsReadOnly(LinuxNative.FileStatus status) =>
         FirstLine($"/sys/dev/block/{status.OwnNumber}/ro") == "1";
 
-    /// <summary>"it is mounted at …", "it is part of …", for a sentence.</summary>
+    /// <summary>Describes the holder for a message: "it is mounted at …", "it is part of …".</summary>
     public static string OfBlockDevice(LinuxNative.FileStatus status)
     {
         string own = OfNumber(status.OwnNumber, "it") ?? "";
@@ -41,7 +41,7 @@ internal static class LinuxHolders
         return Unknown;
     }
 
-    /// <summary>Who holds the lock on a file.</summary>
+    /// <summary>Describes the process that holds the flock on a file.</summary>
     public static string OfFile(LinuxNative.FileStatus status)
     {
         // 1: FLOCK  ADVISORY  WRITE 1234 08:02:131 0 EOF
@@ -59,7 +59,7 @@ internal static class LinuxHolders
         return Unknown;
     }
 
-    /// <summary>The loop device that is set up on a file, for a sentence, or null.</summary>
+    /// <summary>Describes the loop device that is backed by a file; null if there is none.</summary>
     public static string? LoopDeviceOf(string path)
     {
         string full = Path.GetFullPath(path);
@@ -105,7 +105,7 @@ internal static class LinuxHolders
     private static string? FirstLine(string path, Encoding? encoding = null) =>
         Lines(path, encoding) is [var line, ..] ? line.Trim() : null;
 
-    /// <summary>Files there come and go with what they describe.</summary>
+    /// <summary>Ignores I/O errors, because these files disappear when their device or process does.</summary>
     private static T Try<T>(Func<T> read, T otherwise)
     {
         try

@@ -10,14 +10,14 @@ internal static unsafe partial class LinuxNative
 {
     private const uint SendScsi = 0x2285; // SG_IO
 
-    /// <summary>Sends a command and waits for the disk's reply. False: it was not sent, see the error number.</summary>
+    /// <summary>Sends a command and waits for the reply. Returns false and sets errno if it was not sent.</summary>
     /// <param name="handle">A disk.</param>
     /// <param name="command">Command descriptor block.</param>
-    /// <param name="parameters">What goes to the disk, or empty.</param>
-    /// <param name="answer">Receives what comes from it, or empty.</param>
+    /// <param name="parameters">Data-out buffer, or empty.</param>
+    /// <param name="answer">Data-in buffer, or empty.</param>
     /// <param name="sense">Receives sense data.</param>
-    /// <param name="timeoutMs">How long the disk may take.</param>
-    /// <param name="reply">What came back.</param>
+    /// <param name="timeoutMs">Command timeout.</param>
+    /// <param name="reply">The result.</param>
     public static bool TrySendScsi(
         SafeFileHandle handle,
         ReadOnlySpan<byte> command,
@@ -51,11 +51,11 @@ internal static unsafe partial class LinuxNative
         }
     }
 
-    /// <summary>What came back for a command.</summary>
+    /// <summary>The result of a SCSI command.</summary>
     /// <param name="Status">SCSI status byte.</param>
-    /// <param name="HostStatus">What the adapter says; 0: nothing went wrong there.</param>
+    /// <param name="HostStatus">Host adapter status; 0 if there was no transport error.</param>
     /// <param name="SenseBytes">Bytes of sense data.</param>
-    /// <param name="AnswerBytes">Bytes that came from the disk.</param>
+    /// <param name="AnswerBytes">Bytes received from the disk.</param>
     public readonly record struct ScsiResult(byte Status, ushort HostStatus, byte SenseBytes, int AnswerBytes);
 
     /// <summary>struct sg_io_hdr.</summary>

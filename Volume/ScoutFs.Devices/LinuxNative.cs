@@ -6,7 +6,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 
-/// <summary>The system calls of Linux that .NET does not offer.</summary>
+/// <summary>Linux system calls that .NET does not expose.</summary>
 /// <remarks>
 /// Structures and numbers are those of the kernel's ABI. Error numbers are the same on all architectures .NET runs on.
 /// </remarks>
@@ -61,23 +61,22 @@ internal static unsafe partial class LinuxNative
         _ => 0x4000,
     };
 
-    /// <summary>Describes what a path names, symbolic links followed. False: see the error number.</summary>
+    /// <summary>statx(2) on a path, following symlinks. Returns false and sets errno on failure.</summary>
     public static bool TryGetStatus(string path, out FileStatus status) =>
         TryGetStatus(CurrentFolder, path, 0, out status);
 
-    /// <summary>Describes what a handle has open. False: see the error number.</summary>
+    /// <summary>statx(2) on a handle. Returns false and sets errno on failure.</summary>
     public static bool TryGetStatus(SafeFileHandle handle, out FileStatus status) =>
         TryGetStatus(FileDescriptor(handle), "", EmptyPath, out status);
 
-    /// <summary>Opens a path. The handle is invalid on failure: see the error number.</summary>
+    /// <summary>Opens a path. Returns an invalid handle and sets errno on failure.</summary>
     public static SafeFileHandle Open(string path, int flags) =>
         new(Libc.Open(ToCString(path), flags), ownsHandle: true);
 
-    /// <summary>Takes a lock on the open file; gone when the handle closes.</summary>
+    /// <summary>flock(2). The lock is released when the handle is closed.</summary>
     public static bool TryLock(SafeFileHandle handle, int operation) => Libc.Lock(handle, operation) == 0;
 
-    /// <summary>Makes written bytes durable, and what is needed to find them again. False: see the error
-    /// number.</summary>
+    /// <summary>fdatasync(2). Returns false and sets errno on failure.</summary>
     public static bool TryFlush(SafeFileHandle handle)
     {
         while (Libc.SyncContents(handle) != 0)
@@ -89,8 +88,8 @@ internal static unsafe partial class LinuxNative
         return true;
     }
 
-    /// <summary>Makes a hole in a file, or tells a block device that it may forget a range. False: see the error
-    /// number.</summary>
+    /// <summary>Punches a hole in a file, or discards a range of a block device. Returns false and sets errno on
+    /// failure.</summary>
     public static bool TryDiscard(SafeFileHandle handle, bool isFile, long offsetBytes, long countBytes)
     {
         long* range = stackalloc long[] { offsetBytes, countBytes };
@@ -105,22 +104,22 @@ internal static unsafe partial class LinuxNative
         return true;
     }
 
-    /// <summary>Where data, a hole or the end begins, or negative: see the error number.</summary>
+    /// <summary>lseek(2). Returns a negative value and sets errno on failure.</summary>
     public static long Seek(SafeFileHandle handle, long offsetBytes, int whence) =>
         Libc.Seek(handle, offsetBytes, whence);
 
-    /// <summary>Asks a block device for a number. False: see the error number.</summary>
+    /// <summary>Issues a block device ioctl that returns a number. Returns false and sets errno on failure.</summary>
     public static bool TryControl(SafeFileHandle handle, uint request, out long value)
     {
-        // Some requests answer with an int, some with 64 bits. All architectures .NET runs Linux on are little-endian
-        // but s390x, where reading an int out of a zeroed long needs its upper half.
+        // Some requests return an int and some a 64-bit value. On s390x, the only big-endian architecture that .NET
+        // supports on Linux, an int lands in the upper half of the zeroed long.
         long answer = 0;
         int result = Libc.Control(handle, request, &answer);
         value = BitConverter.IsLittleEndian || request == GetSizeBytes ? answer : answer >> 32;
         return result == 0;
     }
 
-    /// <summary>Sets up asynchronous I/O. False: this system or process has none, or too much is in use.</summary>
+    /// <summary>io_setup(2). Returns false if AIO is unavailable or its limit is reached.</summary>
     public static bool TrySetUpBatch(uint countTransfers, ref nuint context)
     {
         if (BatchCalls.SetUp < 0)
@@ -129,11 +128,11 @@ internal static unsafe partial class LinuxNative
             return Libc.SystemCall(BatchCalls.SetUp, (nint)countTransfers, (nint)place, 0, 0, 0) == 0;
     }
 
-    /// <summary>Ends it.</summary>
+    /// <summary>io_destroy(2).</summary>
     public static void TearDownBatch(nuint context) => Libc.SystemCall(BatchCalls.TearDown, (nint)context, 0, 0, 0, 0);
 
-    /// <summary>Begins transfers.</summary>
-    /// <returns>How many; not positive: none, see the error number.</returns>
+    /// <summary>io_submit(2).</summary>
+    /// <returns>The number of requests submitted; zero or negative if none was (see errno).</returns>
     public static int SubmitBatch(nuint context, int count, void** controls)
     {
         while (true)
@@ -144,8 +143,8 @@ internal static unsafe partial class LinuxNative
         }
     }
 
-    /// <summary>Waits for one transfer at least.</summary>
-    /// <returns>How many have ended.</returns>
+    /// <summary>io_getevents(2): waits for at least one request.</summary>
+    /// <returns>The number of completed requests.</returns>
     public static int AwaitBatch(nuint context, int most, void* events)
     {
         while (true)
@@ -155,7 +154,7 @@ internal static unsafe partial class LinuxNative
                 return ended;
             int error = Marshal.GetLastPInvokeError();
             if (ended < 0 && error != Eintr)
-                throw new InvalidOperationException($"io_getevents fails with error {error}.");
+                throw new InvalidOperationException($"io_getevents failed with errno {error}.");
         }
     }
 
@@ -192,7 +191,7 @@ internal static unsafe partial class LinuxNative
         /// <summary>S_IFBLK.</summary>
         public bool IsBlockDevice => (fields.Mode & TypeMask) == 0x6000;
 
-        /// <summary>What it is, for a sentence.</summary>
+        /// <summary>The file type, for messages.</summary>
         public string KindText => (fields.Mode & TypeMask) switch
         {
             0x4000 => "a directory",
@@ -214,7 +213,7 @@ internal static unsafe partial class LinuxNative
         /// <summary>Number of the device that holds the file, as /proc/locks writes it: "08:10".</summary>
         public string FsNumberHex => $"{fields.FsMajor:x2}:{fields.FsMinor:x2}";
 
-        /// <summary>Alignment that unbuffered transfers of this file need; 0 when the kernel does not say.</summary>
+        /// <summary>Alignment required for direct I/O on this file; 0 if the kernel does not report it.</summary>
         public long DirectAlignmentBytes => fields.DirectOffsetAlignment;
     }
 }

@@ -6,21 +6,21 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Many transfers of one device at a time: one system call begins them, few see them end.</summary>
+/// <summary>Submits a batch of I/O requests to one device with a single system call, and reaps them with few.</summary>
 /// <remarks>
-/// Linux's asynchronous I/O (io_submit), since containers often forbid io_uring. It overlaps unbuffered transfers;
-/// others it carries out one after the other. One thread at a time.
+/// Uses Linux AIO (io_submit), because containers often block io_uring. Direct I/O requests run concurrently; buffered
+/// ones run sequentially. Not thread-safe.
 /// </remarks>
 internal sealed unsafe class LinuxTransferBatch : IDisposable
 {
-    /// <summary>Transfers at a time.</summary>
+    /// <summary>Maximum requests per batch.</summary>
     public const int MaxTransfers = 64;
 
-    /// <summary>Buffers of one transfer.</summary>
+    /// <summary>Maximum buffers per request.</summary>
     public const int MaxBuffers = 16;
 
-    // What a thread may keep of the kernel's memory while it has no work is little; a device has up to 16 threads, of
-    // which few ever come here.
+    // An idle thread holds only a little kernel memory for its context. A device has up to 16 threads, and few of them
+    // ever open a batch.
     private readonly Control* _controls;
     private readonly Control** _pointers;
     private readonly Vector* _vectors;
@@ -37,7 +37,7 @@ internal sealed unsafe class LinuxTransferBatch : IDisposable
         _events = (Event*)NativeMemory.AllocZeroed(MaxTransfers, (nuint)sizeof(Event));
     }
 
-    /// <summary>Opens a batch; null where the system has none to give.</summary>
+    /// <summary>Opens a batch; null if AIO is unavailable.</summary>
     public static LinuxTransferBatch? TryOpen()
     {
         nuint context = 0;
@@ -53,11 +53,11 @@ internal sealed unsafe class LinuxTransferBatch : IDisposable
         _ => false,
     };
 
-    /// <summary>Carries out transfers, and waits for all of them.</summary>
-    /// <param name="file">Where.</param>
+    /// <summary>Submits the requests and waits for all of them.</summary>
+    /// <param name="file">The device.</param>
     /// <param name="requests">Up to <see cref="MaxTransfers"/>, all accepted.</param>
-    /// <param name="ended">Told the number of each as it ends, and whether all of it was transferred. What was not is
-    /// to be repeated one by one, which also tells why.</param>
+    /// <param name="ended">Called with the index of each request as it completes, and whether it transferred all bytes.
+    /// The caller must retry incomplete requests individually, which also yields their error.</param>
     public void Run(SafeFileHandle file, IReadOnlyList<TransferRequest> requests, Action<int, bool> ended)
     {
         bool isHeld = false;
@@ -181,7 +181,7 @@ internal sealed unsafe class LinuxTransferBatch : IDisposable
         [FieldOffset(40)]
         public long Offset;
 
-        /// <summary>Bytes, behind the kernel's part.</summary>
+        /// <summary>Total bytes of the request. Not part of the kernel's structure.</summary>
         [FieldOffset(64)]
         public long Total;
     }

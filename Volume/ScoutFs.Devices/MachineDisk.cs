@@ -4,31 +4,31 @@ using System.Linq;
 
 namespace ScoutFs.Devices;
 
-/// <summary>A disk of this machine, as a list shows it.</summary>
-/// <param name="Path">How to open it now: <c>\\.\PhysicalDrive3</c>, <c>/dev/sdb</c>.</param>
+/// <summary>An entry in the list of this host's disks.</summary>
+/// <param name="Path">Its current device path: <c>\\.\PhysicalDrive3</c>, <c>/dev/sdb</c>.</param>
 /// <param name="SizeBytes">Its size.</param>
 public sealed record MachineDisk(string Path, long SizeBytes)
 {
-    /// <summary>How to name it for good, the best first: its unique ids, on Linux its paths below /dev/disk/by-id. It
-    /// may have none.</summary>
+    /// <summary>Its persistent names, preferred first: unique IDs on Windows, paths in /dev/disk/by-id on Linux. May be
+    /// empty.</summary>
     public IReadOnlyList<string> Ids { get; init; } = [];
 
-    /// <summary>Its number on Windows, which may be another one after the next start; null on Linux.</summary>
+    /// <summary>Its Windows disk number, which can change after a restart; null on Linux.</summary>
     public int? Number { get; init; }
 
     /// <summary>Manufacturer and product; may be empty.</summary>
     public string Model { get; init; } = "";
 
-    /// <summary>Windows leaves it alone. Always false on Linux.</summary>
+    /// <summary>The disk is offline in Windows. Always false on Linux.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>Nobody may write to it.</summary>
+    /// <summary>The disk is write protected.</summary>
     public bool IsReadOnly { get; init; }
 
-    /// <summary>Why no volume can use it, and what to do about it: full sentences. Null: it can be used.</summary>
+    /// <summary>A message that says why a volume cannot use the disk and what to do; null if it is usable.</summary>
     public string? Fault { get; init; }
 
-    /// <summary>True when a name means this disk: one of its ids, or its path.</summary>
+    /// <summary>Whether a name is one of this disk's IDs or its path.</summary>
     public bool IsNamed(string name)
     {
         var comparison = OperatingSystem.IsWindows() ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal;

@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Lists the disks of this machine.</summary>
+/// <summary>Lists the disks of this host.</summary>
 public static class MachineDisks
 {
     /// <summary>Finds disks, and whether a volume can use them.</summary>
@@ -24,7 +24,8 @@ public static class MachineDisks
         return shown;
     }
 
-    /// <summary>Who else has a disk, or what else keeps it from being opened. Only an attempt tells.</summary>
+    /// <summary>Returns the error from an exclusive open of a disk, which is the only way to detect that it is in
+    /// use.</summary>
     private static async Task<string?> FindHolderAsync(string path)
     {
         var opened = BlockDevices.Open(path, new DeviceOpenOptions { Exclusive = true });

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Beginning and end of a device in memory, addressed as on the device. Elsewhere there is nothing.</summary>
+/// <summary>The first and last bytes of a device, addressed by device offset. Other ranges read as empty.</summary>
 /// <param name="sizeBytes">Size of the device.</param>
 /// <param name="head">Its first bytes.</param>
 /// <param name="tail">Its last bytes; may overlap the first.</param>
@@ -23,7 +23,7 @@ internal sealed class ProbedBytes(long sizeBytes, byte[] head, byte[] tail)
         return default;
     }
 
-    /// <summary>True when the bytes are there and equal.</summary>
+    /// <summary>Whether the range was read and matches the expected bytes.</summary>
     public bool Has(long offsetBytes, ReadOnlySpan<byte> expected) =>
         At(offsetBytes, expected.Length).SequenceEqual(expected);
 

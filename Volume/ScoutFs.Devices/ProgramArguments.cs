@@ -5,26 +5,26 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Devices;
 
-/// <summary>The command line of this process as it was typed.</summary>
+/// <summary>Recovers the original bytes of this process's command line.</summary>
 /// <remarks>
-/// Names are bytes on Linux, and .NET makes the same text of all that are no UTF-8: a program that took it would find
-/// another file. Here such bytes are kept, as <see cref="NameText"/> keeps them.
+/// Linux names are bytes, and .NET replaces invalid UTF-8 with U+FFFD, so an argument could name the wrong file. This
+/// class preserves such bytes with the encoding of <see cref="NameText"/>.
 /// </remarks>
 public static class ProgramArguments
 {
     private const char Replaced = '\ufffd';
 
-    /// <summary>Gives arguments their own bytes back.</summary>
-    /// <param name="args">As Main has them.</param>
-    /// <exception cref="IOException">The system does not tell them.</exception>
+    /// <summary>Restores the original bytes of the arguments.</summary>
+    /// <param name="args">The arguments of Main.</param>
+    /// <exception cref="IOException">/proc/self/cmdline cannot be read.</exception>
     public static string[] Restore(string[] args) =>
         OperatingSystem.IsLinux() && args.Any(arg => arg.Contains(Replaced, StringComparison.Ordinal))
             ? Read(File.ReadAllBytes("/proc/self/cmdline"), args.Length)
             : args;
 
-    /// <summary>The last arguments of a command line: before them stand the program, and whatever runs it.</summary>
-    /// <param name="line">Arguments, each with a zero behind it.</param>
-    /// <param name="count">How many.</param>
+    /// <summary>Returns the last arguments of a command line, skipping the executable and any launcher.</summary>
+    /// <param name="line">NUL-terminated arguments.</param>
+    /// <param name="count">Number of arguments to return.</param>
     public static string[] Read(ReadOnlySpan<byte> line, int count)
     {
         string[] args = new string[count];

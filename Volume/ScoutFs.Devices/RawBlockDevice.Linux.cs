@@ -9,14 +9,14 @@ public sealed partial class RawBlockDevice
 {
     private static DeviceOpenResult OpenOnLinux(string path, DeviceOpenOptions options)
     {
-        // Looked at before it is opened: opening a named pipe would wait for its other end.
+        // Check the type before opening: opening a FIFO would block until it has a peer.
         if (!LinuxNative.TryGetStatus(path, out var status))
             return LinuxFailure(path, options, status, Marshal.GetLastPInvokeError());
         if (!status.IsFile && !status.IsBlockDevice)
         {
             return DeviceOpenResult.Failed(
                 FsError.Unsupported,
-                $"{path} is {status.KindText}. Name a block device or an image file.");
+                $"{path} is {status.KindText}. Specify a block device or an image file.");
         }
 
         if (status.IsBlockDevice && options.Access == DeviceAccess.ReadWrite && LinuxHolders.IsReadOnly(status))
@@ -43,7 +43,7 @@ public sealed partial class RawBlockDevice
         if (options.Exclusive && status.IsBlockDevice)
             flags |= LinuxNative.OpenExclusive;
 
-        // Of what an image file has lost the kernel tells everybody who has it open.
+        // Image files do not need this: the kernel reports a writeback error to every process that has the file open.
         if (options.HasOtherWriters && status.IsBlockDevice)
             flags |= LinuxNative.OpenWriteThrough;
         var handle = LinuxNative.Open(path, flags | LinuxNative.OpenDirect);
@@ -59,7 +59,7 @@ public sealed partial class RawBlockDevice
     private static DeviceOpenResult WrapOnLinux(
         string path, DeviceOpenOptions options, SafeFileHandle handle, string? note)
     {
-        // Once more, of what was opened: the name may have been given to something else meanwhile.
+        // Check the open handle again, because the path may have been replaced since the first check.
         if (!LinuxNative.TryGetStatus(handle, out var status))
             return LinuxFailure(path, options, status, Marshal.GetLastPInvokeError());
         long sizeBytes = status.SizeBytes;
@@ -111,7 +111,7 @@ public sealed partial class RawBlockDevice
             case LinuxNative.Eacces or LinuxNative.Eperm:
                 return DeviceOpenResult.Failed(
                     FsError.AccessDenied,
-                    $"{path} may not be opened for {purpose} ({text}). Run this program as root, or change the "
+                    $"Cannot open {path} for {purpose} ({text}). Run this program as root, or change the "
                     + "permissions.");
             case LinuxNative.Ebusy or LinuxNative.Ewouldblock or LinuxNative.Etxtbsy:
                 return Busy(
@@ -128,9 +128,9 @@ public sealed partial class RawBlockDevice
     }
 
     private static DeviceOpenResult Busy(string path, string holder) => DeviceOpenResult.Failed(
-        FsError.DeviceBusy, $"{path} is in use: {holder}. End that use first, or name another device.");
+        FsError.DeviceBusy, $"{path} is in use: {holder}. Release it first, or specify another device.");
 
-    // Not all of fsync, which .NET offers: an image file's time of change would be written each time.
+    // Uses fdatasync. .NET offers only fsync, which would also write an image file's timestamps on every flush.
     private FsError FlushOnLinux()
     {
         if (LinuxNative.TryFlush(_handle))
@@ -151,7 +151,7 @@ public sealed partial class RawBlockDevice
             : Fail("discard blocks of", offsetBytes, errorNumber);
     }
 
-    /// <summary>Null: the filesystem does not know.</summary>
+    /// <summary>Returns null if the filesystem cannot report holes.</summary>
     private bool? FindAllocatedOnLinux(long fromBytes, ref long startBytes, ref long endBytes)
     {
         startBytes = LinuxNative.Seek(_handle, fromBytes, LinuxNative.SeekData);

@@ -39,8 +39,8 @@ public sealed partial class RawBlockDevice
         {
             _loss = string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Name} was made smaller while it was in use, from {SizeBytes} to {sizeBytes} bytes, and what lay "
-                + $"behind is lost.");
+                $"{Name} was made smaller while it was in use, from {SizeBytes} to {sizeBytes} bytes. The data past "
+                + $"the new end is lost.");
         }
 
         return _loss;

@@ -6,11 +6,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <content>Reservations of disks that several machines use.</content>
+/// <content>SCSI reservations of shared disks.</content>
 public sealed partial class RawBlockDevice
 {
-    private const string ReservedText = "the disk is reserved, and this machine may not write to it: other nodes have "
-        + "cut it off, or have the volume mounted with -o fence=scsi";
+    private const string ReservedText = "the disk is reserved, and this host may not write to it: other nodes have "
+        + "fenced it, or have the volume mounted with -o fence=scsi";
 
     private volatile WriteGate? _gate;
 
@@ -19,7 +19,7 @@ public sealed partial class RawBlockDevice
     /// <returns>The paths, to be disposed of before the device; or null.</returns>
     internal IScsiPathSet? OpenScsiPaths(out string refusal)
     {
-        refusal = IsImage ? $"{Name} is an image file, which nobody can reserve." : "";
+        refusal = IsImage ? $"{Name} is an image file, which cannot be reserved." : "";
         if (IsImage)
             return null;
         return OperatingSystem.IsWindows()
@@ -47,7 +47,7 @@ public sealed partial class RawBlockDevice
         return FsError.Isolated;
     }
 
-    // EBADE, which is nothing else for a disk, and ERROR_BUSY.
+    // EBADE, which on a disk always means a reservation conflict, and ERROR_BUSY.
     private bool IsReservationConflict(Exception failure) => !IsImage && failure is IOException
         && (OperatingSystem.IsWindows()
             ? (failure.HResult & 0xffff) == WindowsNative.ErrorBusy

@@ -29,7 +29,7 @@ public sealed partial class RawBlockDevice
             string volume = path.Length is 2 or 3 && path[1] == ':' ? $@" (the volume itself is \\.\{path[..2]})" : "";
             return DeviceOpenResult.Failed(
                 FsError.Unsupported,
-                $@"{path} is a directory. Name a disk (\\.\PhysicalDrive1), a volume or an image file{volume}.");
+                $@"{path} is a directory. Specify a disk (\\.\PhysicalDrive1), a volume or an image file{volume}.");
         }
 
         if (isDevicePath && gate.Check(name, path, options) is { } refusal)
@@ -41,7 +41,7 @@ public sealed partial class RawBlockDevice
         if (handle.IsInvalid)
             return WindowsFailure(name, options, Marshal.GetLastPInvokeError());
 
-        // Once more, of what was opened: the number may have gone to another disk meanwhile.
+        // Check the open handle again, because the disk number may have been reassigned since the first check.
         var result = isDevicePath ? gate.Check(name, new WindowsDiskIoctls(handle), options) : null;
         result ??= WrapOnWindows(name, options, handle, isImage: !isDevicePath);
         if (!result.IsOpen)
@@ -49,11 +49,11 @@ public sealed partial class RawBlockDevice
         return result;
     }
 
-    /// <summary>Opens a whole disk, which others may go on reading: Windows looks at its disks now and then.</summary>
+    /// <summary>Opens a whole disk, allowing other readers, because Windows reads its disks periodically.</summary>
     [SupportedOSPlatform("windows")]
     private static SafeFileHandle OpenDisk(string path, DeviceOpenOptions options)
     {
-        // It opens them for writing to do so, most of all when they are new, and closes them soon.
+        // Windows briefly opens disks for writing to inspect them, especially new ones, so retry a sharing violation.
         const int PauseMs = 100;
         int tries = options.Access == DeviceAccess.ReadWrite ? 10 : 1;
         while (true)
@@ -88,7 +88,7 @@ public sealed partial class RawBlockDevice
         {
             return DeviceOpenResult.Failed(
                 FsError.Unsupported,
-                $@"{path} is no disk. Name a disk (\\.\PhysicalDrive1), a volume (\\.\E:) or an image file.");
+                $@"{path} is not a disk. Specify a disk (\\.\PhysicalDrive1), a volume (\\.\E:) or an image file.");
         }
 
         long sectorBytes = SectorBytesOnWindows(handle);
@@ -119,13 +119,13 @@ public sealed partial class RawBlockDevice
             return true;
         }
 
-        // The error number must survive for the caller.
+        // Preserve the last error for the caller.
         sizeBytes = 0;
         return !IsRemovalOnWindows(Marshal.GetLastPInvokeError())
             && WindowsNative.TryGetFileSize(handle, out sizeBytes);
     }
 
-    /// <summary>Logical sector size, or 0 where it is not told: files, and Wine.</summary>
+    /// <summary>Returns the logical sector size; 0 if it is not reported, as for files and under Wine.</summary>
     [SupportedOSPlatform("windows")]
     private static long SectorBytesOnWindows(SafeFileHandle handle)
     {
@@ -166,12 +166,12 @@ public sealed partial class RawBlockDevice
                     $"There is no device behind {path} ({text}). Check that it is connected and online."),
             WindowsNative.ErrorAccessDenied or WindowsNative.ErrorPrivilegeNotHeld => DeviceOpenResult.Failed(
                 FsError.AccessDenied,
-                $"{path} may not be opened for {purpose} ({text}). Run this program as administrator, or change the "
+                $"Cannot open {path} for {purpose} ({text}). Run this program as administrator, or change the "
                 + "permissions."),
             WindowsNative.ErrorSharingViolation or WindowsNative.ErrorLockViolation or WindowsNative.ErrorBusy =>
                 DeviceOpenResult.Failed(
                     FsError.DeviceBusy,
-                    $"{path} is in use: another program has opened it ({text}). End that use first, or name another "
+                    $"{path} is in use: another program has opened it ({text}). Release it first, or specify another "
                     + "device."),
             WindowsNative.ErrorWriteProtect => DeviceOpenResult.Failed(
                 FsError.ReadOnly, $"{path} is write protected ({text}). Open it for reading only."),
@@ -192,8 +192,8 @@ public sealed partial class RawBlockDevice
         return WindowsDiskControl.FindOnline(Name, disk) ?? _cacheWarning;
     }
 
-    // Where a file cannot have holes, zeros would be written to it instead. Of other devices only whole disks are
-    // trimmed: on them an offset cannot be misunderstood.
+    // On a file that is not sparse, a discard would write zeros. Among devices, only whole disks are trimmed, because
+    // their offsets are unambiguous.
     [SupportedOSPlatform("windows")]
     private static bool CanDiscardOnWindows(SafeFileHandle handle, bool isImage)
     {
@@ -222,7 +222,7 @@ public sealed partial class RawBlockDevice
                 : Fail("discard blocks of", offsetBytes, error);
         }
 
-        // FILE_ZERO_DATA_INFORMATION { offset, first byte behind }
+        // FILE_ZERO_DATA_INFORMATION { offset, exclusive end }
         Span<byte> range = stackalloc byte[16];
         BinaryPrimitives.WriteInt64LittleEndian(range, offsetBytes);
         BinaryPrimitives.WriteInt64LittleEndian(range[8..], offsetBytes + countBytes);
@@ -231,11 +231,11 @@ public sealed partial class RawBlockDevice
             : Fail("discard blocks of", offsetBytes, Marshal.GetLastPInvokeError());
     }
 
-    /// <summary>Null: the filesystem does not know.</summary>
+    /// <summary>Returns null if the filesystem cannot report holes.</summary>
     [SupportedOSPlatform("windows")]
     private bool? FindAllocatedOnWindows(long fromBytes, ref long startBytes, ref long endBytes)
     {
-        // FILE_ALLOCATED_RANGE_BUFFER { offset, length }, asked for and answered. Room for one answer is enough.
+        // Input and output are FILE_ALLOCATED_RANGE_BUFFER { offset, length }. One output range is enough.
         Span<byte> range = stackalloc byte[16];
         Span<byte> answer = stackalloc byte[16];
         BinaryPrimitives.WriteInt64LittleEndian(range, fromBytes);

@@ -13,17 +13,17 @@ namespace ScoutFs.Devices;
 
 /// <summary>A disk, partition or image file, opened unbuffered.</summary>
 /// <remarks>
-/// <para>Unbuffered, because on a disk that several machines share a page cache shows what the disk once held. Where
-/// the filesystem under an image file refuses that, <see cref="Note"/> says so.</para>
-/// <para>Transfers go through <see cref="RandomAccess"/>: overlapped I/O on Windows, threads of the device's own
-/// (<see cref="TransferThreads"/>) on Linux, which <see cref="Blocking"/> does without. A transfer of one buffer
-/// allocates nothing while no other is in flight, which a test measures.</para>
-/// <para>How a path becomes a handle and what its errors mean is in one part a system: RawBlockDevice.Linux.cs,
-/// RawBlockDevice.Windows.cs. Both are compiled everywhere.</para>
+/// <para>I/O is unbuffered, because a page cache would return stale data on a disk that several hosts share. If the
+/// filesystem of an image file does not support that, <see cref="Note"/> says so.</para>
+/// <para>I/O goes through <see cref="RandomAccess"/>: overlapped on Windows, and on dedicated threads
+/// (<see cref="TransferThreads"/>) on Linux, which <see cref="Blocking"/> bypasses. A single-buffer request does not
+/// allocate while no other is in flight; a test verifies this.</para>
+/// <para>Opening and error mapping are OS-specific, in RawBlockDevice.Linux.cs and RawBlockDevice.Windows.cs. Both are
+/// compiled on every OS.</para>
 /// </remarks>
 public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 {
-    /// <summary>What transfers are aligned to: the greatest sector that can be used.</summary>
+    /// <summary>The I/O alignment, which is also the largest supported sector size.</summary>
     internal const int Alignment = 4096;
 
     // IOV_MAX of Linux. More buffers than that are transferred one after the other.
@@ -77,23 +77,23 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     /// <summary>True for an image file, false for a disk or partition.</summary>
     public bool IsImage { get; }
 
-    /// <summary>True when transfers go past the page cache.</summary>
+    /// <summary>True when I/O bypasses the page cache.</summary>
     public bool IsDirect => Note is null;
 
-    /// <summary>A sentence the user should read, or null: why the device is not accessed unbuffered.</summary>
+    /// <summary>A message for the user that says why direct I/O is not used; otherwise null.</summary>
     public string? Note { get; }
 
-    /// <summary>What was behind the last <see cref="FsError.Io"/>, or null if there was none. Any thread.</summary>
+    /// <summary>The cause of the last <see cref="FsError.Io"/>, or null if there was none. Thread-safe.</summary>
     public string? LastIoError => _lastIoError;
 
-    /// <summary>The same while it may last: null again after a flush that succeeded. Any thread.</summary>
+    /// <summary>Like <c>LastIoError</c>, but reset to null by a successful flush. Thread-safe.</summary>
     public string? Trouble => _trouble;
 
-    /// <summary>What devices suffer from now, each a sentence with a space before it. Any thread.</summary>
+    /// <summary>Concatenates the devices' current error messages, each preceded by a space. Thread-safe.</summary>
     public static string TroubleOf(params IBlockDevice[] devices) => Join(devices, static device => device.Trouble);
 
-    /// <summary>What was behind a failure with <see cref="FsError.Io"/> of whoever has just opened devices; as
-    /// <see cref="TroubleOf"/>.</summary>
+    /// <summary>Concatenates the last I/O errors of newly opened devices, to explain an <see cref="FsError.Io"/>. The
+    /// format is that of <see cref="TroubleOf"/>.</summary>
     public static string ReasonOf(params IBlockDevice[] devices) => Join(devices, static device => device.LastIoError);
 
     /// <inheritdoc/>
@@ -145,7 +145,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         if (!IsWritable)
             return new(FsError.ReadOnly);
 
-        // Blocks for as long as the disk takes, and Windows has no asynchronous form of it.
+        // A flush blocks until the disk completes it, and Windows has no asynchronous version.
         return _threads is null ? new(Task.Run(Flush, CancellationToken.None)) : ChangeAsync(_threads, default);
     }
 
@@ -173,7 +173,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             ? FindAllocatedOnWindows(fromBytes, ref startBytes, ref endBytes)
             : FindAllocatedOnLinux(fromBytes, ref startBytes, ref endBytes);
 
-        // Not every filesystem knows its holes: then all of it may be data.
+        // If the filesystem cannot report holes, treat the whole range as data.
         if (found is null)
             (startBytes, endBytes, found) = (fromBytes, SizeBytes, true);
         startBytes = Math.Max(fromBytes, RoundDown(startBytes));
@@ -212,7 +212,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private static DeviceOpenResult TooSmall(string path, long sizeBytes) => DeviceOpenResult.Failed(
         FsError.TooSmall, $"{path} has {sizeBytes} bytes, less than one block of {Alignment}. Choose a larger device.");
 
-    /// <summary>What .NET throws when the system call fails; anything else is a bug and passes.</summary>
+    /// <summary>The exceptions that .NET throws for a failed system call. Any other is a bug and propagates.</summary>
     private static bool IsDeviceFailure(Exception e) =>
         e is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException or OperationCanceledException;
 
@@ -263,13 +263,13 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
         if (offsetBytes < 0 || lengthBytes > SizeBytes - offsetBytes)
             return FsError.OutOfRange;
 
-        // A file that was cut off would grow again, and hold zeros in between.
+        // Writing to a truncated file would extend it again and hide the lost range behind zeros.
         return isWrite && (IsImage ? FindLoss() : _loss) is { } loss ? Fail("write", offsetBytes, loss) : FsError.None;
     }
 
     /// <summary>
-    /// Buffered handles take any address. The address of an array that is not pinned may change before the transfer:
-    /// the kernel then refuses it, which is reported as an I/O error.
+    /// Buffered handles accept any address. An unpinned array may move before the I/O starts; the kernel then rejects
+    /// it, which is reported as an I/O error.
     /// </summary>
     private unsafe bool IsAligned(ReadOnlySpan<byte> buffer)
     {
@@ -330,7 +330,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             else if (FlushOnLinux() is var error and not FsError.None)
                 return error;
 
-            // Windows may ask the disk itself for its length: the mount's periodic check does that.
+            // On Windows the length query may go to the disk, so it is left to the mount's periodic check.
             if ((IsImage || OperatingSystem.IsLinux() ? FindLoss() : _loss) is { } loss)
                 return Fail("flush", 0, loss);
             _trouble = null;
@@ -351,7 +351,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
             verb,
             offsetBytes,
             IsImage && IsFullBelow(failure)
-                ? "the disk that holds this file is full; make room there"
+                ? "the disk that holds this file is full; free some space on it"
                 : failure.Message);
     }
 

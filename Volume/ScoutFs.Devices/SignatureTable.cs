@@ -7,20 +7,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Bytes at a fixed place that are long enough to be no coincidence.</summary>
+/// <summary>A magic value at a fixed offset that is too long to occur by chance.</summary>
 /// <param name="Name">See <see cref="DeviceSignature.Name"/>.</param>
-/// <param name="OffsetBytes">Where.</param>
-/// <param name="Bytes">Which.</param>
+/// <param name="OffsetBytes">Its offset on the device.</param>
+/// <param name="Bytes">The magic value.</param>
 internal sealed record SignatureMark(string Name, long OffsetBytes, byte[] Bytes);
 
-/// <summary>Marks of filesystems, volume managers, encryption and partition tables.</summary>
+/// <summary>Signatures of filesystems, volume managers, encryption formats and partition tables.</summary>
 internal static class SignatureTable
 {
     private const int ZfsLabelBytes = 256 << 10;
 
     private static readonly byte[] BootSignature = [0x55, 0xaa];
 
-    /// <summary>All fixed marks.</summary>
+    /// <summary>The signatures at fixed offsets.</summary>
     public static IReadOnlyList<SignatureMark> Marks { get; } =
     [
         Text("XFS filesystem", 0, "XFSB"),
@@ -66,7 +66,7 @@ internal static class SignatureTable
         new("md RAID member", 0x1000, [0xfc, 0x4e, 0x2b, 0xa9, 1, 0, 0, 0]),
     ];
 
-    /// <summary>All marks that need more than a comparison.</summary>
+    /// <summary>Detectors for signatures that need more than a byte comparison.</summary>
     public static IReadOnlyList<Action<ProbedBytes, List<DeviceSignature>>> Looks { get; } =
     [
         LookForScoutFs, LookForExt, LookForBootSector, LookForGpt, LookForLvm, LookForMdAtEnd, LookForSwap, LookForZfs,
@@ -91,7 +91,7 @@ internal static class SignatureTable
         found.Add(new DeviceSignature($"scoutfs {(isMeta ? "metadata" : "data")} device", At));
     }
 
-    /// <summary>The mark of ext is two bytes: block size and revision must make sense.</summary>
+    /// <summary>The ext magic is only two bytes, so the block size and revision must also be plausible.</summary>
     private static void LookForExt(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 0x400;
@@ -108,7 +108,7 @@ internal static class SignatureTable
         found.Add(new DeviceSignature(name, At + 56));
     }
 
-    /// <summary>FAT, or a table of partitions, or a boot sector of something unknown.</summary>
+    /// <summary>Detects FAT, an MBR partition table, or an unknown boot sector.</summary>
     private static void LookForBootSector(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 510;
@@ -128,7 +128,8 @@ internal static class SignatureTable
             && bytes.Byte(21) >= 0xf0;
     }
 
-    /// <summary>Every entry is active or not, which is all that entries have in common; one at least is used.</summary>
+    /// <summary>Every entry must have a valid boot flag, the only field that can be checked, and at least one must be
+    /// in use.</summary>
     private static bool IsPartitionTable(ProbedBytes bytes)
     {
         bool isUsed = false;
@@ -142,7 +143,7 @@ internal static class SignatureTable
         return isUsed;
     }
 
-    /// <summary>In the second and in the last sector, whatever the size of sectors.</summary>
+    /// <summary>Checks the second and the last sector, for both sector sizes.</summary>
     private static void LookForGpt(ProbedBytes bytes, List<DeviceSignature> found)
     {
         foreach (long at in new[] { 512, 4096, bytes.SizeBytes - 4096, bytes.SizeBytes - 512 })
@@ -161,7 +162,7 @@ internal static class SignatureTable
         }
     }
 
-    /// <summary>md metadata versions 1.0 and 0.90 lie at the end, aligned to 4 and 64 KiB.</summary>
+    /// <summary>md metadata versions 1.0 and 0.90 are stored at the end, aligned to 4 and 64 KiB.</summary>
     private static void LookForMdAtEnd(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const uint Magic = 0xa92b4efc;
@@ -174,7 +175,7 @@ internal static class SignatureTable
             found.Add(new DeviceSignature("md RAID member", atVersion0));
     }
 
-    /// <summary>In the last bytes of the first page, whatever the size of pages.</summary>
+    /// <summary>Checks the last bytes of the first page, for every page size.</summary>
     private static void LookForSwap(ProbedBytes bytes, List<DeviceSignature> found)
     {
         for (int pageBytes = 4096; pageBytes <= 65536; pageBytes *= 2)
@@ -187,7 +188,7 @@ internal static class SignatureTable
         }
     }
 
-    /// <summary>Two labels at either end, each with a ring of über blocks in its second half.</summary>
+    /// <summary>ZFS has two labels at each end, each with a ring of uberblocks in its second half.</summary>
     private static void LookForZfs(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const uint Magic = 0x00bab10c;
@@ -205,7 +206,8 @@ internal static class SignatureTable
         }
     }
 
-    /// <summary>The mark of nilfs2 is two bytes: revision and the size of the super block must make sense.</summary>
+    /// <summary>The nilfs2 magic is only two bytes, so the revision and superblock size must also be
+    /// plausible.</summary>
     private static void LookForNilfs(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 0x400;

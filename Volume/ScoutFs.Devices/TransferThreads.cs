@@ -8,14 +8,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>One transfer, discard or flush.</summary>
+/// <summary>One read, write, discard or flush.</summary>
 /// <param name="OffsetBytes">First byte on the device.</param>
 /// <param name="Target">Memory to read into.</param>
-/// <param name="Targets">Or several pieces of it.</param>
+/// <param name="Targets">Buffers of a vectored read.</param>
 /// <param name="Source">Memory to write.</param>
-/// <param name="Sources">Or several pieces of it.</param>
-/// <param name="DiscardBytes">Or length of what is discarded.</param>
-/// <remarks>Exactly one of the five is there; a flush has none.</remarks>
+/// <param name="Sources">Buffers of a vectored write.</param>
+/// <param name="DiscardBytes">Length of a discard.</param>
+/// <remarks>Exactly one of the last five is set, or none for a flush.</remarks>
 internal readonly record struct TransferRequest(
     long OffsetBytes = 0,
     Memory<byte>? Target = null,
@@ -24,21 +24,21 @@ internal readonly record struct TransferRequest(
     IReadOnlyList<ReadOnlyMemory<byte>>? Sources = null,
     long DiscardBytes = 0);
 
-/// <summary>Threads of one device that wait for its transfers, where the system has no other way.</summary>
+/// <summary>Dedicated threads that perform a device's blocking I/O on Linux.</summary>
 /// <remarks>
-/// <para>Not the thread pool: it has as few threads as there are processors, and whatever else a node does, answering
-/// for its locks first of all, would wait until a slow disk has taken what is written in the background.</para>
-/// <para>Threads start when they are needed and end when they are not for a while. Callers go on elsewhere, never on
-/// one of them. A transfer allocates nothing once as many were under way before.</para>
-/// <para>A thread takes all that has come until it runs. Waking one for each block of a hundred that are written at a
-/// time takes several times as long as writing them.</para>
+/// <para>The thread pool is not used. It has about one thread per CPU, so background writes to a slow disk would stall
+/// the node's other work, most importantly its responses to lock messages.</para>
+/// <para>Threads start on demand and exit when idle. Continuations never run on them. A request does not allocate once
+/// the same queue depth has been reached before.</para>
+/// <para>A thread takes all requests that are queued when it runs. Waking one thread for each of a hundred blocks takes
+/// several times as long as writing them.</para>
 /// </remarks>
 /// <param name="name">Name of the device.</param>
-/// <param name="direct">Its handle, where transfers overlap in a <see cref="LinuxTransferBatch"/>; else null.</param>
-/// <param name="run">Does a transfer, and takes its thread until it is done.</param>
+/// <param name="direct">Its O_DIRECT handle, for use with <see cref="LinuxTransferBatch"/>; otherwise null.</param>
+/// <param name="run">Performs a request synchronously.</param>
 internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<TransferRequest, FsError> run)
 {
-    // As deep as a queue to one disk has to be; sixteen transfers of a megabyte keep any busy.
+    // Sufficient queue depth: sixteen 1 MiB requests saturate any disk.
     private const int MaxThreads = 16;
 
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
@@ -51,7 +51,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
     private int _idle;
     private bool _hasBatches = direct is not null;
 
-    // Threads that were woken or started, and have not looked into the queue yet.
+    // Threads that were woken or started, and have not checked the queue yet.
     private int _coming;
 
     /// <summary>Starts a transfer.</summary>
@@ -74,7 +74,8 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
         return result;
     }
 
-    // With the latch: sees to it that somebody comes for the queue. True: a thread has to be started.
+    // Ensures that a thread will serve the queue. Call with the lock held. Returns true if the caller must start a
+    // thread.
     private bool CallThread()
     {
         if (_coming * MaxPerRequest >= _queue.Count)
@@ -122,7 +123,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
                 bool isWoken = Monitor.Wait(_latch, IdleTime);
                 _idle--;
 
-                // Whoever was called may have gone a moment before, for want of work.
+                // The thread that was signaled may have just exited after its idle timeout.
                 _coming = Math.Max(_coming - 1, 0);
                 if (isWoken || _queue.Count > 0)
                     continue;
@@ -158,7 +159,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
             _free.Push(transfer);
     }
 
-    // What one thread needs.
+    // Per-thread state.
     private sealed class Worker : IDisposable
     {
         private readonly TransferThreads _owner;
@@ -201,7 +202,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
             }
             catch (ObjectDisposedException)
             {
-                // Nothing has begun; each of them says so to its caller.
+                // Nothing was submitted. Run individually, each request reports the exception to its caller.
                 return false;
             }
             finally
@@ -238,7 +239,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
             }
             catch (Exception exception)
             {
-                // The caller's: the device was closed meanwhile, for instance.
+                // Propagate to the caller. For example, the device may have been closed.
                 _result.SetException(exception);
                 return;
             }

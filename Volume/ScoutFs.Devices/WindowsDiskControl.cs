@@ -46,7 +46,8 @@ internal static class WindowsDiskControl
         const int PowerProtectionAt = 25;
         Span<byte> answer = stackalloc byte[28];
         int error = disk.Ask(
-            DiskProperties.QueryProperty, DiskProperties.PropertyQuery(WriteCacheProperty), answer, out int answerBytes);
+            DiskProperties.QueryProperty, DiskProperties.PropertyQuery(WriteCacheProperty), answer,
+            out int answerBytes);
         return error != 0 || answerBytes <= PowerProtectionAt || answer[PowerProtectionAt] == 0
             ? null
             : $"Windows does not flush the write cache of {name}, so a power loss can corrupt the volume unless that "

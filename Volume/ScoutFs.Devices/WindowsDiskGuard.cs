@@ -5,8 +5,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Stands between the name of a disk of Windows and the disk: finds it by its unique id, and lets nobody write
-/// where Windows writes.</summary>
+/// <summary>Resolves a Windows disk by its unique ID, and refuses write access to disks that Windows itself writes
+/// to.</summary>
 internal sealed class WindowsDiskGuard(IWindowsDisks windows)
 {
     private const string DiskPath = @"\\.\PhysicalDrive";
@@ -17,7 +17,7 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
     /// <summary>The path of a disk, by its number.</summary>
     public static string PathOf(int number) => FormattableString.Invariant($"{DiskPath}{number}");
 
-    /// <summary>Finds what a name means now.</summary>
+    /// <summary>Resolves a name to the current device path.</summary>
     /// <param name="name">A unique id, or a path.</param>
     /// <param name="path">The path: of the disk with this id, or the name itself.</param>
     /// <returns>Null, or why there is no such disk.</returns>
@@ -40,13 +40,13 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
         return numbers.Length == 0
             ? DeviceOpenResult.Failed(
                 FsError.DeviceNotFound,
-                $"There is no disk {name} on this machine now. Check that it is connected, and its id: "
-                + "\"scoutfs disks\" shows those that are there.")
-            : DeviceOpenResult.Failed(FsError.Invalid, $"{name} means several disks. {SeveralText(numbers)}");
+                $"There is no disk {name} on this host. Check that it is connected and that the ID is correct: "
+                + "\"scoutfs disks\" lists the available disks.")
+            : DeviceOpenResult.Failed(FsError.Invalid, $"{name} matches several disks. {SeveralText(numbers)}");
     }
 
-    /// <summary>Asks all disks of this machine.</summary>
-    /// <param name="read">What: <see cref="DiskProperties.Read"/> or less.</param>
+    /// <summary>Reads the properties of all disks on this host.</summary>
+    /// <param name="read">The query: <see cref="DiskProperties.Read"/> or a cheaper one.</param>
     public IReadOnlyList<DiskProperties> ReadDisks(Func<IDiskIoctls, DiskProperties> read)
     {
         var disks = new List<DiskProperties>();
@@ -60,21 +60,21 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
         return disks;
     }
 
-    /// <summary>Refuses a disk before it is opened.</summary>
-    /// <param name="name">As the user has named it.</param>
+    /// <summary>Checks a disk before it is opened; returns the error, or null.</summary>
+    /// <param name="name">The name that the user gave.</param>
     /// <param name="path">Its path.</param>
-    /// <param name="options">What it is to be opened for.</param>
+    /// <param name="options">The requested access.</param>
     public DeviceOpenResult? Check(string name, string path, DeviceOpenOptions options)
     {
         if (!IsChecked(name, options))
             return null;
 
-        // What cannot be opened here is told by the attempt to open it in earnest.
+        // If this open fails, the real open reports the error.
         using var disk = windows.TryOpen(path);
         return disk is null ? null : Check(name, disk, options);
     }
 
-    /// <summary>Refuses a disk that is open.</summary>
+    /// <summary>Checks an open disk; returns the error, or null.</summary>
     public DeviceOpenResult? Check(string name, IDiskIoctls disk, DeviceOpenOptions options)
     {
         if (!IsChecked(name, options))
@@ -82,11 +82,11 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
         bool isId = DiskId.IsId(name);
         var facts = options.Access == DeviceAccess.Read ? DiskProperties.ReadIdentity(disk) : DiskProperties.Read(disk);
 
-        // Numbers go from one disk to another when disks come and go.
+        // Disk numbers are reassigned when disks are added and removed.
         if (isId && !HasId(facts, name))
         {
             return DeviceOpenResult.Failed(
-                FsError.DeviceNotFound, $"The disk {name} went away while it was being opened. Try again.");
+                FsError.DeviceNotFound, $"The disk {name} was removed while it was being opened. Try again.");
         }
 
         if (facts.Number is not { } number || options.Access == DeviceAccess.Read)
@@ -95,13 +95,13 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
             isId ? FormattableString.Invariant($"{name} (disk {number})") : name, facts, windows);
     }
 
-    /// <summary>Why several disks with one id cannot be told apart, and what to do.</summary>
+    /// <summary>Returns the message for disks that share an ID.</summary>
     public static string SeveralText(IReadOnlyList<int> numbers) =>
-        $"Disks {string.Join(" and ", numbers)} have the same id. If they are paths to one disk, let MPIO make one of "
-        + "them (\"Install-WindowsFeature Multipath-IO\", then \"mpiocpl\"). If one is a copy of another virtual disk, "
-        + "remove it, or give it an id of its own.";
+        $"Disks {string.Join(" and ", numbers)} have the same ID. If they are paths to one disk, combine them with "
+        + "MPIO (\"Install-WindowsFeature Multipath-IO\", then \"mpiocpl\"). If one is a copy of another virtual disk, "
+        + "remove it or give it a new ID.";
 
-    /// <summary>Whoever only reads may read anything, but the right disk.</summary>
+    /// <summary>Read-only opens are unrestricted, but an ID must still match the disk.</summary>
     private static bool IsChecked(string name, DeviceOpenOptions options) =>
         options.Access != DeviceAccess.Read || DiskId.IsId(name);
 

@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Asks through an open handle, which is closed with this.</summary>
+/// <summary>Sends ioctls through an open handle. Disposing this object closes the handle.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class WindowsDiskIoctls(SafeFileHandle handle) : IDiskIoctls
 {

@@ -3,13 +3,15 @@ using System.Linq;
 
 namespace ScoutFs.Devices;
 
-/// <summary>Lists disks by what Windows says of them.</summary>
+/// <summary>Lists the disks of a Windows host.</summary>
 internal static class WindowsDiskList
 {
     /// <summary>All disks, by number.</summary>
     public static IReadOnlyList<MachineDisk> Find(IWindowsDisks windows)
     {
-        var disks = new WindowsDiskGuard(windows).ReadDisks(DiskProperties.Read).DistinctBy(disk => disk.Number).ToList();
+        var disks = new WindowsDiskGuard(windows).ReadDisks(DiskProperties.Read)
+            .DistinctBy(disk => disk.Number)
+            .ToList();
         return [.. disks.OrderBy(disk => disk.Number).Select(disk => ToShow(disk, disks, windows))];
     }
 

@@ -6,7 +6,7 @@ using Microsoft.Win32;
 
 namespace ScoutFs.Devices;
 
-/// <summary>The disks of this machine, by the calls of Windows.</summary>
+/// <summary>Enumerates this host's disks through the Windows API.</summary>
 [SupportedOSPlatform("windows")]
 internal sealed class WindowsDisks : IWindowsDisks
 {

@@ -12,12 +12,12 @@ internal static unsafe partial class WindowsNative
     /// <summary>GUID_DEVINTERFACE_DISK.</summary>
     private static readonly Guid DiskInterface = new("53f56307-b6bf-11d0-94f2-00a0c91efb8b");
 
-    /// <summary>A path to each disk that is there now.</summary>
+    /// <summary>Returns a path to each disk that is present.</summary>
     public static IReadOnlyList<string> FindDisks()
     {
         const int BufferSmall = 26; // CR_BUFFER_SMALL
 
-        // Disks may come between both calls.
+        // A disk may be added between the two calls.
         for (int tries = 0; tries < 10; tries++)
         {
             if (GetInterfacesLength(out int length, in DiskInterface, 0, 0) != 0 || length <= 0)
@@ -67,7 +67,7 @@ internal static unsafe partial class WindowsNative
         }
     }
 
-    /// <summary>Texts that end with a zero each, and with another one at the end of all.</summary>
+    /// <summary>Splits a multi-string: NUL-terminated strings followed by a final NUL.</summary>
     private static string[] Split(ReadOnlySpan<char> texts) =>
         texts.ToString().Split('\0', StringSplitOptions.RemoveEmptyEntries);
 

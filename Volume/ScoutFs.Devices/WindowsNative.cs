@@ -7,7 +7,7 @@ using ScoutFs.Platform.Windows;
 
 namespace ScoutFs.Devices;
 
-/// <summary>The calls of Windows that .NET does not offer.</summary>
+/// <summary>Windows API calls that .NET does not expose.</summary>
 [SupportedOSPlatform("windows")]
 internal static unsafe partial class WindowsNative
 {
@@ -46,34 +46,35 @@ internal static unsafe partial class WindowsNative
     private const int ErrorIoPending = 997;
     private const uint FileTypeDisk = 1;
 
-    /// <summary>Opens a path. The handle is invalid on failure: see the error number.</summary>
+    /// <summary>Opens a path. Returns an invalid handle and sets the last error on failure.</summary>
     public static SafeFileHandle Open(string path, uint access, uint share, uint flags) =>
         Kernel32.CreateFile(path, access, share, 0, OpenExisting, flags, 0);
 
     /// <summary>True for disks, volumes and files; false for consoles, pipes, serial ports.</summary>
     public static bool IsDisk(SafeFileHandle handle) => GetFileType(handle) == FileTypeDisk;
 
-    /// <summary>Size of a file. False: it has none, as a disk.</summary>
+    /// <summary>Gets the size of a file; false for a handle without one, such as a disk.</summary>
     public static bool TryGetFileSize(SafeFileHandle handle, out long sizeBytes) =>
         GetFileSize(handle, out sizeBytes);
 
-    /// <summary>Makes a file give back holes. Filesystems without sparse files write zeros instead.</summary>
+    /// <summary>Marks a file as sparse. Filesystems without sparse files write zeros instead.</summary>
     public static void SetSparse(SafeFileHandle handle) =>
         _ = TryControl(handle, SetSparseCode, [], [], out _);
 
-    /// <summary>Sends a control code, waits for the answer.</summary>
+    /// <summary>Calls DeviceIoControl and waits for the result.</summary>
     /// <param name="handle">Overlapped or not.</param>
-    /// <param name="code">Which.</param>
-    /// <param name="input">Its argument.</param>
-    /// <param name="output">Receives the answer.</param>
-    /// <param name="outputBytes">Bytes of the answer.</param>
-    /// <returns>False: see the error number.</returns>
+    /// <param name="code">Control code.</param>
+    /// <param name="input">Input buffer.</param>
+    /// <param name="output">Output buffer.</param>
+    /// <param name="outputBytes">Bytes returned.</param>
+    /// <returns>False on failure; the last error is then set.</returns>
     public static bool TryControl(
         SafeFileHandle handle, uint code, ReadOnlySpan<byte> input, Span<byte> output, out int outputBytes)
     {
         using var done = new ManualResetEvent(initialState: false);
 
-        // The lowest bit keeps the completion from the thread pool, which did not send it.
+        // Setting the low bit of the event handle suppresses the completion packet, which the thread pool does not
+        // expect.
         var overlapped = new NativeOverlapped { EventHandle = done.SafeWaitHandle.DangerousGetHandle() | 1 };
         fixed (byte* inputAt = input, outputAt = output)
         {

@@ -5,10 +5,10 @@ using System.Text;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>The xattr user.DOSATTRIB, in which Samba keeps attributes of Windows and the time of creation.</summary>
-/// <param name="Attributes">Those of <see cref="WindowsAttributes.Stored"/>.</param>
-/// <param name="CreationTime">0: not given.</param>
-/// <param name="InodeTime">When the inode got its number, as Samba has it; 0: not given.</param>
+/// <summary>The user.DOSATTRIB xattr, in which Samba stores Windows attributes and the creation time.</summary>
+/// <param name="Attributes">A subset of <see cref="WindowsAttributes.Stored"/>.</param>
+/// <param name="CreationTime">Creation time; 0 if not set.</param>
+/// <param name="InodeTime">Samba's time at which the inode number was assigned; 0 if not set.</param>
 internal readonly record struct DosAttributes(
     WindowsAttributes Attributes, ulong CreationTime = 0, ulong InodeTime = 0)
 {
@@ -24,14 +24,14 @@ internal readonly record struct DosAttributes(
     /// <summary>Name of the xattr on symlinks and special files, where Linux allows no user xattrs.</summary>
     public static ReadOnlySpan<byte> TrustedXattrName => "trusted.scoutfs.DOSATTRIB"u8;
 
-    /// <summary>Reads what any version of Samba wrote; false when it is none of that.</summary>
+    /// <summary>Parses the value as written by any version of Samba; false if the format is unknown.</summary>
     public static bool TryRead(ReadOnlySpan<byte> value, out DosAttributes attributes)
     {
         attributes = default;
         int end = value.IndexOf((byte)0);
         var text = end < 0 ? value : value[..end];
 
-        // The oldest form is the text alone.
+        // The oldest format is only a hexadecimal string.
         if (end < 0 || value.Length - end < 4)
             return TryReadText(text, out attributes);
         int at = (end + 2) & ~1;
@@ -59,11 +59,11 @@ internal readonly record struct DosAttributes(
         return true;
     }
 
-    /// <summary>The value to store.</summary>
-    /// <param name="isDirectory">Whose attributes they are: directories have that among them.</param>
+    /// <summary>Serializes the xattr value.</summary>
+    /// <param name="isDirectory">Whether to include FILE_ATTRIBUTE_DIRECTORY.</param>
     public byte[] ToValue(bool isDirectory)
     {
-        // An empty text with its NUL, aligned; then version and union switch, which are the same number.
+        // An empty NUL-terminated string, padding, then the version and the union discriminant, which are equal.
         byte[] value = new byte[WrittenBytes];
         BinaryPrimitives.WriteUInt16LittleEndian(value.AsSpan(2), WrittenVersion);
         BinaryPrimitives.WriteUInt16LittleEndian(value.AsSpan(4), WrittenVersion);

@@ -4,16 +4,15 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>An extended attribute of Windows; without a value it is to be removed.</summary>
+/// <summary>A Windows extended attribute (EA). An empty value requests its removal.</summary>
 internal readonly record struct ExtendedAttribute(byte[] Name, byte[] Value)
 {
     /// <summary>FILE_NEED_EA: applications that ignore extended attributes must not open the file.</summary>
     public bool IsNeeded { get; init; }
 }
 
-/// <summary>Extended attributes of Windows, which are xattrs "user.NAME", and lists of them as Windows passes them
-/// (FILE_FULL_EA_INFORMATION).</summary>
-/// <remarks>Pure, any thread.</remarks>
+/// <summary>Maps Windows EAs to "user.NAME" xattrs, and parses and builds FILE_FULL_EA_INFORMATION lists.</summary>
+/// <remarks>Stateless and thread-safe.</remarks>
 internal static class ExtendedAttributes
 {
     private const int HeaderBytes = 8;
@@ -22,13 +21,13 @@ internal static class ExtendedAttributes
 
     private static ReadOnlySpan<byte> Prefix => "user."u8;
 
-    /// <summary>Name of the xattr that holds one.</summary>
+    /// <summary>Returns the name of the xattr that stores an EA.</summary>
     public static byte[] XattrNameOf(ReadOnlySpan<byte> name) => [.. Prefix, .. name];
 
-    /// <summary>Its own name.</summary>
+    /// <summary>Returns the EA name for an xattr name.</summary>
     public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> xattrName) => xattrName[Prefix.Length..];
 
-    /// <summary>Whether an xattr is one: what Samba and this front end keep for themselves is not.</summary>
+    /// <summary>Whether an xattr is exposed as an EA. The private xattrs of Samba and this front end are not.</summary>
     public static bool IsOne(ReadOnlySpan<byte> xattrName)
     {
         if (!xattrName.StartsWith(Prefix))
@@ -38,15 +37,15 @@ internal static class ExtendedAttributes
             && !AreEqual(name, "DOSATTRIB"u8) && !AreEqual(name, "DosEAs"u8) && !AreEqual(name, "SAMBA_PAI"u8);
     }
 
-    /// <summary>Whether two names are one: case does not count.</summary>
+    /// <summary>Compares two names, ignoring ASCII case.</summary>
     public static bool AreEqual(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right) =>
         System.Text.Ascii.EqualsIgnoreCase(left, right);
 
-    /// <summary>Bytes that one adds to the size that Windows shows.</summary>
+    /// <summary>Bytes that an EA contributes to the EaSize reported to Windows.</summary>
     public static uint SizeOf(ReadOnlySpan<byte> xattrName, int valueBytes) =>
         (uint)(SizeOverhead + NameOf(xattrName).Length + valueBytes);
 
-    /// <summary>Reads a list.</summary>
+    /// <summary>Parses a FILE_FULL_EA_INFORMATION list.</summary>
     /// <returns>Success, EaListInconsistent, InvalidEaName.</returns>
     public static NtStatus Read(ReadOnlySpan<byte> list, List<ExtendedAttribute> attributes)
     {
@@ -65,7 +64,7 @@ internal static class ExtendedAttributes
             if (!IsOne(xattrName) || name.Contains((byte)0))
                 return NtStatus.InvalidEaName;
 
-            // The last one of a name counts.
+            // If a name is repeated, the last entry wins.
             _ = attributes.RemoveAll(earlier => AreEqual(earlier.Name, xattrName));
             byte[] value = list.Slice(end - valueBytes, valueBytes).ToArray();
             attributes.Add(new ExtendedAttribute(xattrName, value) { IsNeeded = (list[4] & NeedEa) != 0 });
@@ -75,10 +74,10 @@ internal static class ExtendedAttributes
         return NtStatus.Success;
     }
 
-    /// <summary>Adds one to a list.</summary>
-    /// <param name="list">Room for the list.</param>
-    /// <param name="last">Where the entry before begins; where this one does afterwards.</param>
-    /// <param name="used">Bytes of the list, without what aligns the next entry.</param>
+    /// <summary>Appends an EA to a list.</summary>
+    /// <param name="list">Output buffer.</param>
+    /// <param name="last">Offset of the previous entry; updated to the offset of the new one.</param>
+    /// <param name="used">Length of the list, excluding trailing padding.</param>
     /// <param name="xattrName">Name of its xattr.</param>
     /// <param name="value">Its value.</param>
     /// <param name="isNeeded">It has FILE_NEED_EA.</param>

@@ -1,38 +1,38 @@
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>What Windows is told of a file with nearly every answer.</summary>
+/// <summary>The file metadata that is returned to Windows with nearly every response.</summary>
 internal readonly record struct FileStat
 {
-    /// <summary>Attributes, at least one.</summary>
+    /// <summary>File attributes; never zero.</summary>
     public WindowsAttributes Attributes { get; init; }
 
-    /// <summary>Kind of reparse point; 0: none.</summary>
+    /// <summary>Reparse tag; 0 if the file is not a reparse point.</summary>
     public uint ReparseTag { get; init; }
 
-    /// <summary>Bytes that it takes on the volume or in the archive.</summary>
+    /// <summary>Allocation size: online plus offline bytes.</summary>
     public ulong AllocatedBytes { get; init; }
 
     /// <summary>Length in bytes.</summary>
     public ulong SizeBytes { get; init; }
 
-    /// <summary>Creation, as are all times a FILETIME.</summary>
+    /// <summary>Creation time. All times are FILETIME values.</summary>
     public ulong CreationTime { get; init; }
 
-    /// <summary>Last access.</summary>
+    /// <summary>Last access time (atime).</summary>
     public ulong AccessTime { get; init; }
 
-    /// <summary>Last change of contents.</summary>
+    /// <summary>Last write time (mtime).</summary>
     public ulong WriteTime { get; init; }
 
-    /// <summary>Last change of anything.</summary>
+    /// <summary>Change time (ctime).</summary>
     public ulong ChangeTime { get; init; }
 
     /// <summary>Inode number.</summary>
     public ulong Ino { get; init; }
 
-    /// <summary>Names that it has.</summary>
+    /// <summary>Hard link count.</summary>
     public uint Links { get; init; }
 
-    /// <summary>Size of its extended attributes, as Windows counts it.</summary>
+    /// <summary>Total size of the extended attributes (EaSize).</summary>
     public uint EaBytes { get; init; }
 }

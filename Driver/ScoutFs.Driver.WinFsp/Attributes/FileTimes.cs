@@ -2,14 +2,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>Times of volumes and of Windows, which counts 100 ns from 1601 on. Pure.</summary>
+/// <summary>Converts between on-disk times and FILETIME (100 ns units since 1601). Stateless.</summary>
 internal static class FileTimes
 {
     private const long EpochSeconds = 11_644_473_600;
     private const long TicksPerSecond = 10_000_000;
     private const uint NsecPerTick = 100;
 
-    /// <summary>A time as Windows has it; 1 for what lies before its first.</summary>
+    /// <summary>Converts to FILETIME. Times before 1601 become 1.</summary>
     public static ulong Of(in Timespec time)
     {
         long seconds = time.Sec;
@@ -21,9 +21,9 @@ internal static class FileTimes
             : (ulong)((seconds + EpochSeconds) * TicksPerSecond) + (time.Nsec / NsecPerTick);
     }
 
-    /// <summary>A time of Windows as it is stored.</summary>
-    /// <param name="time">The time; 0 leaves the old one.</param>
-    /// <param name="old">What is stored: the same time to Windows keeps its last digits.</param>
+    /// <summary>Converts a FILETIME for storing; null if the stored time should not change.</summary>
+    /// <param name="time">The new time; 0 keeps the old one.</param>
+    /// <param name="old">The stored time. If it equals the new FILETIME, it keeps its nanosecond precision.</param>
     public static Timespec? ToStore(ulong time, in Timespec old)
     {
         if (time == 0 || time > long.MaxValue || time == Of(old))
@@ -31,7 +31,7 @@ internal static class FileTimes
         return ToTimespec(time);
     }
 
-    /// <summary>A time of Windows as volumes have it.</summary>
+    /// <summary>Converts a FILETIME to an on-disk time.</summary>
     public static Timespec ToTimespec(ulong time) => new()
     {
         Sec = ((long)time / TicksPerSecond) - EpochSeconds,

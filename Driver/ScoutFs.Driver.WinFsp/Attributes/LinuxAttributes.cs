@@ -5,12 +5,12 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>Owner, group, mode and device number, which WSL programs keep in extended attributes. On a volume they are
-/// the inode's own.</summary>
-/// <param name="Uid">Owner; null: not given, as the others.</param>
+/// <summary>Owner, group, mode and device number, which WSL stores in extended attributes. This front end maps them to
+/// the inode fields.</summary>
+/// <param name="Uid">Owner. For every field, null means not specified.</param>
 /// <param name="Gid">Group.</param>
 /// <param name="Mode">Type and permissions.</param>
-/// <param name="Device">Device number as volumes have it.</param>
+/// <param name="Device">Device number in the on-disk encoding.</param>
 internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode, uint? Device)
 {
     private const uint SetIds = 0xc00;
@@ -21,13 +21,14 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
     private static readonly byte[] ModeName = "user.$LXMOD"u8.ToArray();
     private static readonly byte[] DeviceName = "user.$LXDEV"u8.ToArray();
 
-    /// <summary>Whether an xattr would be one of them.</summary>
+    /// <summary>Whether an xattr name is one of the WSL attributes.</summary>
     public static bool IsOne(ReadOnlySpan<byte> xattrName) =>
         ExtendedAttributes.AreEqual(xattrName, UidName) || ExtendedAttributes.AreEqual(xattrName, GidName)
         || ExtendedAttributes.AreEqual(xattrName, ModeName) || ExtendedAttributes.AreEqual(xattrName, DeviceName);
 
-    /// <summary>Takes them out of a list. What is to be removed stays, as every inode has them.</summary>
-    /// <returns>Success; EaListInconsistent for a value that is none.</returns>
+    /// <summary>Extracts the WSL attributes from a list. Requests to remove one are ignored, because every inode has
+    /// these fields.</summary>
+    /// <returns>Success; EaListInconsistent if a value has the wrong length.</returns>
     public static NtStatus Take(List<ExtendedAttribute> attributes, out LinuxAttributes linux)
     {
         linux = default;
@@ -56,7 +57,7 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
         return NtStatus.Success;
     }
 
-    /// <summary>Says what an inode has.</summary>
+    /// <summary>Returns the WSL attributes of an inode.</summary>
     public static IEnumerable<ExtendedAttribute> Of(InodeItem item)
     {
         yield return new ExtendedAttribute(UidName, ToBytes(item.Uid));
@@ -69,7 +70,7 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
         }
     }
 
-    /// <summary>Type of a new inode that is to be no directory.</summary>
+    /// <summary>Returns the file type for a new inode that is not a directory.</summary>
     public uint TypeOfNew() => (Mode.GetValueOrDefault() & FileMode.TypeMask) switch
     {
         FileMode.Fifo => FileMode.Fifo,
@@ -79,11 +80,11 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
         _ => FileMode.Regular,
     };
 
-    /// <summary>The mode that an inode gets.</summary>
-    /// <remarks>Whoever may write extended attributes can give a file to anybody. So no file gets set-id bits by that,
-    /// and one that gets another owner or group loses them.</remarks>
+    /// <summary>Computes the new mode of an inode.</summary>
+    /// <remarks>Any caller with FILE_WRITE_EA can set any owner. So this path never adds setuid or setgid bits to a
+    /// file, and clears them when the owner or group changes.</remarks>
     /// <param name="item">The inode, with its new owner and group.</param>
-    /// <param name="isOthers">These are new.</param>
+    /// <param name="isOthers">Whether the owner or group changed.</param>
     public uint ModeOf(in InodeItem item, bool isOthers)
     {
         uint mode = (item.Mode & FileMode.TypeMask) | ((Mode ?? item.Mode) & FileMode.PermissionMask);

@@ -2,14 +2,15 @@ using System;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>What a file's owner wants of the archive: its contents are to stay on the volume, or need not.</summary>
-/// <remarks>Archive agents look at it; the volume only keeps it, in an xattr that is not listed.</remarks>
+/// <summary>A file owner's hint to the archiver: keep the data online (pinned), or allow its release
+/// (unpinned).</summary>
+/// <remarks>Archive agents interpret it. The volume only stores it, in a hidden xattr.</remarks>
 internal static class Pin
 {
-    /// <summary>Xattr that holds it: the number of the call as text.</summary>
+    /// <summary>Name of the xattr. Its value is the pin state as a decimal digit.</summary>
     public static ReadOnlySpan<byte> XattrName => "scoutfs.hide.pin"u8;
 
-    /// <summary>Reads its value; what is none of them means nothing.</summary>
+    /// <summary>Parses the xattr value. Unknown values mean no hint.</summary>
     public static WindowsAttributes Read(ReadOnlySpan<byte> value) => value switch
     {
         [(byte)'1'] => WindowsAttributes.Pinned,
@@ -17,8 +18,8 @@ internal static class Pin
         _ => WindowsAttributes.None,
     };
 
-    /// <summary>Makes a value of the number that a call gives: 0 neither, 1 pinned, 2 unpinned.</summary>
-    /// <returns>False for another number. A value of null is to be removed.</returns>
+    /// <summary>Builds the xattr value for a pin state: 0 none, 1 pinned, 2 unpinned.</summary>
+    /// <returns>False for any other number. A null value means that the xattr must be removed.</returns>
     public static bool TryMake(ulong number, out byte[]? value)
     {
         value = number is 1 or 2 ? [(byte)('0' + number)] : null;

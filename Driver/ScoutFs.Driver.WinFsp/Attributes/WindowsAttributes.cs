@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>Attributes of files as Windows numbers them; those that this front end knows.</summary>
+/// <summary>The FILE_ATTRIBUTE_* flags that this front end supports.</summary>
 [Flags]
 internal enum WindowsAttributes : uint
 {
@@ -22,9 +22,9 @@ internal enum WindowsAttributes : uint
     Unpinned = 0x100000,
     RecallOnDataAccess = 0x400000,
 
-    /// <summary>Those that a volume stores (user.DOSATTRIB).</summary>
+    /// <summary>The attributes that are stored in user.DOSATTRIB.</summary>
     Stored = ReadOnly | Hidden | System | Archive | Temporary | NotContentIndexed,
 
-    /// <summary>Not given: the attributes stay as they are.</summary>
+    /// <summary>Not specified: the attributes do not change.</summary>
     Unchanged = uint.MaxValue,
 }

@@ -3,36 +3,36 @@ using System.Threading;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>What xattrs say about an inode.</summary>
+/// <summary>The Windows metadata of an inode, parsed from its xattrs.</summary>
 /// <param name="Ino">Inode number.</param>
-/// <param name="Mode">Its mode, which some of them depend on.</param>
+/// <param name="Mode">The inode's mode, on which some of the metadata depends.</param>
 internal sealed record WindowsMetadata(ulong Ino, uint Mode)
 {
     private ulong _version;
 
-    /// <summary>Of an inode without xattrs.</summary>
+    /// <summary>The metadata of an inode without xattrs.</summary>
     public static WindowsMetadata None { get; } = new(0, 0);
 
-    /// <summary>The inode's count of changes for which they hold.</summary>
+    /// <summary>The inode version for which this metadata is valid.</summary>
     public ulong Version
     {
         get => Volatile.Read(ref _version);
         init => _version = value;
     }
 
-    /// <summary>They hold after one change more, if they did before it.</summary>
+    /// <summary>Extends the validity to a version, if the metadata was valid for the preceding one.</summary>
     public void HoldAfter(ulong version) => _ = Interlocked.CompareExchange(ref _version, version, version - 1);
 
-    /// <summary>Attributes of Windows; null: none were ever set.</summary>
+    /// <summary>Windows attributes; null if they were never set.</summary>
     public DosAttributes? Dos { get; init; }
 
-    /// <summary>Data of a reparse point that is none of Linux; empty: it is none.</summary>
+    /// <summary>Stored reparse data that has no Linux equivalent; empty if there is none.</summary>
     public ReadOnlyMemory<byte> ReparseData { get; init; }
 
-    /// <summary>Whether it is to stay here, or in the archive; none: nobody has said so.</summary>
+    /// <summary>Pinned, Unpinned, or None if no hint is set.</summary>
     public WindowsAttributes Pin { get; init; }
 
-    /// <summary>Size of the extended attributes, as Windows counts it.</summary>
+    /// <summary>Total size of the extended attributes (EaSize).</summary>
     public uint EaBytes { get; init; }
 
     /// <summary>It has xattrs that an overwrite removes: streams, extended attributes or their flags.</summary>
@@ -47,13 +47,13 @@ internal sealed record WindowsMetadata(ulong Ino, uint Mode)
     /// <summary>Length of the xattr with the data of a symlink itself; 0: there is none.</summary>
     public ushort LinkDataBytes { get; init; }
 
-    /// <summary>An ACL of Windows that says what the mode says, too; null: there is none, or the mode has changed
-    /// since.</summary>
+    /// <summary>The stored Windows security descriptor; null if there is none, or if a mode change has made it
+    /// stale.</summary>
     public byte[]? NtDescriptor { get; init; }
 
-    /// <summary>POSIX ACL; empty: the mode says all.</summary>
+    /// <summary>POSIX access ACL; empty if only the mode applies.</summary>
     public byte[] AccessAcl { get; init; } = [];
 
-    /// <summary>POSIX ACL that new files in the directory get; empty: none.</summary>
+    /// <summary>POSIX default ACL of a directory; empty if there is none.</summary>
     public byte[] DefaultAcl { get; init; } = [];
 }

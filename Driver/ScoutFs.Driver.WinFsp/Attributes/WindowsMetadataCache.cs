@@ -13,27 +13,27 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Attributes;
 
-/// <summary>What xattrs say about inodes that were looked at last.</summary>
-/// <remarks>Nobody has to drop anything here, whichever node changes an xattr: the inode then counts one change more,
-/// and it is read anew for each answer. Any thread.</remarks>
+/// <summary>Caches the Windows metadata of recently used inodes.</summary>
+/// <remarks>Entries need no invalidation. An xattr change on any node increments the inode version, and every request
+/// reads the inode again. Thread-safe.</remarks>
 internal sealed class WindowsMetadataCache
 {
     private readonly FileSystem _fs;
     private readonly WindowsMetadata?[] _slots;
 
-    // Neighbouring files mostly have the same descriptor, and verifying one takes a SHA-256.
+    // Neighboring files usually have the same descriptor, and verifying one costs a SHA-256.
     private VerifiedDescriptor? _lastVerified;
 
-    /// <summary>Creates the cache, empty.</summary>
+    /// <summary>Creates an empty cache.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="inodes">Inodes at most, a power of two.</param>
+    /// <param name="inodes">Capacity; a power of two.</param>
     public WindowsMetadataCache(FileSystem fs, int inodes)
     {
         _fs = fs;
         _slots = new WindowsMetadata?[inodes];
     }
 
-    /// <summary>Reads them.</summary>
+    /// <summary>Returns an inode's metadata, reading its xattrs on a cache miss.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="item">The inode, just read.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
@@ -41,7 +41,7 @@ internal sealed class WindowsMetadataCache
         ulong ino, in InodeItem item, CancellationToken cancellationToken) =>
         Find(ino, item) is { } known ? new((FsError.None, known)) : ReadAsync(ino, item, cancellationToken);
 
-    /// <summary>Returns them if they need not be read; else null.</summary>
+    /// <summary>Returns an inode's metadata; null on a cache miss.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="item">The inode, just read.</param>
     public WindowsMetadata? Find(ulong ino, in InodeItem item)
@@ -56,10 +56,10 @@ internal sealed class WindowsMetadataCache
     public static bool IsExtra(ReadOnlySpan<byte> name) =>
         StreamNames.IsOne(name) || ExtendedAttributes.IsOne(name) || NeededEas.XattrName.SequenceEqual(name);
 
-    /// <summary>Notes that an inode was changed, and that neither its xattrs nor owner and group were.</summary>
+    /// <summary>Keeps an entry valid across an inode change that did not affect the xattrs, owner or group.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="version">Its count of changes, this one included.</param>
-    /// <param name="mode">Its mode after the change; null: that has not changed either.</param>
+    /// <param name="version">The inode version after the change.</param>
+    /// <param name="mode">The mode after the change; null if it did not change.</param>
     public void KeepAfterChange(ulong ino, ulong version, uint? mode = null)
     {
         var known = Volatile.Read(ref _slots[(int)ino & (_slots.Length - 1)]);
@@ -73,14 +73,16 @@ internal sealed class WindowsMetadataCache
     /// <param name="after">The inode afterwards.</param>
     public void KeepAfterTruncation(ulong ino, in InodeItem before, in InodeItem after)
     {
-        // Setting the size is one change, and freeing blocks at least one more. Any further one may be another's.
+        // Setting the size is one change, and freeing blocks at least one more. Any further change may come from
+        // another caller.
         ulong last = before.Version + (before.OnlineBlocks + before.OfflineBlocks == 0 ? 1UL : 2UL);
         for (ulong version = before.Version + 1; after.Version == last && version <= last; version++)
             KeepAfterChange(ino, version, after.Mode);
     }
 
-    /// <summary>Keeps what is known of an inode, which must be all.</summary>
-    public void Keep(WindowsMetadata traits) => Volatile.Write(ref _slots[(int)traits.Ino & (_slots.Length - 1)], traits);
+    /// <summary>Caches an inode's metadata, which must be complete.</summary>
+    public void Keep(WindowsMetadata traits) =>
+        Volatile.Write(ref _slots[(int)traits.Ino & (_slots.Length - 1)], traits);
 
     private async ValueTask<(FsError Error, WindowsMetadata Traits)> ReadAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)

@@ -4,9 +4,10 @@ using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Who opens a file: the token that WinFsp gets with a request to open or create.</summary>
-/// <remarks>The process alone would not tell: servers open files for others. WinFsp's assembly does not offer the
-/// token; <see cref="CreationRetry"/> finds it in the request, and it is valid until that is answered.</remarks>
+/// <summary>The caller's access token, which WinFsp receives with an open or create request.</summary>
+/// <remarks>The PID does not identify the user, because servers impersonate their clients. WinFsp's assembly does not
+/// expose the token, so <see cref="CreationRetry"/> reads it from the request. It is valid until the request
+/// completes.</remarks>
 internal static unsafe partial class CallerToken
 {
     [ThreadStatic]
@@ -19,11 +20,11 @@ internal static unsafe partial class CallerToken
         set => _current = value;
     }
 
-    /// <summary>Whether whoever makes the request that this thread handles has the rights of administrators switched
-    /// on. False where WinFsp does not say who it is.</summary>
+    /// <summary>Whether the Administrators group is enabled in the token of this thread's request. False if WinFsp
+    /// provides no token.</summary>
     public static bool IsAdministrator()
     {
-        // Without a token Windows would answer for this process.
+        // With a null token, CheckTokenMembership would check this process.
         if (_current == 0 || !OperatingSystem.IsWindows())
             return false;
         fixed (byte* administrators = Sid.Administrators)

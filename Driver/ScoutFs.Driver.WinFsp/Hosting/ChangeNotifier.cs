@@ -6,10 +6,10 @@ using Fsp.Interop;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Tells the system of changes that it did not make: it forgets what it has cached of a file, and tells
-/// programs that watch.</summary>
-/// <remarks>Renames are held off meanwhile, and whoever answers requests may not wait for that: so names are queued,
-/// and one task tells them, many at a time. When there are too many, the latest are forgotten.</remarks>
+/// <summary>Notifies Windows of changes that it did not make. Windows then invalidates its cache of the file and
+/// completes directory change notifications.</summary>
+/// <remarks>Notifying must exclude renames, and request handlers must not wait for that. So changes are queued, and one
+/// task sends them in batches. When the queue is full, new changes are dropped.</remarks>
 internal sealed class ChangeNotifier : IAsyncDisposable
 {
     private const int MaxQueued = 10_000;
@@ -25,20 +25,20 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private readonly Channel<NotifyInfo> _changes = Channel.CreateBounded<NotifyInfo>(
         new BoundedChannelOptions(MaxQueued) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    /// <summary>Begins to tell.</summary>
+    /// <summary>Starts the notification task.</summary>
     public ChangeNotifier(FileSystemHost host)
     {
         _host = host;
         _task = Task.Run(TellAsync);
     }
 
-    /// <summary>Tells of a file that has changed.</summary>
+    /// <summary>Reports a modified file.</summary>
     public void Add(string path) => Add(path, NotifyAction.Modified, Contents);
 
-    /// <summary>Tells of a new name.</summary>
+    /// <summary>Reports a new directory entry.</summary>
     public void AddName(string path, bool isDirectory) => Add(path, NotifyAction.Added, FilterOf(isDirectory));
 
-    /// <summary>Tells of a name that has gone.</summary>
+    /// <summary>Reports a removed directory entry.</summary>
     public void AddRemoval(string path, bool isDirectory) => Add(path, NotifyAction.Removed, FilterOf(isDirectory));
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
             for (int i = 0; i < count && _changes.Reader.TryRead(out var change); i++)
                 changes[i] = change;
 
-            // A rename takes longer than that: once more.
+            // Retry if a rename outlasts the timeout.
             int status;
             do
             {

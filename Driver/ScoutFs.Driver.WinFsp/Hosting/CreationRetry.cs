@@ -4,13 +4,13 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Takes the place of WinFsp's own handling of requests to open and create, and calls that.</summary>
-/// <remarks>A program that wants a file, whether or not it exists, must not hear that somebody else has just created
-/// it. WinFsp has looked for the file, found none and asked for its creation: then it has to look again, since it
-/// checks rights as it looks. Meanwhile <see cref="CallerToken"/> knows who it is.</remarks>
+/// <summary>Wraps WinFsp's handler of open and create requests, and retries it after a name collision.</summary>
+/// <remarks>An open-or-create request must not fail because another caller creates the file between WinFsp's lookup and
+/// its create call. The whole request is retried, because WinFsp checks access during the lookup. The wrapper also sets
+/// <see cref="CallerToken"/> for the duration of the request.</remarks>
 internal static unsafe class CreationRetry
 {
-    /// <summary>Number of these requests.</summary>
+    /// <summary>WinFsp's request kind for open and create.</summary>
     public const int RequestKind = 1;
 
     private const int MaxTries = 8;
@@ -20,14 +20,14 @@ internal static unsafe class CreationRetry
     private const int CreateDisposition = 2;
     private const int ShareOffset = 56;
 
-    // Of who makes the request; its upper half is a process.
+    // The caller's token handle. The upper half of the field is the PID.
     private const int TokenOffset = 40;
 
-    // What the response has before WinFsp handles the request: size, kind and the number of the request.
+    // Before WinFsp handles the request, the response holds only its header: size, kind and request ID.
     private const int ResponseBytes = 128;
     private const int ResponseHeaderBytes = 16;
 
-    // Flags of a successful open, which WinFsp leaves as they are.
+    // Flags of a successful open. WinFsp does not modify them.
     private const int FlagsOffset = 124;
     private const byte IsUncached = 1;
 
@@ -42,13 +42,13 @@ internal static unsafe class CreationRetry
     /// <summary>The function to install.</summary>
     public static IntPtr Address => (IntPtr)(delegate* unmanaged<IntPtr, byte*, byte*, int>)&Create;
 
-    /// <summary>Says what handles one request.</summary>
+    /// <summary>Sets the original handler.</summary>
     public static void Install(delegate* unmanaged<IntPtr, byte*, byte*, int> create) => _create = create;
 
-    /// <summary>The system is not to keep contents for the open that this thread handles.</summary>
+    /// <summary>Disables the system cache for the open that this thread handles.</summary>
     public static void DisableCache() => _disablesCache = true;
 
-    /// <summary>Share mode of the open that this thread handles; it denies nothing where that is unknown.</summary>
+    /// <summary>Returns the share mode of the open that this thread handles; full sharing if it is unknown.</summary>
     public static FileShare GetShareMode() => _share ?? WinFspOperations.ShareAll;
 
     [UnmanagedCallersOnly]

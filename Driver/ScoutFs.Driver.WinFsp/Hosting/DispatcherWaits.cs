@@ -4,19 +4,19 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Waits of the system's threads for requests that must be answered before they return.</summary>
-/// <remarks>They end after a while, and only so many threads wait at a time: the others have to answer requests that
-/// this one may be waiting for. Any thread.</remarks>
+/// <summary>Blocks WinFsp dispatcher threads for requests that must complete synchronously.</summary>
+/// <remarks>Every wait has a timeout, and the number of blocked threads is limited: the remaining threads must serve
+/// requests that a blocked one may depend on. Thread-safe.</remarks>
 internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, int most)
 {
     private int _waiting;
     private long _begun;
 
-    /// <summary>Calls so far.</summary>
+    /// <summary>Number of calls begun.</summary>
     public long BegunCount => Volatile.Read(ref _begun);
 
-    /// <summary>Begins a call; disposing it ends it.</summary>
-    /// <param name="file">File that it concerns; null: none that is open.</param>
+    /// <summary>Begins a call. Dispose the result to end it.</summary>
+    /// <param name="file">The open file that the call applies to, or null.</param>
     public Call Begin(OpenFile? file = null)
     {
         _ = Interlocked.Increment(ref _begun);
@@ -26,33 +26,34 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
         return call;
     }
 
-    /// <summary>Waits for work that goes on when it takes too long: nobody can be told that it failed.</summary>
+    /// <summary>Waits for work whose failure cannot be reported. After the timeout, the work continues in the
+    /// background.</summary>
     public void WaitFor(Task work)
     {
         bool mayWait = Interlocked.Increment(ref _waiting) <= most;
-#pragma warning disable VSTHRD002 // The system goes on once this thread returns; the engine uses others.
+#pragma warning disable VSTHRD002 // Windows continues once this thread returns; the engine uses other threads.
         _ = mayWait && work.Wait(limit);
 #pragma warning restore VSTHRD002
         _ = Interlocked.Decrement(ref _waiting);
     }
 
-    /// <summary>A call that is made; objects are used again.</summary>
+    /// <summary>A call in progress. Instances are pooled.</summary>
     internal sealed class Call : IDisposable
     {
         private CancellationTokenSource _source = new();
         private bool _hasWaited;
 
-        /// <summary>Where it waits.</summary>
+        /// <summary>The instance that began the call.</summary>
         public DispatcherWaits Owner { get; set; } = null!;
 
-        /// <summary>File that it concerns; 0: none.</summary>
+        /// <summary>Inode that the call applies to; 0 if none.</summary>
         public ulong Ino { get; set; }
 
-        /// <summary>Ends the call's waits.</summary>
+        /// <summary>Canceled when the call times out.</summary>
         public CancellationToken Token => _source.Token;
 
-        /// <summary>Waits for the answer.</summary>
-        /// <returns>The answer; IoTimeout when it took too long.</returns>
+        /// <summary>Blocks until the operation completes.</summary>
+        /// <returns>Its result; IoTimeout if it timed out.</returns>
         public NtResult<T> Finish<T>(ValueTask<NtResult<T>> answer)
         {
             if (!CompletedResult.TryTake(answer, out var result))
@@ -66,8 +67,8 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
                 : result;
         }
 
-        /// <summary>Waits for the answer.</summary>
-        /// <returns>The answer; IoTimeout when it took too long.</returns>
+        /// <summary>Blocks until the operation completes.</summary>
+        /// <returns>Its result; IoTimeout if it timed out.</returns>
         public NtStatus Finish(ValueTask<NtStatus> answer)
         {
             return Finish(CompletedResult.TryTake(answer, out var status) ? new(status) : WrapAsync()).Status;
@@ -95,7 +96,7 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
         source.CancelAfter(Interlocked.Increment(ref _waiting) <= most ? limit : TimeSpan.Zero);
         try
         {
-#pragma warning disable VSTHRD002 // The system takes an answer from this thread alone, and the engine uses others.
+#pragma warning disable VSTHRD002 // WinFsp needs the result on this thread; the engine uses other threads.
             return answer.GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
         }

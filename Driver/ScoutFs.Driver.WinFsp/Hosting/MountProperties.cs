@@ -2,14 +2,14 @@ using Fsp;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>What the system is told of a volume when it is mounted.</summary>
-/// <param name="SerialNumber">Number of the volume.</param>
-/// <param name="CreationTime">When it was made, as Windows has it.</param>
+/// <summary>The volume parameters that are passed to WinFsp at mount time.</summary>
+/// <param name="SerialNumber">Volume serial number.</param>
+/// <param name="CreationTime">Volume creation time, as a FILETIME.</param>
 /// <param name="FileSystemName">Name of the file system.</param>
-/// <param name="IsCaseSensitive">Case counts in names.</param>
-/// <param name="ShareName">Name of the share that it appears as; null: it is a local disk.</param>
-/// <param name="SectorBytes">What transfers past all caches are multiples of.</param>
-/// <param name="IsCached">The system may keep contents, and answers for a moment.</param>
+/// <param name="IsCaseSensitive">Whether names are case-sensitive.</param>
+/// <param name="ShareName">Share name of a network drive; null for a local disk.</param>
+/// <param name="SectorBytes">Sector size, to which unbuffered I/O must be aligned.</param>
+/// <param name="IsCached">Whether Windows may cache file data, and briefly cache metadata.</param>
 internal sealed record MountProperties(
     uint SerialNumber,
     ulong CreationTime,
@@ -23,10 +23,10 @@ internal sealed record MountProperties(
     private const int MaxNameUnits = 255;
     private const uint TimeoutMs = 1000;
 
-    // The one with which the system keeps contents.
+    // This FileInfoTimeout enables the system cache for file data.
     private const uint Forever = uint.MaxValue;
 
-    /// <summary>Sets them. Where other nodes may change files, the system keeps nothing of them.</summary>
+    /// <summary>Applies the parameters. If other nodes can change files, Windows caches nothing about them.</summary>
     public void ApplyTo(FileSystemHost host)
     {
         uint timeout = IsCached ? TimeoutMs : 0;

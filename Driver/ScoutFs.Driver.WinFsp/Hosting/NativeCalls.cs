@@ -5,18 +5,18 @@ using Fsp;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>What WinFsp's native library can do and its assembly does not offer.</summary>
+/// <summary>Features of WinFsp's native library that its .NET assembly does not expose.</summary>
 internal static unsafe class NativeCalls
 {
     /// <summary>File name of WinFsp's native library.</summary>
     public static string LibraryFile =>
         RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "winfsp-a64.dll" : "winfsp-x64.dll";
 
-    /// <summary>Has the system write out what it keeps of a drive's files; once they are taken from it, it cannot.
-    /// </summary>
+    /// <summary>Flushes the system cache of a drive. Windows cannot write dirty data after the drive is
+    /// unmounted.</summary>
     /// <param name="mountPoint">"X:" or "\\.\X:".</param>
-    /// <exception cref="IOException">It cannot.</exception>
-    /// <exception cref="UnauthorizedAccessException">This account may not.</exception>
+    /// <exception cref="IOException">The flush failed.</exception>
+    /// <exception cref="UnauthorizedAccessException">This account cannot open the volume.</exception>
     public static void Flush(string mountPoint)
     {
         const string devices = @"\\.\";
@@ -25,15 +25,15 @@ internal static unsafe class NativeCalls
         RandomAccess.FlushToDisk(handle);
     }
 
-    /// <summary>Prepares a mounted volume before requests come.</summary>
+    /// <summary>Configures a mounted volume before the first request arrives.</summary>
     /// <remarks>
-    /// <para>WinFsp lets one request at a time change names, and nobody open a file meanwhile: one that waits for a
-    /// disk would stop all others. The engine needs no such order, so that guard goes.</para>
-    /// <para>Without it a file may be created between the look for it and its creation by who would have opened it
-    /// as well: such creations are made again (<see cref="CreationRetry"/>).</para>
+    /// <para>WinFsp's operation guard serializes namespace changes and blocks opens during them, so one request that
+    /// waits for the disk would stall all others. The engine does its own locking, so the guard is removed.</para>
+    /// <para>Without the guard, another caller can create a file between the lookup and the create call of an
+    /// open-or-create request. Such requests are retried (<see cref="CreationRetry"/>).</para>
     /// </remarks>
-    /// <param name="fileSystem">WinFsp's handle of the volume; 0: there is no native side.</param>
-    /// <returns>False: requests of this version of WinFsp cannot be read.</returns>
+    /// <param name="fileSystem">WinFsp's handle of the volume; 0 if there is no native file system.</param>
+    /// <returns>False if the request layout of this WinFsp version is unknown.</returns>
     public static bool Prepare(IntPtr fileSystem)
     {
         if (fileSystem == 0)
@@ -45,7 +45,7 @@ internal static unsafe class NativeCalls
             library, "FspFileSystemSetOperationGuardF");
         setGuard(fileSystem, 0, 0);
 
-        // Requests lie in memory as that version has them; with another one a program may hear of a collision.
+        // The request layout depends on the version. With an unknown one, applications may see a name collision.
         if (!new WinFspRelease(FileSystemHost.Version()).HasKnownRequestLayout)
             return false;
         CreationRetry.Install(

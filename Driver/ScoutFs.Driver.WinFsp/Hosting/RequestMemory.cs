@@ -3,8 +3,9 @@ using System.Buffers;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>The buffer of a request as memory; the system keeps it in place until the request is answered.</summary>
-/// <remarks>Taken and given back, so that requests cost no objects.</remarks>
+/// <summary>Exposes a request's buffer as memory. Windows keeps the buffer mapped until the request
+/// completes.</summary>
+/// <remarks>Instances are pooled, so that requests do not allocate.</remarks>
 internal sealed unsafe class RequestMemory : MemoryManager<byte>
 {
     private byte* _address;
@@ -14,7 +15,7 @@ internal sealed unsafe class RequestMemory : MemoryManager<byte>
     {
     }
 
-    /// <summary>Takes one for a buffer.</summary>
+    /// <summary>Rents an instance that wraps a buffer.</summary>
     public static RequestMemory Take(IntPtr address, uint length)
     {
         var memory = RequestObjectPool<RequestMemory>.TryTake() ?? new RequestMemory();
@@ -23,7 +24,7 @@ internal sealed unsafe class RequestMemory : MemoryManager<byte>
         return memory;
     }
 
-    /// <summary>Gives it back; nobody may use the memory any more.</summary>
+    /// <summary>Returns the instance to the pool. The memory must not be used afterwards.</summary>
     public void GiveBack()
     {
         _address = null;

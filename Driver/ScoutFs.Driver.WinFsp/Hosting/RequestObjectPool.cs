@@ -4,10 +4,9 @@ using System.Threading;
 
 namespace ScoutFs.Driver.WinFsp.Hosting;
 
-/// <summary>Objects that requests use again: each thread keeps one for itself, the others lie in a heap for
-/// all.</summary>
-/// <remarks>Requests begin on threads of the system, and some end on others. Any thread.</remarks>
-/// <typeparam name="T">What they are.</typeparam>
+/// <summary>A pool of per-request objects, with one slot per thread and a shared stack for the rest.</summary>
+/// <remarks>Requests begin on dispatcher threads, and some complete on other threads. Thread-safe.</remarks>
+/// <typeparam name="T">Type of the pooled objects.</typeparam>
 internal static class RequestObjectPool<T>
     where T : class
 {
@@ -16,13 +15,13 @@ internal static class RequestObjectPool<T>
     private static readonly Lock Latch = new();
     private static readonly Stack<T> Shared = new();
 
-    // Read without the latch: most of the time there is none.
+    // Read without the lock, because the shared stack is usually empty.
     private static volatile int _countShared;
 
     [ThreadStatic]
     private static T? _own;
 
-    /// <summary>Takes one; null when a new one has to be made.</summary>
+    /// <summary>Rents an object; null if the pool is empty.</summary>
     public static T? TryTake()
     {
         var own = _own;
@@ -37,7 +36,7 @@ internal static class RequestObjectPool<T>
         }
     }
 
-    /// <summary>Gives one back; nobody may use it any more.</summary>
+    /// <summary>Returns an object to the pool. It must not be used afterwards.</summary>
     public static void Add(T spare)
     {
         if (_own is null)

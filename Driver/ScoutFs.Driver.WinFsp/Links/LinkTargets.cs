@@ -9,15 +9,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Links;
 
-/// <summary>What symlinks lead to now. Windows has links to directories and links to files, Linux has one
-/// kind.</summary>
+/// <summary>Resolves the current type of symlink targets. Windows distinguishes directory links from file links; Linux
+/// does not.</summary>
 /// <param name="fs">The volume.</param>
 /// <param name="root">Where Linux nodes mount it; null: unknown.</param>
 internal sealed class LinkTargets(FileSystem fs, string? root)
 {
     private const int MaxHops = 8;
 
-    /// <summary>Whether a symlink leads to a directory of the volume.</summary>
+    /// <summary>Whether a symlink resolves to a directory on this volume.</summary>
     /// <param name="directory">Directory that the symlink is in.</param>
     /// <param name="target">Its target.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
@@ -60,7 +60,7 @@ internal sealed class LinkTargets(FileSystem fs, string? root)
         return true;
     }
 
-    // The last name at the bottom.
+    // Pushes the components in reverse, so that the first one is popped first.
     private bool TryPush(Stack<byte[]> names, ReadOnlySpan<byte> target, ref ulong at)
     {
         if (target.StartsWith("/"u8))

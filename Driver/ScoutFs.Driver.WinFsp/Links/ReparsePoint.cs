@@ -8,17 +8,17 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Links;
 
-/// <summary>Reparse points, by which Windows knows links and special files, and what they are on the volume.</summary>
-/// <remarks>Pure, any thread.</remarks>
+/// <summary>Converts between Windows reparse points and the symlinks and special files of the volume.</summary>
+/// <remarks>Stateless and thread-safe.</remarks>
 internal static class ReparsePoint
 {
-    /// <summary>Most bytes that one has.</summary>
+    /// <summary>Maximum size of reparse data.</summary>
     public const int MaxBytes = 16 << 10;
 
     /// <summary>A symbolic link that Windows can follow.</summary>
     public const uint Symlink = 0xa000000c;
 
-    /// <summary>A symbolic link that only programs of WSL follow.</summary>
+    /// <summary>A symbolic link that only WSL follows.</summary>
     public const uint LinuxSymlink = 0xa000001d;
 
     private const uint Socket = 0x80000023;
@@ -31,14 +31,14 @@ internal static class ReparsePoint
     private const uint IsRelative = 1;
     private const uint LinuxSymlinkVersion = 2;
 
-    // How a drive is named in targets that Windows made, and that Linux cannot follow.
+    // Prefix of absolute Windows targets, which Linux cannot follow.
     private const string DrivePrefix = @"\??\";
 
-    /// <summary>Name of the xattr that holds what is none of Linux's types.</summary>
+    /// <summary>Name of the xattr that holds reparse data with no equivalent Linux file type.</summary>
     public static ReadOnlySpan<byte> XattrName => "user.scoutfs.reparse"u8;
 
-    /// <summary>Name of the xattr that holds a symlink's data as a program gave it, where the target says less. Linux
-    /// has no xattrs of users on symlinks.</summary>
+    /// <summary>Name of the xattr that holds a symlink's original reparse data if the stored target loses information.
+    /// Linux allows no user xattrs on symlinks.</summary>
     public static ReadOnlySpan<byte> LinkXattrName => "trusted.scoutfs.reparse"u8;
 
     /// <summary>Name of the xattr that records how Windows created a symlink: "d" as a directory link, "f" as a file
@@ -48,16 +48,16 @@ internal static class ReparsePoint
     /// <summary>Name of the xattr that holds data written to a symlink itself, in the format of a stream.</summary>
     public static ReadOnlySpan<byte> LinkDataXattrName => "trusted.scoutfs.link_data"u8;
 
-    /// <summary>Kind of a reparse point.</summary>
+    /// <summary>Returns the tag of reparse data.</summary>
     public static uint TagOf(ReadOnlySpan<byte> data) =>
         data.Length < HeaderBytes ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(data);
 
-    /// <summary>Whether some data may take the place of other data, or delete it.</summary>
-    /// <returns>Success; IoReparseTagMismatch for another kind; ReparseAttributeConflict for that of another owner.
-    /// </returns>
+    /// <summary>Checks whether a request may replace or delete the existing reparse data.</summary>
+    /// <returns>Success; IoReparseTagMismatch if the tags differ; ReparseAttributeConflict if the GUIDs
+    /// differ.</returns>
     public static NtStatus CheckReplacement(ReadOnlySpan<byte> present, ReadOnlySpan<byte> data)
     {
-        // Kinds that are not Microsoft's have their owner's GUID behind the header.
+        // Non-Microsoft tags have their owner's GUID after the header.
         const uint isMicrosofts = 0x80000000;
         const int guidBytes = 16;
         uint tag = TagOf(present);
@@ -69,7 +69,7 @@ internal static class ReparsePoint
         return isSame ? NtStatus.Success : NtStatus.ReparseAttributeConflict;
     }
 
-    /// <summary>Kind that an inode of Linux is; 0: an ordinary file or directory, or a symlink.</summary>
+    /// <summary>Returns the tag for a special file; 0 for a regular file, directory or symlink.</summary>
     public static uint TagOf(uint mode) => (mode & FileMode.TypeMask) switch
     {
         FileMode.Fifo => Fifo,
@@ -79,7 +79,7 @@ internal static class ReparsePoint
         _ => 0,
     };
 
-    /// <summary>Type of Linux that some data stands for; 0: none that needs nothing more.</summary>
+    /// <summary>Returns the Linux file type that fully represents the reparse data; 0 if there is none.</summary>
     public static uint TypeOf(ReadOnlySpan<byte> data) => (TagOf(data), data.Length) switch
     {
         (Symlink or LinuxSymlink, _) => FileMode.Symlink,
@@ -88,13 +88,13 @@ internal static class ReparsePoint
         _ => 0,
     };
 
-    /// <summary>Kind that a symlink is.</summary>
+    /// <summary>Returns the tag for a symlink target.</summary>
     public static uint SymlinkTagOf(ReadOnlySpan<byte> target, string? root) =>
         IsAbsolute(target) && !target.StartsWith("/??/"u8) && BelowRoot(target, root) is null
             ? LinuxSymlink
             : Symlink;
 
-    /// <summary>Data of a reparse point that has none but its kind.</summary>
+    /// <summary>Builds reparse data that consists of a tag only.</summary>
     public static byte[] OfType(uint mode)
     {
         byte[] data = new byte[HeaderBytes];
@@ -102,9 +102,9 @@ internal static class ReparsePoint
         return data;
     }
 
-    /// <summary>Data of a symlink.</summary>
+    /// <summary>Builds the reparse data of a symlink.</summary>
     /// <param name="target">Its target on the volume.</param>
-    /// <param name="map">How names are spelled.</param>
+    /// <param name="map">Name mapping.</param>
     /// <param name="root">Where Linux nodes mount the volume; null: unknown.</param>
     public static byte[] OfSymlink(ReadOnlySpan<byte> target, NameMap map, string? root)
     {
@@ -122,13 +122,13 @@ internal static class ReparsePoint
         return Build(isDrive ? DrivePrefix + path : path, path, isDrive ? 0 : IsRelative);
     }
 
-    /// <summary>Reads a symlink that a Windows program makes.</summary>
-    /// <param name="data">Its data.</param>
-    /// <param name="map">How names are spelled.</param>
+    /// <summary>Converts the reparse data of a new Windows symlink to an on-disk target.</summary>
+    /// <param name="data">The reparse data.</param>
+    /// <param name="map">Name mapping.</param>
     /// <param name="root">Where Linux nodes mount the volume; null: unknown.</param>
     /// <param name="target">Its target on the volume.</param>
-    /// <param name="depth">Directories above the link, without the root. A target that begins at the volume's root
-    /// becomes one from the link on, where the mount point is not known.</param>
+    /// <param name="depth">Number of directories above the link, excluding the root. If the Linux mount point is
+    /// unknown, a target relative to the volume root is made relative to the link.</param>
     /// <returns>Success; IoReparseDataInvalid.</returns>
     public static NtStatus ReadSymlink(
         ReadOnlySpan<byte> data, NameMap map, string? root, out byte[] target, int depth = 0)
@@ -189,8 +189,8 @@ internal static class ReparsePoint
 
     private static bool IsAbsolute(ReadOnlySpan<byte> target) => target.StartsWith("/"u8);
 
-    /// <summary>An absolute target as a path that begins at the volume's root, with its slash; null for one that lies
-    /// elsewhere.</summary>
+    /// <summary>Converts an absolute target to a path from the volume root, with a leading slash; null if the target is
+    /// outside the volume.</summary>
     public static byte[]? BelowRoot(ReadOnlySpan<byte> target, string? root)
     {
         if (root is null || !IsAbsolute(target))
@@ -226,7 +226,7 @@ internal static class ReparsePoint
         byte[] data = new byte[SymlinkHeaderBytes + substituteBytes + printBytes];
         PutHeader(data, Symlink);
 
-        // Where the two names lie behind this header, and how long they are.
+        // Offsets (from the end of this header) and lengths of the substitute name and the print name.
         BinaryPrimitives.WriteUInt16LittleEndian(data.AsSpan(10), (ushort)substituteBytes);
         BinaryPrimitives.WriteUInt16LittleEndian(data.AsSpan(12), (ushort)substituteBytes);
         BinaryPrimitives.WriteUInt16LittleEndian(data.AsSpan(14), (ushort)printBytes);

@@ -6,11 +6,11 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Listing;
 
-/// <summary>Writes a listing as the system takes it: entries of 104 bytes and a name, each at a multiple of 8, and at
-/// the end of the directory two bytes of zeros.</summary>
+/// <summary>Writes a directory listing in WinFsp's format. Each entry is a 104-byte header and a name, aligned to 8
+/// bytes. Two zero bytes mark the end of the directory.</summary>
 internal sealed class DirectoryReply(Memory<byte> room)
 {
-    /// <summary>Bytes that an entry takes at most.</summary>
+    /// <summary>Maximum size of an entry.</summary>
     public const int MaxEntryBytes = HeaderBytes + (FormatConstants.MaxNameBytes * sizeof(char)) + Alignment;
 
     private const int HeaderBytes = 104;
@@ -19,7 +19,7 @@ internal sealed class DirectoryReply(Memory<byte> room)
     /// <summary>Bytes written.</summary>
     public int Bytes { get; private set; }
 
-    /// <summary>Bytes that are left.</summary>
+    /// <summary>Bytes remaining in the buffer.</summary>
     public int RoomBytes => room.Length - Bytes;
 
     /// <summary>Adds an entry; false when it does not fit.</summary>
@@ -48,7 +48,7 @@ internal sealed class DirectoryReply(Memory<byte> room)
         return true;
     }
 
-    /// <summary>Says that nothing follows; without room for that, the next reply does.</summary>
+    /// <summary>Writes the end marker. If it does not fit, the next reply carries it.</summary>
     public void End()
     {
         if (room.Length - Bytes < sizeof(ushort))

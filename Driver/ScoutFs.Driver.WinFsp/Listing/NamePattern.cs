@@ -3,17 +3,17 @@ using ScoutFs.Driver.WinFsp.Names;
 
 namespace ScoutFs.Driver.WinFsp.Listing;
 
-/// <summary>Search patterns of Windows. The system filters once more, so that a name too many does no harm.</summary>
+/// <summary>Matches Windows search patterns. The driver filters again, so false positives are harmless.</summary>
 internal static class NamePattern
 {
     /// <summary>Whether a name may match.</summary>
-    /// <param name="pattern">With * and ?, and with their elder forms, which treat dots in ways of their own: &lt;,
-    /// &gt; and ".</param>
+    /// <param name="pattern">May contain * and ?, and the DOS wildcards &lt;, &gt; and ", which treat dots
+    /// specially.</param>
     /// <param name="name">The name.</param>
-    /// <param name="upcase">Which spellings are one.</param>
+    /// <param name="upcase">Case-folding table.</param>
     public static bool MayMatch(ReadOnlySpan<char> pattern, ReadOnlySpan<char> name, UpcaseTable upcase)
     {
-        // Where to go on when what follows the last star does not match.
+        // Backtracking point for a mismatch after the last star.
         int starPattern = -1;
         int starName = 0;
         int at = 0;
@@ -47,7 +47,7 @@ internal static class NamePattern
             }
         }
 
-        // These stand for nothing, too.
+        // These wildcards also match the empty string.
         return pattern[at..].IndexOfAnyExcept("*<>\"") < 0;
     }
 }

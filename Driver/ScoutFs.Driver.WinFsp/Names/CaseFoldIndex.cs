@@ -3,10 +3,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Names of a directory by what they have in common whatever their case: hashes and positions, 12 bytes
-/// each.</summary>
-/// <remarks>Entries are verified by whoever finds them, so what was removed since does no harm. Any thread; one at a
-/// time adds.</remarks>
+/// <summary>A case-insensitive index of one directory. It maps name hashes to directory positions, at 12 bytes per
+/// slot.</summary>
+/// <remarks>Callers verify every match, so stale entries are harmless. Thread-safe, with one writer at a
+/// time.</remarks>
 internal sealed class CaseFoldIndex
 {
     private const int EntryBytes = sizeof(uint) + sizeof(ulong);
@@ -14,14 +14,14 @@ internal sealed class CaseFoldIndex
     private readonly Lock _latch = new();
     private uint[] _hashes = new uint[16];
 
-    // 0: free. Positions begin at 2.
+    // 0 marks a free slot. Positions begin at 2.
     private ulong[] _positions = new ulong[16];
     private ulong _nextPos;
 
-    /// <summary>Whoever reads the directory to add to the index.</summary>
+    /// <summary>Held while reading the directory to extend the index.</summary>
     public AsyncMutex Turn { get; } = new();
 
-    /// <summary>All names below this position are in the index; 0: none was read yet.</summary>
+    /// <summary>All names below this position are indexed; 0 if the directory has not been read yet.</summary>
     public ulong NextPos
     {
         get
@@ -40,13 +40,13 @@ internal sealed class CaseFoldIndex
     /// <summary>The directory has more names than an index may hold.</summary>
     public bool IsTooLarge { get; private set; }
 
-    /// <summary>Entries, removed names among them.</summary>
+    /// <summary>Number of entries, including names that were removed.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Length of their names together.</summary>
+    /// <summary>Total length of the indexed names.</summary>
     public ulong NameBytes { get; private set; }
 
-    /// <summary>Memory that it takes.</summary>
+    /// <summary>Memory used by the index.</summary>
     public long Bytes => (long)_hashes.Length * EntryBytes;
 
     /// <summary>Memory that <see cref="CaseFoldIndexCache"/> has counted for it.</summary>
@@ -65,23 +65,24 @@ internal sealed class CaseFoldIndex
         }
     }
 
-    /// <summary>Finds the first name with a hash behind a position; 0: there is none.</summary>
+    /// <summary>Returns the first position after <paramref name="pos"/> that has this hash; 0 if there is
+    /// none.</summary>
     public ulong FindAfter(ulong hash, ulong pos)
     {
         lock (_latch)
             return FindAfterLocked(hash, pos);
     }
 
-    /// <summary>Where a name with a hash would come that the directory does not have yet.</summary>
-    /// <returns>Position of the directory's next name if all names of the directory are in the index; 0: one has the
-    /// hash already, or nothing is known.</returns>
+    /// <summary>Predicts the position of a new name.</summary>
+    /// <returns>The directory's next position, provided that the index is complete; 0 if the hash is already present or
+    /// nothing is indexed.</returns>
     public ulong FindPlace(ulong hash)
     {
         lock (_latch)
             return FindAfterLocked(hash, 0) == 0 ? _nextPos : 0;
     }
 
-    /// <summary>Forgets all names, to read them again or, where they are too many, never more.</summary>
+    /// <summary>Empties the index, either to rebuild it or permanently because the directory is too large.</summary>
     public void Clear(bool isTooLarge)
     {
         lock (_latch)

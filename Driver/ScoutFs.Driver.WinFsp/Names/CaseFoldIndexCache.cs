@@ -9,11 +9,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Indexes of the directories in which names were searched without regard to case.</summary>
+/// <summary>An LRU cache of the indexes of directories that had case-insensitive lookups.</summary>
 /// <remarks>
-/// <para>A directory is read once. Positions only grow, so that afterwards only what was added since is read, whoever
-/// added it; the directory's inode says how far they go.</para>
-/// <para>Any thread.</para>
+/// <para>A directory is read in full once. Positions only increase, so later reads cover only entries added since, by
+/// any node. The directory's inode holds the next position.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class CaseFoldIndexCache
 {
@@ -27,17 +27,17 @@ internal sealed class CaseFoldIndexCache
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, LinkedListNode<(ulong Directory, CaseFoldIndex Index)>> _indexes = [];
 
-    // The one that was used last comes first.
+    // Most recently used first.
     private readonly LinkedList<(ulong Directory, CaseFoldIndex Index)> _byUse = new();
     private long _bytes;
     private long _hidingStamp;
 
-    /// <summary>Creates the set, empty.</summary>
+    /// <summary>Creates an empty cache.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="map">How its names are spelled.</param>
-    /// <param name="upcase">Which spellings are one.</param>
-    /// <param name="maxEntries">Names of a directory at most; larger ones have no index.</param>
-    /// <param name="budgetBytes">Memory for all indexes; beyond it those go that were not used for longest.</param>
+    /// <param name="map">Name mapping.</param>
+    /// <param name="upcase">Case-folding table.</param>
+    /// <param name="maxEntries">Maximum entries per directory. Larger directories are not indexed.</param>
+    /// <param name="budgetBytes">Memory limit for all indexes. Above it, the least recently used are evicted.</param>
     public CaseFoldIndexCache(FileSystem fs, NameMap map, UpcaseTable upcase, int maxEntries, long budgetBytes)
     {
         _fs = fs;
@@ -50,14 +50,14 @@ internal sealed class CaseFoldIndexCache
     /// <summary>Called with a directory that has too many names for an index.</summary>
     public Action<ulong> TooLarge { get; set; } = static _ => { };
 
-    /// <summary>Grows when a name was read that an older one may hide, and that was found until then.</summary>
+    /// <summary>Incremented when a newly indexed name may be hidden by an older one, which invalidates earlier lookups
+    /// of it.</summary>
     public long HidingStamp => Volatile.Read(ref _hidingStamp);
 
-    /// <summary>Adds a name that was just made, and that no other one is the same as, if the index has all those before
-    /// it.</summary>
+    /// <summary>Adds a newly created name that collides with no other, if all earlier positions are indexed.</summary>
     public void Add(ulong directory, ulong pos, ReadOnlySpan<byte> name)
     {
-        // Whoever reads the directory sees the name himself.
+        // A concurrent reader of the directory finds the name itself.
         if (Find(directory) is not { } index || !index.Turn.TryEnter())
             return;
         if (index.NextPos == pos && index.Count < _maxEntries)
@@ -71,8 +71,7 @@ internal sealed class CaseFoldIndexCache
             Account(directory, index);
     }
 
-    /// <summary>The index of a directory as it is, perhaps without its latest names; null where there is
-    /// none.</summary>
+    /// <summary>Returns a directory's index, which may lack the newest names; null if there is none.</summary>
     public CaseFoldIndex? Find(ulong directory)
     {
         lock (_latch)
@@ -81,9 +80,9 @@ internal sealed class CaseFoldIndexCache
                 : null;
     }
 
-    /// <summary>The index of a directory with all its names.</summary>
+    /// <summary>Returns a directory's index, brought up to date.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="item">Its inode, as new as the answer has to be.</param>
+    /// <param name="item">Its inode. The index is at least as current as this.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     /// <returns>None, and the index; null for a directory that is too large; NotFound, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, CaseFoldIndex? Index)> GetAsync(
@@ -110,7 +109,8 @@ internal sealed class CaseFoldIndexCache
         }
     }
 
-    // A directory's size is that of its names: the index has as many that are there as that many bytes, at least.
+    // A directory's size is the total length of its names. An index with over twice that is mostly stale and is
+    // rebuilt.
     private static bool IsComplete(CaseFoldIndex index, in InodeItem item) =>
         index.NextPos != 0 && index.NextPos >= item.NextReaddirPos
         && (index.Count < BatchEntries || index.NameBytes <= 2 * item.Size.Value);
@@ -176,7 +176,7 @@ internal sealed class CaseFoldIndexCache
         }
     }
 
-    // Whoever is reading into an index that is dropped goes on with it alone.
+    // A caller that is filling an evicted index keeps using it privately.
     private void Account(ulong directory, CaseFoldIndex index)
     {
         lock (_latch)

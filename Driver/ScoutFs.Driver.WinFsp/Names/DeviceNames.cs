@@ -2,12 +2,12 @@ using System;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Names that programs of old take for devices, with or without an extension. Pure.</summary>
+/// <summary>The reserved DOS device names, which are reserved with any extension. Stateless.</summary>
 internal static class DeviceNames
 {
     private const int NumberedUnits = 4;
 
-    /// <summary>Whether a name is one.</summary>
+    /// <summary>Whether a name is reserved.</summary>
     public static bool IsOne(ReadOnlySpan<char> name)
     {
         int dot = name.IndexOf('.');

@@ -3,20 +3,20 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Spellings of names that differ from an older one in case alone: "read~0000C.me" is the name "read.me" at
+/// <summary>Aliases for names that differ from an older entry only in case: "read~0000C.me" is the name "read.me" at
 /// position 12 of its directory.</summary>
-/// <remarks>Positions are stored and never change, so that all nodes give the same spelling, which leads back to its
-/// entry without a search. Pure, any thread.</remarks>
+/// <remarks>Positions are stored on disk and never change, so all nodes produce the same alias, and it resolves to its
+/// entry without a search. Stateless and thread-safe.</remarks>
 internal static class MangledName
 {
     private const string Digits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
     private const int MinDigits = 5;
     private const int MaxExtensionUnits = 32;
 
-    /// <summary>Spells a name by its position.</summary>
-    /// <param name="spelling">The name's own spelling.</param>
+    /// <summary>Builds the alias of a name.</summary>
+    /// <param name="spelling">The unmangled Windows name.</param>
     /// <param name="pos">Its position.</param>
-    /// <param name="tildes">1; more where another name is spelled like that.</param>
+    /// <param name="tildes">Number of tildes: 1, or more if the alias collides with a real name.</param>
     public static string Write(ReadOnlySpan<char> spelling, ulong pos, int tildes)
     {
         Span<char> number = stackalloc char[13];
@@ -30,13 +30,13 @@ internal static class MangledName
         int room = FormatConstants.MaxNameBytes - tildes - (number.Length - first) - extension.Length;
         var stem = spelling[..Math.Min(dot, room)];
 
-        // Half a pair is no character.
+        // Do not split a surrogate pair.
         if (stem.Length < dot && char.IsHighSurrogate(stem[^1]))
             stem = stem[..^1];
         return $"{stem}{new string('~', tildes)}{number[first..]}{extension}";
     }
 
-    /// <summary>Finds the position in a spelling that may be one of these.</summary>
+    /// <summary>Extracts the position from a name that has the form of an alias.</summary>
     public static bool TryRead(ReadOnlySpan<char> spelling, out ulong pos, out int tildes)
     {
         pos = 0;

@@ -9,13 +9,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>An entry that a spelling leads to.</summary>
+/// <summary>The result of looking up a Windows name.</summary>
 /// <param name="Error">None; NotFound, NotDirectory, Corrupt, Io…</param>
 /// <param name="Ino">Inode.</param>
-/// <param name="Item">The inode; with NotFound the directory.</param>
-/// <param name="NextPos">Position that the directory gives to the next name.</param>
+/// <param name="Item">The inode; the directory's inode if the error is NotFound.</param>
+/// <param name="NextPos">The directory's next position.</param>
 /// <param name="NameBytes">Length of its name on disk, which is in the caller's buffer.</param>
-/// <param name="Spelling">Its own spelling where another one was asked for, of the same length; else null.</param>
+/// <param name="Spelling">The entry's actual Windows name if it differs from the requested one (the lengths are equal);
+/// otherwise null.</param>
 internal readonly record struct FoundName(
     FsError Error,
     ulong Ino = 0,
@@ -24,17 +25,16 @@ internal readonly record struct FoundName(
     int NameBytes = 0,
     string? Spelling = null);
 
-/// <summary>Finds names as Windows does: whatever their case.</summary>
+/// <summary>Case-insensitive name lookup.</summary>
 /// <remarks>
-/// <para>Linux programs make names that differ in case alone. The oldest of them, which has the least position, is the
-/// one that Windows finds under the plain spelling; the others have spellings of their own
-/// (<see cref="MangledName"/>).</para>
-/// <para>A name that is asked for as it stands on disk takes one look-up, unless the directory's index says that an
-/// older one hides it. Any thread.</para>
+/// <para>Linux applications can create names that differ only in case. Windows finds the oldest, which has the lowest
+/// position, under the plain name. The others get aliases (<see cref="MangledName"/>).</para>
+/// <para>An exact match costs one lookup, unless the directory's index shows that an older name hides it.
+/// Thread-safe.</para>
 /// </remarks>
 internal sealed class NameLookup
 {
-    /// <summary>Bytes that a buffer for names has, at least.</summary>
+    /// <summary>Minimum size of a name buffer.</summary>
     public const int BufferBytes = FormatConstants.MaxNameBytes;
 
     private readonly FileSystem _fs;
@@ -42,11 +42,11 @@ internal sealed class NameLookup
     private readonly UpcaseTable _upcase;
     private readonly CaseFoldIndexCache? _indexes;
 
-    /// <summary>Creates the look-up.</summary>
+    /// <summary>Creates the lookup for a volume.</summary>
     /// <param name="fs">The volume.</param>
-    /// <param name="map">How names are spelled.</param>
-    /// <param name="upcase">Which spellings are one.</param>
-    /// <param name="indexes">Indexes of directories; null: case counts.</param>
+    /// <param name="map">Name mapping.</param>
+    /// <param name="upcase">Case-folding table.</param>
+    /// <param name="indexes">Directory indexes; null for a case-sensitive mount.</param>
     public NameLookup(FileSystem fs, NameMap map, UpcaseTable upcase, CaseFoldIndexCache? indexes)
     {
         _fs = fs;
@@ -55,17 +55,17 @@ internal sealed class NameLookup
         _indexes = indexes;
     }
 
-    /// <summary>How names are spelled.</summary>
+    /// <summary>The name mapping.</summary>
     public NameMap Map => _map;
 
-    /// <summary>Which spellings are one.</summary>
+    /// <summary>The case-folding table.</summary>
     public UpcaseTable Upcase => _upcase;
 
     /// <summary>Finds an entry.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="spelling">The name as Windows gives it.</param>
     /// <param name="buffer">Receives the name on disk; <see cref="BufferBytes"/> at least.</param>
-    /// <param name="isOpening">Takes the inode into use.</param>
+    /// <param name="isOpening">Whether to take an open reference on the inode.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     public async ValueTask<FoundName> FindAsync(
         ulong directory,
@@ -94,7 +94,7 @@ internal sealed class NameLookup
     }
 
     /// <summary>As <see cref="FindAsync"/>, for an existing name in its exact spelling that needs no wait.</summary>
-    /// <returns>False: nothing was taken into use.</returns>
+    /// <returns>False if the fast path does not apply; no reference is then taken.</returns>
     public bool TryFindExact(
         ulong directory, ReadOnlySpan<char> spelling, byte[] buffer, bool isOpening, out FoundName found)
     {
@@ -131,20 +131,19 @@ internal sealed class NameLookup
             : await FindOldestAsync(directory, index, spelling.AsMemory(), buffer, false, cancellationToken);
     }
 
-    /// <summary>Where a name would come that is new whatever its case, without a look at the directory.</summary>
-    /// <returns>The position that the directory gives to its next name if that was the last in the index; 0: it takes a
-    /// look-up.</returns>
+    /// <summary>Predicts from the index alone the position of a name that does not exist in any case.</summary>
+    /// <returns>The directory's next position, provided that the index is current; 0 if a lookup is needed.</returns>
     public ulong FindPlace(ulong directory, ReadOnlySpan<char> spelling) => spelling.Contains('~')
         ? 0
         : _indexes?.Find(directory)?.FindPlace(_upcase.Hash(spelling)) ?? 0;
 
-    /// <summary>Notes a name that was just made, so that the directory need not be read for it.</summary>
+    /// <summary>Indexes a newly created name, which saves reading the directory for it.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="pos">Position that it has got.</param>
+    /// <param name="pos">Position of the new entry.</param>
     /// <param name="name">The name on disk.</param>
     public void Add(ulong directory, ulong pos, ReadOnlySpan<byte> name) => _indexes?.Add(directory, pos, name);
 
-    /// <summary>Grows when a name turns out to hide another one, which was found until then.</summary>
+    /// <summary>Incremented when a name turns out to hide another that earlier lookups could find.</summary>
     public long HidingStamp => _indexes?.HidingStamp ?? 0;
 
     private async ValueTask<FoundName> FindOtherwiseAsync(
@@ -175,9 +174,9 @@ internal sealed class NameLookup
         return found.Error == FsError.NotFound ? missing : found with { NextPos = missing.NextPos };
     }
 
-    /// <summary>How Windows sees an entry of a listing.</summary>
+    /// <summary>Returns the Windows name of a listed entry, which is an alias if an older name hides it.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="index">Its index; null where case counts, or where it has too many names.</param>
+    /// <param name="index">Its index; null if the mount is case-sensitive or the directory is too large.</param>
     /// <param name="pos">Position of the entry.</param>
     /// <param name="name">Its name on disk.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
@@ -195,12 +194,12 @@ internal sealed class NameLookup
         }
     }
 
-    /// <summary>The directory's index, to spell its entries with.</summary>
+    /// <summary>Returns the directory's index, for use with <c>SpellAsync</c>.</summary>
     public ValueTask<(FsError Error, CaseFoldIndex? Index)> GetIndexAsync(
         ulong directory, InodeItem item, CancellationToken cancellationToken) =>
         _indexes?.GetAsync(directory, item, cancellationToken) ?? new((FsError.None, null));
 
-    // Several names have the hash: only who reads them knows whether it is the oldest that is asked for.
+    // If several names share the hash, they must be read to determine whether the requested one is the oldest.
     private bool MayBeHidden(ulong directory, ReadOnlySpan<char> spelling)
     {
         if (HidingStamp == 0 || _indexes?.Find(directory) is not { } index)
@@ -210,7 +209,7 @@ internal sealed class NameLookup
         return first != 0 && index.FindAfter(hash, first) != 0;
     }
 
-    // Whether there is an older name that is the same for Windows.
+    // Whether an older name is equal when case is ignored.
     private async ValueTask<bool> IsHiddenAsync(
         ulong directory, CaseFoldIndex index, string spelling, ulong pos, CancellationToken cancellationToken)
     {
@@ -257,7 +256,7 @@ internal sealed class NameLookup
             if (_upcase.AreEqual(own, spelling.Span))
                 return new FoundName(error, found.Ino, found.Item, 0, found.NameBytes, own);
 
-            // Another name with the same hash.
+            // A hash collision.
             if (isOpening)
                 _fs.Close(found.Ino, hasNoLinks: false);
         }
@@ -276,7 +275,7 @@ internal sealed class NameLookup
         return (error, isMeant ? entry : default);
     }
 
-    // Without a name: nothing is there any more.
+    // The entry's name is null if the position is no longer in use.
     private async ValueTask<(FsError Error, ListedEntry Entry)> ReadEntryAsync(
         ulong directory, ulong pos, CancellationToken cancellationToken)
     {

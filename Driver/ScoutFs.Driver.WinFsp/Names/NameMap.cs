@@ -5,15 +5,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Names between bytes and UTF-16, without loss: every name on disk has a spelling of its own, and every
-/// spelling leads back to one name.</summary>
+/// <summary>A lossless mapping between on-disk byte names and UTF-16 Windows names. Each on-disk name has a unique
+/// Windows name, which maps back to it.</summary>
 /// <remarks>
-/// <para>What Windows does not allow in names becomes a character of the private use area at U+F000. Bytes that are not
-/// UTF-8 become lone surrogates from U+DC80 on, and so do characters on disk that look like the result of
-/// either.</para>
+/// <para>Characters that Windows forbids map to the private use area at U+F000. Bytes that are not valid UTF-8 map to
+/// lone surrogates from U+DC80, as do on-disk characters that could be mistaken for either escape.</para>
 /// <para>Two kinds of Windows names have no UTF-8 form of their own. Other lone surrogates are stored as three bytes
 /// (WTF-8). A name that really ends in a dot or a space is stored with U+F000 appended.</para>
-/// <para>Pure, any thread.</para>
+/// <para>Immutable and thread-safe.</para>
 /// </remarks>
 internal sealed class NameMap
 {
@@ -43,19 +42,19 @@ internal sealed class NameMap
         }
     }
 
-    /// <summary>As Cygwin, WSL and others map: the character's own code.</summary>
+    /// <summary>The SFU mapping, used by Cygwin and WSL: U+F000 plus the character's code.</summary>
     public static NameMap Sfu { get; } = new("\"*:<>?|\\"u8, "\"*:<>?|\\"u8, ' ', '.');
 
-    /// <summary>As Macintosh clients map.</summary>
+    /// <summary>The SFM mapping, used by macOS clients.</summary>
     public static NameMap Sfm { get; } = new(
         "\"*:<>?\\|"u8, [0x20, 0x21, 0x22, 0x23, 0x24, 0x25, 0x26, 0x27], 0x28, 0x29);
 
     private static ReadOnlySpan<byte> VerbatimMark => "\uf000"u8;
 
-    /// <summary>Spells a name of a volume.</summary>
+    /// <summary>Converts an on-disk name to its Windows name.</summary>
     /// <param name="name">1..255 bytes.</param>
-    /// <param name="target">Receives as many units as there are bytes, or less.</param>
-    /// <returns>Units written.</returns>
+    /// <param name="target">Receives at most one UTF-16 code unit per byte.</param>
+    /// <returns>Code units written.</returns>
     public int Decode(ReadOnlySpan<byte> name, Span<char> target)
     {
         int units = 0;
@@ -92,17 +91,17 @@ internal sealed class NameMap
         return units;
     }
 
-    /// <summary>Spells a name of a volume.</summary>
+    /// <summary>Converts an on-disk name to its Windows name.</summary>
     public string Decode(ReadOnlySpan<byte> name)
     {
         Span<char> units = stackalloc char[FormatConstants.MaxNameBytes];
         return new string(units[..Decode(name, units)]);
     }
 
-    /// <summary>Finds the name that has a spelling.</summary>
-    /// <param name="spelling">What Windows sees.</param>
+    /// <summary>Converts a Windows name to its on-disk name.</summary>
+    /// <param name="spelling">The Windows name.</param>
     /// <param name="target">Receives the name, 255 bytes at most.</param>
-    /// <returns>Bytes written; 0 when no name is spelled like that.</returns>
+    /// <returns>Bytes written; 0 if no on-disk name maps to this Windows name.</returns>
     public int Encode(ReadOnlySpan<char> spelling, Span<byte> target)
     {
         int bytes = 0;
@@ -169,7 +168,7 @@ internal sealed class NameMap
             && (!next.IsBmp || MapFromPrivate((char)next.Value, name.Length == bytes) == 0));
     }
 
-    // Escapes may be forged: bytes that are a character together have another spelling.
+    // Rejects noncanonical escapes: escaped bytes that form a valid character decode to a different name.
     private bool IsSpelled(ReadOnlySpan<byte> name, ReadOnlySpan<char> spelling)
     {
         Span<char> units = stackalloc char[FormatConstants.MaxNameBytes];

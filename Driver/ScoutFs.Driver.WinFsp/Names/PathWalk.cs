@@ -10,48 +10,48 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Where a path leads.</summary>
+/// <summary>The result of resolving a path.</summary>
 internal readonly record struct FoundPath
 {
     private readonly InodeItem _item;
 
-    /// <summary>Success; ObjectNameNotFound when the last name alone is missing, ObjectPathNotFound for one before it;
-    /// Reparse for a link on the way; else an error.</summary>
+    /// <summary>Success; ObjectNameNotFound if the last component is missing; ObjectPathNotFound if an earlier one is;
+    /// Reparse if an earlier one is a link; otherwise an error.</summary>
     public NtStatus Status { get; init; }
 
-    /// <summary>Directory of the last name; 0 for the root, and where the way ended before it.</summary>
+    /// <summary>Parent of the last component; 0 for the root, or if the walk stopped earlier.</summary>
     public ulong Directory { get; init; }
 
-    /// <summary>Position that the directory gave to its next name when the last name was looked up.</summary>
+    /// <summary>The parent's next position at the time of the lookup.</summary>
     public ulong NextPos { get; init; }
 
-    /// <summary>What was found.</summary>
+    /// <summary>Inode number of the file found.</summary>
     public ulong Ino { get; init; }
 
-    /// <summary>What was found; with ObjectNameNotFound the directory.</summary>
+    /// <summary>Inode of the file found; the parent's inode if the status is ObjectNameNotFound.</summary>
     public InodeItem Item { get => _item; init => _item = value; }
 
-    /// <summary>The same, without a copy.</summary>
+    /// <summary>A reference to <c>Item</c>, which avoids a copy.</summary>
     [UnscopedRef]
     public ref readonly InodeItem ItemRef => ref _item;
 
     /// <summary>Length of the last name on disk, which is in the caller's buffer.</summary>
     public int NameBytes { get; init; }
 
-    /// <summary>The path with every name in its own spelling.</summary>
+    /// <summary>The normalized path, with each component in its actual case.</summary>
     public string Path { get; init; }
 }
 
-/// <summary>Parts of a path of Windows: "\directory\name:stream".</summary>
+/// <summary>Splits a Windows path of the form "\directory\name:stream".</summary>
 internal static class PathParts
 {
-    /// <summary>Where the last name begins.</summary>
+    /// <summary>Returns the start index of the last component.</summary>
     public static int NameStart(string path) => path.LastIndexOf('\\') + 1;
 
-    /// <summary>Where it ends: before a stream's.</summary>
+    /// <summary>Returns the end index of the last component, excluding any stream name.</summary>
     public static int NameEnd(string path) => NameEnd(path, NameStart(path));
 
-    /// <summary>The same, where its start is known.</summary>
+    /// <summary>Returns the end index of the last component, given its start.</summary>
     public static int NameEnd(string path, int start)
     {
         int colon = path.IndexOf(':', start);
@@ -66,11 +66,11 @@ internal static class PathParts
     }
 }
 
-/// <summary>Follows paths.</summary>
+/// <summary>Resolves paths.</summary>
 /// <remarks>
-/// <para>Links are not followed: the system does that and asks again. Any thread.</para>
-/// <para>Where a path of directories has led is kept for as long as it cannot lead elsewhere, since most files that are
-/// opened lie beside others.</para>
+/// <para>Links are not followed: Windows reparses the path and sends a new request. Thread-safe.</para>
+/// <para>Resolved directory paths are cached until they could resolve differently, because most opens are for siblings
+/// of recently opened files.</para>
 /// <para>WinFsp looks every path up twice on one thread, to check access and to open. Each thread therefore keeps its
 /// last result, which is valid until anything on the volume changes.</para>
 /// </remarks>
@@ -86,13 +86,13 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
     [ThreadStatic]
     private static LastLookup? _last;
 
-    // Directory: where a path leads that ends with a backslash. Spelling: that path in its own spelling.
+    // Path ends with a backslash and resolves to Ino. Spelling is the normalized path.
     private sealed record KnownDirectory(string Path, ulong Ino, string Spelling, long PathStamp, long HidingStamp);
 
-    /// <summary>Follows a path.</summary>
-    /// <param name="path">As Windows gives it; a stream's name is left alone.</param>
+    /// <summary>Resolves a path.</summary>
+    /// <param name="path">The Windows path. A stream name is ignored.</param>
     /// <param name="buffer">Receives the last name on disk; <see cref="NameLookup.BufferBytes"/> at least.</param>
-    /// <param name="isOpening">Takes what is found into use.</param>
+    /// <param name="isOpening">Whether to take an open reference on the inode.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
     public ValueTask<FoundPath> FollowAsync(
         string path, byte[] buffer, bool isOpening, CancellationToken cancellationToken)
@@ -104,7 +104,7 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
     }
 
     /// <summary>As <see cref="FollowAsync"/>, for an existing name in its exact spelling that needs no wait.</summary>
-    /// <returns>The result, valid until this thread's next lookup. Null: nothing was taken into use.</returns>
+    /// <returns>The result, valid until this thread's next lookup. If null, no reference was taken.</returns>
     public LastLookup? TryFollow(string path, bool isOpening)
     {
         var last = _last ??= new LastLookup();
@@ -129,9 +129,9 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
         return last;
     }
 
-    /// <summary>Finds the directory for a name that is surely new, which most are that are created.</summary>
-    /// <returns>ObjectNameNotFound as <see cref="FollowAsync"/> gives it; without a directory the path must be
-    /// followed.</returns>
+    /// <summary>Fast path for create: finds the parent of a name that the index shows not to exist.</summary>
+    /// <returns>ObjectNameNotFound as from <see cref="FollowAsync"/>. If the result has no directory, the caller must
+    /// resolve the path in full.</returns>
     public async ValueTask<FoundPath> FindPlaceAsync(string path, CancellationToken cancellationToken)
     {
         int start = PathParts.NameStart(path);
@@ -216,11 +216,11 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
 
     private static int SlotOf(ReadOnlySpan<char> path) => string.GetHashCode(path) & (KeptDirectories - 1);
 
-    // Without a directory the status says why there is none.
+    // If the directory is null, the status gives the reason.
     private async ValueTask<(NtStatus Status, KnownDirectory? Directory)> FollowDirectoriesAsync(
         string path, byte[] buffer, CancellationToken cancellationToken)
     {
-        // What changes from now on makes the result void.
+        // Read the stamps first, so that any concurrent change invalidates the result.
         var (pathStamp, hidingStamp) = (fs.PathStamp, names.HidingStamp);
         string spelled = path;
         ulong ino = FormatConstants.RootIno;

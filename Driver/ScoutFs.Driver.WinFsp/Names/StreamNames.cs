@@ -4,12 +4,12 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Streams of files, which are xattrs "user.DosStream.NAME:$DATA" as Samba has them. Pure.</summary>
+/// <summary>Maps alternate data streams to "user.DosStream.NAME:$DATA" xattrs, as Samba does. Stateless.</summary>
 /// <remarks>Linux allows no user xattrs on symlinks and special files, so their streams start with "trusted.".
 /// </remarks>
 internal static class StreamNames
 {
-    /// <summary>Most bytes of a stream: with the zero that Samba puts behind them they are an xattr's value.</summary>
+    /// <summary>Maximum size of a stream: the maximum xattr value, less the NUL that Samba appends.</summary>
     public const int MaxBytes = FormatConstants.MaxXattrValueBytes - 1;
 
     private static ReadOnlySpan<byte> Prefix => "user.DosStream."u8;
@@ -27,14 +27,14 @@ internal static class StreamNames
     public static byte[] MoveTo(uint mode, ReadOnlySpan<byte> xattrName) =>
         [.. PrefixFor(mode), .. WithoutPrefix(xattrName)];
 
-    /// <summary>Name of a stream.</summary>
+    /// <summary>Returns the stream name for an xattr name.</summary>
     public static string NameOf(ReadOnlySpan<byte> xattrName)
     {
         var name = WithoutPrefix(xattrName);
         return Encoding.UTF8.GetString(name.EndsWith(Suffix) ? name[..^Suffix.Length] : name);
     }
 
-    /// <summary>Name of the xattr for a stream; empty when no xattr can have it.</summary>
+    /// <summary>Returns the xattr name for a stream; empty if the name cannot be stored.</summary>
     public static byte[] XattrNameOf(ReadOnlySpan<char> name, uint mode)
     {
         byte[] text = new byte[Encoding.UTF8.GetByteCount(name)];

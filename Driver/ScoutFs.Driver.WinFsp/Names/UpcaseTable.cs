@@ -3,9 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>Which names are one for Windows: the kernel's upper-case table, one unit to one unit.</summary>
-/// <remarks>The kernel compares names by this table. Another one would give two files one object of the kernel, or let
-/// an open fail whose spelling the kernel takes for another name. Any thread.</remarks>
+/// <summary>The Windows kernel's upcase table, which maps one UTF-16 code unit to another.</summary>
+/// <remarks>The kernel compares names with this table. With a different table, two files could share one kernel file
+/// object, or an open could fail because the kernel sees a different name. Thread-safe.</remarks>
 internal sealed partial class UpcaseTable
 {
     private const int Units = 1 << 16;
@@ -14,22 +14,23 @@ internal sealed partial class UpcaseTable
 
     private UpcaseTable(Func<char, char> toUpper)
     {
-        // Halves of pairs have no case.
+        // Surrogates have no case.
         for (int unit = 0; unit < Units; unit++)
             _upper[unit] = char.IsSurrogate((char)unit) ? (char)unit : toUpper((char)unit);
     }
 
-    /// <summary>The kernel's table; elsewhere that of Unicode, which differs in few characters.</summary>
+    /// <summary>The kernel's table on Windows; elsewhere the Unicode table, which differs in a few
+    /// characters.</summary>
     public static UpcaseTable OfSystem { get; } = new(
         OperatingSystem.IsWindows() ? static unit => (char)RtlUpcaseUnicodeChar(unit) : char.ToUpperInvariant);
 
-    /// <summary>Every spelling is a name of its own: where case counts.</summary>
+    /// <summary>The identity table, for case-sensitive mounts.</summary>
     public static UpcaseTable Exact { get; } = new(static unit => unit);
 
-    /// <summary>Upper case of a unit.</summary>
+    /// <summary>Returns the uppercase form of a code unit.</summary>
     public char this[char unit] => _upper[unit];
 
-    /// <summary>Whether two names are one.</summary>
+    /// <summary>Whether two names are equal after case folding.</summary>
     public bool AreEqual(ReadOnlySpan<char> left, ReadOnlySpan<char> right)
     {
         if (left.Length != right.Length)
@@ -43,10 +44,10 @@ internal sealed partial class UpcaseTable
         return true;
     }
 
-    /// <summary>A hash that is the same for names that are one.</summary>
+    /// <summary>Hashes a name after case folding.</summary>
     public ulong Hash(ReadOnlySpan<char> name)
     {
-        // FNV-1a over units, and a last mixing, since tables take few of its bits.
+        // FNV-1a over code units, with a final mix because hash tables use only the low bits.
         const ulong prime = 0x100000001b3;
         ulong hash = 0xcbf29ce484222325;
         foreach (char unit in name)

@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Rights to a file as Windows numbers them; on directories some mean the like for their entries.</summary>
+/// <summary>The Windows file access mask. On directories, the data rights apply to the entries.</summary>
 [Flags]
 internal enum AccessRights : uint
 {
@@ -23,20 +23,20 @@ internal enum AccessRights : uint
     Synchronize = 0x100000,
     All = 0x1f01ff,
 
-    // Each stands for several, and programs put them into ACLs.
+    // Generic rights each map to several specific ones. Applications put them into ACLs.
     GenericAll = 0x10000000,
     GenericExecute = 0x20000000,
     GenericWrite = 0x40000000,
     GenericRead = 0x80000000,
 
-    /// <summary>What everybody may who is named at all.</summary>
+    /// <summary>Rights that every synthesized allow entry grants.</summary>
     Always = ReadControl | ReadAttributes | ReadEa | Synchronize,
 
-    /// <summary>What owners may besides.</summary>
+    /// <summary>Additional rights of the owner.</summary>
     Owners = Delete | WriteDac | WriteOwner | WriteEa | WriteAttributes,
 }
 
-/// <summary>What generic rights mean for files.</summary>
+/// <summary>The generic mapping for files.</summary>
 internal static class GenericRights
 {
     private const AccessRights Any = AccessRights.GenericAll | AccessRights.GenericExecute | AccessRights.GenericWrite
@@ -52,7 +52,7 @@ internal static class GenericRights
 
     private const AccessRights Standard = AccessRights.ReadControl | AccessRights.Synchronize;
 
-    /// <summary>Rights with what their generic ones stand for in their place.</summary>
+    /// <summary>Replaces generic rights with the specific rights that they map to.</summary>
     public static AccessRights Resolve(AccessRights rights)
     {
         if ((rights & Any) == 0)

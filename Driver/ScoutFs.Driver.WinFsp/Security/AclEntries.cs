@@ -3,25 +3,25 @@ using System.Buffers.Binary;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>An entry of an ACL of Windows.</summary>
+/// <summary>An access control entry (ACE) of a Windows ACL.</summary>
 internal readonly ref struct AclEntry
 {
-    /// <summary>Type that gives rights.</summary>
+    /// <summary>ACCESS_ALLOWED_ACE_TYPE.</summary>
     public const byte Allow = 0;
 
-    /// <summary>Type that takes rights from what later entries give.</summary>
+    /// <summary>ACCESS_DENIED_ACE_TYPE, which overrides later allow entries.</summary>
     public const byte Deny = 1;
 
-    /// <summary>Flags with which files and directories below get the entry.</summary>
+    /// <summary>OBJECT_INHERIT_ACE | CONTAINER_INHERIT_ACE.</summary>
     public const byte InheritsAll = 0x3;
 
-    /// <summary>Flag of an entry that does not count for the directory itself.</summary>
+    /// <summary>INHERIT_ONLY_ACE: the entry does not apply to the directory itself.</summary>
     public const byte InheritOnly = 0x8;
 
-    /// <summary>Flag of an entry that came from the directory above.</summary>
+    /// <summary>INHERITED_ACE: the entry was inherited from the parent directory.</summary>
     public const byte IsInherited = 0x10;
 
-    /// <summary>Kind of entry; there are more than these two.</summary>
+    /// <summary>ACE type. There are other types besides allow and deny.</summary>
     public byte Type { get; init; }
 
     /// <summary>Its flags.</summary>
@@ -30,11 +30,11 @@ internal readonly ref struct AclEntry
     /// <summary>Rights.</summary>
     public AccessRights Rights { get; init; }
 
-    /// <summary>Whose they are; empty in entries of other kinds.</summary>
+    /// <summary>The trustee; empty for types other than allow and deny.</summary>
     public ReadOnlySpan<byte> Sid { get; init; }
 }
 
-/// <summary>Entries of an ACL of Windows, one after the other.</summary>
+/// <summary>Enumerates the entries of a Windows ACL.</summary>
 internal ref struct AclEntries
 {
     private const int HeaderBytes = 8;
@@ -47,13 +47,13 @@ internal ref struct AclEntries
 
     private AclEntries(ReadOnlySpan<byte> rest) => _rest = rest;
 
-    /// <summary>The entry reached.</summary>
+    /// <summary>The current entry.</summary>
     public AclEntry Current { get; private set; }
 
-    /// <summary>Walks over an ACL; an empty one has no entries.</summary>
+    /// <summary>Enumerates an ACL. An empty span has no entries.</summary>
     public static AclEntries Of(ReadOnlySpan<byte> acl) => new(acl.IsEmpty ? acl : acl[HeaderBytes..]);
 
-    /// <summary>Takes the ACL at the start of some bytes; empty when there is none, or a damaged one.</summary>
+    /// <summary>Returns the ACL at the start of a buffer; empty if it is missing or malformed.</summary>
     public static ReadOnlySpan<byte> Take(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes)
@@ -69,7 +69,7 @@ internal ref struct AclEntries
         return count == 0 ? acl : default;
     }
 
-    /// <summary>An ACL as files have it: without generic rights, but for what only files below get.</summary>
+    /// <summary>Maps the generic rights of an ACL to specific ones, except in inherit-only entries.</summary>
     public static ReadOnlySpan<byte> Resolve(ReadOnlySpan<byte> acl)
     {
         byte[]? resolved = null;
@@ -92,7 +92,7 @@ internal ref struct AclEntries
     /// <summary>For foreach.</summary>
     public readonly AclEntries GetEnumerator() => this;
 
-    /// <summary>Goes to the next entry; false behind the last, and where the ACL is damaged.</summary>
+    /// <summary>Advances to the next entry; false at the end or at a malformed entry.</summary>
     public bool MoveNext()
     {
         if (_rest.Length < EntryHeaderBytes)
@@ -113,14 +113,14 @@ internal ref struct AclEntries
         return type > AclEntry.Deny || !sid.IsEmpty;
     }
 
-    /// <summary>Puts an ACL together.</summary>
+    /// <summary>Builds an ACL.</summary>
     public ref struct Builder(Span<byte> room)
     {
         private readonly Span<byte> _room = room;
         private int _used = HeaderBytes;
         private ushort _count;
 
-        /// <summary>Adds an entry; without rights it would say nothing and is left out.</summary>
+        /// <summary>Adds an entry, unless its access mask is empty.</summary>
         public void Add(byte type, byte flags, AccessRights rights, ReadOnlySpan<byte> sid)
         {
             if (rights == AccessRights.None)

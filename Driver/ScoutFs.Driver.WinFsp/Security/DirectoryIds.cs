@@ -6,17 +6,17 @@ using System.Linq;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>A domain that the machine's own trusts, and where the numbers of its users begin.</summary>
+/// <summary>A domain that the host's domain trusts, and the base of its UID and GID range.</summary>
 /// <param name="Sid">"S-1-5-21-a-b-c".</param>
-/// <param name="Offset">What is added to the last number of an identifier.</param>
+/// <param name="Offset">Added to the RID of a SID to form the ID.</param>
 public readonly record struct TrustedDomain(string Sid, uint Offset);
 
-/// <summary>What a directory service says of users and groups: numbers of their own (RFC 2307), and where those of
-/// other domains begin.</summary>
-/// <remarks>Read as a whole, so that nobody who opens a file waits for a directory. Immutable.</remarks>
+/// <summary>ID mappings from a directory service: explicit UIDs and GIDs (RFC 2307), and the offsets of trusted
+/// domains.</summary>
+/// <remarks>Loaded in full, so that opening a file never waits for the directory service. Immutable.</remarks>
 public sealed class DirectoryIds
 {
-    // The numbers of the own domain begin there.
+    // The IDs of the host's own domain begin here.
     private const uint MinOffset = 0x100000;
 
     private const uint OffsetOfOthers = 0xfe500000;
@@ -25,10 +25,10 @@ public sealed class DirectoryIds
     private readonly FrozenDictionary<(uint Id, bool IsGroup), byte[]> _sids;
     private readonly ImmutableArray<(byte[] Sid, uint Offset)> _domains;
 
-    /// <summary>Takes what was read.</summary>
-    /// <param name="entries">Users and groups with numbers. Of several with one number the first counts.</param>
+    /// <summary>Builds the mappings.</summary>
+    /// <param name="entries">Users and groups with explicit IDs. If several share an ID, the first wins.</param>
     /// <param name="domains">Trusted domains.</param>
-    /// <exception cref="ArgumentException">One of the identifiers is none.</exception>
+    /// <exception cref="ArgumentException">A SID is malformed.</exception>
     public DirectoryIds(IEnumerable<IdMapEntry> entries, IEnumerable<TrustedDomain> domains)
     {
         var ids = new Dictionary<(string, bool), uint>();
@@ -43,25 +43,25 @@ public sealed class DirectoryIds
         _ids = ids.ToFrozenDictionary();
         _sids = sids.ToFrozenDictionary();
 
-        // Offsets that would lead into the numbers of others are replaced by one that Windows never gives.
+        // An offset that would overlap the reserved IDs is replaced by one that Windows never assigns.
         _domains = [.. domains.Select(static domain => (
             Sid.Parse(domain.Sid), domain.Offset < MinOffset ? OffsetOfOthers : domain.Offset))];
     }
 
-    /// <summary>Without a directory.</summary>
+    /// <summary>No mappings.</summary>
     public static DirectoryIds None { get; } = new([], []);
 
-    /// <summary>An identifier as directories store it, in bytes, as text: "S-1-5-21-…"; null: it is none.</summary>
+    /// <summary>Converts a binary SID, as the directory stores it, to "S-1-5-21-…"; null if it is malformed.</summary>
     public static string? ReadSid(ReadOnlySpan<byte> bytes)
     {
         var sid = Sid.Take(bytes);
         return sid.Length == bytes.Length && !sid.IsEmpty ? Sid.ToText(sid) : null;
     }
 
-    /// <summary>Users and groups that it knows.</summary>
+    /// <summary>Number of users and groups with explicit IDs.</summary>
     public int Count => _sids.Count;
 
-    /// <summary>Number of a user or group; null: the directory gives him none.</summary>
+    /// <summary>Returns the UID or GID of a SID; null if the directory assigns none.</summary>
     internal uint? IdOf(ReadOnlySpan<byte> sid, bool isGroup)
     {
         if (_ids.Count > 0 && _ids.TryGetValue((KeyOf(sid), isGroup), out uint id))
@@ -75,13 +75,13 @@ public sealed class DirectoryIds
         return null;
     }
 
-    /// <summary>Who has a number; null: nobody that the directory knows.</summary>
+    /// <summary>Returns the SID of a UID or GID; null if the directory has none.</summary>
     internal byte[]? SidOf(uint id, bool isGroup)
     {
         if (_sids.TryGetValue((id, isGroup), out byte[]? sid))
             return sid;
 
-        // The domain whose numbers begin last before it.
+        // Find the domain with the highest offset that does not exceed the ID.
         var found = default((byte[] Sid, uint Offset));
         foreach (var domain in _domains)
         {

@@ -6,17 +6,17 @@ using System.Linq;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Users and groups with ids of their own as text, one a line: "user S-1-5-21-1-2-3-1104 1000", "group
+/// <summary>The text form of the explicit ID mappings, one per line: "user S-1-5-21-1-2-3-1104 1000" or "group
 /// S-1-5-32-544 4".</summary>
 public static class IdList
 {
     private const string User = "user";
     private const string Group = "group";
 
-    /// <summary>Reads a list.</summary>
-    /// <param name="text">Its lines.</param>
-    /// <param name="entries">What they say.</param>
-    /// <param name="fault">Which line is wrong, and how, in a sentence.</param>
+    /// <summary>Parses a list.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="entries">The parsed mappings.</param>
+    /// <param name="fault">An error message that quotes the invalid line.</param>
     public static bool TryParse(string text, out ImmutableArray<IdMapEntry> entries, out string fault)
     {
         var found = ImmutableArray.CreateBuilder<IdMapEntry>();
@@ -35,7 +35,7 @@ public static class IdList
             bool isGroup = words[0] == Group;
             if (!taken.Add((id, isGroup)) || found.Any(entry => entry.Sid == sid && entry.IsGroup == isGroup))
             {
-                fault = $"\"{line.Trim()}\" gives a second id, or the id of another {words[0]}.";
+                fault = $"\"{line.Trim()}\" repeats the SID or the ID of another {words[0]} entry.";
                 break;
             }
 
@@ -46,7 +46,7 @@ public static class IdList
         return fault.Length == 0;
     }
 
-    /// <summary>Writes a list.</summary>
+    /// <summary>Formats a list.</summary>
     public static string ToText(IEnumerable<IdMapEntry> entries) => string.Concat(entries.Select(
         static entry => string.Create(
             CultureInfo.InvariantCulture, $"{(entry.IsGroup ? Group : User)} {entry.Sid} {entry.Id}\n")));

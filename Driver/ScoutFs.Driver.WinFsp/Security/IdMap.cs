@@ -4,27 +4,27 @@ using System.Collections.Immutable;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>An identifier of Windows that has an id on the volume, by decision of the administrator.</summary>
+/// <summary>An explicit mapping from a SID to a UID or GID, configured by the administrator.</summary>
 /// <param name="Sid">"S-1-5-21-…".</param>
-/// <param name="Id">User or group id.</param>
-/// <param name="IsGroup">It is a group's.</param>
+/// <param name="Id">UID or GID.</param>
+/// <param name="IsGroup">Whether the ID is a GID.</param>
 public readonly record struct IdMapEntry(string Sid, uint Id, bool IsGroup);
 
-/// <summary>Users and groups between Windows and the volume.</summary>
+/// <summary>Maps between Windows SIDs and the UIDs and GIDs of the volume.</summary>
 /// <remarks>
-/// The table comes first, and then the directory. All others have numbers by the scheme of Cygwin and others, so that
-/// tools agree: those of the domain are 0x100000 and more. An identifier without a number is the local account's, and
-/// only the stored security descriptor says who it is; a number without an identifier is S-1-22-1-uid or S-1-22-2-gid,
-/// as Samba has it. Any thread.
+/// The explicit table takes precedence, then the directory service. Other IDs are computed with Cygwin's scheme, so
+/// that tools agree: domain accounts start at 0x100000. A SID without an ID belongs to a local account, and only the
+/// stored security descriptor identifies it. An ID without a SID maps to S-1-22-1-uid or S-1-22-2-gid, as in Samba.
+/// Thread-safe.
 /// </remarks>
 internal sealed class IdMap
 {
-    /// <summary>Whoever has no id.</summary>
+    /// <summary>The UID and GID used for unmapped SIDs.</summary>
     public const uint Nobody = 65534;
 
     private const uint DomainOffset = 0x100000;
 
-    // What other machines know under the same identifier.
+    // Well-known SIDs, which are the same on every host.
     private const uint MaxWellKnown = 0x200;
     private const uint OtherOrganization = 1000;
     private const uint LastLogonKind = 20;
@@ -36,9 +36,9 @@ internal sealed class IdMap
     private volatile DirectoryIds _directory = DirectoryIds.None;
 
     /// <summary>Creates the map.</summary>
-    /// <param name="table">What the administrator decided.</param>
-    /// <param name="domainSid">The domain of the machine, "S-1-5-21-a-b-c"; null: none.</param>
-    /// <exception cref="ArgumentException">One of the identifiers is none.</exception>
+    /// <param name="table">The explicit mappings.</param>
+    /// <param name="domainSid">The host's domain, "S-1-5-21-a-b-c"; null if there is none.</param>
+    /// <exception cref="ArgumentException">A SID is malformed.</exception>
     public IdMap(IEnumerable<IdMapEntry> table, string? domainSid)
     {
         var entries = ImmutableArray.CreateBuilder<(byte[], uint, bool)>();
@@ -48,21 +48,21 @@ internal sealed class IdMap
         _domain = domainSid is null ? [] : Sid.Parse(domainSid);
     }
 
-    /// <summary>What the directory of the domain says; it changes now and then.</summary>
+    /// <summary>The mappings from the domain's directory service. They are refreshed periodically.</summary>
     public DirectoryIds Directory
     {
         get => _directory;
         set => _directory = value;
     }
 
-    /// <summary>Identifier of a user.</summary>
+    /// <summary>Returns the SID of a UID.</summary>
     public byte[] SidOfUser(uint uid) => Find(uid, isGroup: false) ?? (uid == 0 ? Sid.LocalSystem : Compute(uid))
         ?? Sid.Of(22, 1, uid);
 
-    /// <summary>Identifier of a group.</summary>
+    /// <summary>Returns the SID of a GID.</summary>
     public byte[] SidOfGroup(uint gid) => Find(gid, isGroup: true) ?? Compute(gid) ?? Sid.Of(22, 2, gid);
 
-    /// <summary>Id of a user; null: none.</summary>
+    /// <summary>Returns the UID of a SID; null if it is unmapped.</summary>
     public uint? UserOf(ReadOnlySpan<byte> sid)
     {
         if (Find(sid, isGroup: false) is { } id)
@@ -72,7 +72,7 @@ internal sealed class IdMap
         return sid.SequenceEqual(Sid.LocalSystem) ? 0 : Compute(sid);
     }
 
-    /// <summary>Id of a group; null: none.</summary>
+    /// <summary>Returns the GID of a SID; null if it is unmapped.</summary>
     public uint? GroupOf(ReadOnlySpan<byte> sid)
     {
         if (Find(sid, isGroup: true) is { } id)
@@ -82,8 +82,8 @@ internal sealed class IdMap
         return sid.SequenceEqual(Sid.LocalSystem) ? 0 : Compute(sid);
     }
 
-    /// <summary>Ids of somebody whom an entry of an ACL names: both when only Windows knows whether it is a user or a
-    /// group; none when Linux does not know him.</summary>
+    /// <summary>Returns the IDs of an ACE's trustee: both if only Windows knows whether it is a user or a group,
+    /// neither if it is unmapped.</summary>
     public (uint? Uid, uint? Gid) IdsOf(ReadOnlySpan<byte> sid)
     {
         (uint? uid, uint? gid) = (Find(sid, isGroup: false), Find(sid, isGroup: true));
@@ -96,8 +96,7 @@ internal sealed class IdMap
         if (IsSambas(sid, 2))
             return (null, Sid.NumberOf(sid, 1));
 
-        // The first numbers mean everybody who has logged on in some way, such as over the network. On Linux they are
-        // groups that have nothing to do with it.
+        // The lowest RIDs identify logon types, such as NETWORK. On Linux, those GIDs belong to unrelated groups.
         int count = Sid.CountOf(sid);
         if (Sid.AuthorityOf(sid) != 5 || (count == 1 && Sid.NumberOf(sid, 0) <= LastLogonKind))
             return (null, null);
@@ -130,7 +129,7 @@ internal sealed class IdMap
         return _directory.IdOf(sid, isGroup);
     }
 
-    // Only numbers from which Compute(sid) leads back.
+    // Returns a SID only if Compute(sid) maps it back to the same ID.
     private byte[]? Compute(uint id)
     {
         byte[]? sid = id switch

@@ -4,11 +4,11 @@ using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>What an ACL of Windows gives to those whom Linux knows.</summary>
+/// <summary>The rights that a Windows ACL grants to users and groups that have Linux IDs.</summary>
 /// <remarks>
-/// Linux gives somebody what one entry says; Windows asks all entries that concern him and his groups, and nobody here
-/// knows who is in which group. So what is given counts only for those who surely have it, and what is denied for all
-/// who may be meant: Linux programs get less than Windows gives, never more.
+/// Linux applies one matching entry. Windows combines all entries for a user and its groups, and group membership is
+/// unknown here. So an allow entry counts only for principals that it certainly covers, and a deny entry for all that
+/// it might cover. Linux applications may get fewer rights than Windows grants, never more.
 /// </remarks>
 internal sealed class NamedRights
 {
@@ -19,7 +19,7 @@ internal sealed class NamedRights
 
     private readonly List<Entry> _entries = [];
 
-    // Those with an entry of their own in the POSIX ACL. Nobody needs one for root, who may do everything.
+    // Principals with their own entry in the POSIX ACL. Root needs none, because it bypasses permission checks.
     private readonly HashSet<PosixParty> _listed = [PosixParty.User(0)];
 
     private NamedRights()
@@ -29,15 +29,15 @@ internal sealed class NamedRights
     /// <summary>Users and groups that get an entry of their own, besides the owner and the file's group.</summary>
     public List<PosixParty> Parties { get; } = [];
 
-    /// <summary>Whether the ACL says anything.</summary>
+    /// <summary>Whether the ACL has no applicable entries.</summary>
     public bool IsEmpty => _entries.Count == 0;
 
-    /// <summary>Reads who has rights to a file itself.</summary>
+    /// <summary>Collects the entries that apply to the file itself.</summary>
     /// <param name="parts">Its descriptor.</param>
-    /// <param name="ids">Users and groups.</param>
+    /// <param name="ids">The ID map.</param>
     /// <param name="owner">Its owner on Linux.</param>
-    /// <param name="group">Its group there.</param>
-    /// <param name="maxParties">Users and groups at most that get an entry.</param>
+    /// <param name="group">Its group on Linux.</param>
+    /// <param name="maxParties">Maximum number of named users and groups.</param>
     public static NamedRights OfFile(
         SecurityParts parts, IdMap ids, PosixParty owner, PosixParty group, int maxParties)
     {
@@ -48,7 +48,7 @@ internal sealed class NamedRights
                 continue;
             var named = Name(entry, ids);
 
-            // Whoever owns the file has an id for it, even if Linux uses that number for somebody else.
+            // The file's owner always maps to the file's UID, even if Linux uses that ID for another principal.
             bool isOwner = !entry.Sid.IsEmpty && entry.Sid.SequenceEqual(parts.Owner);
             bool isGroup = !entry.Sid.IsEmpty && entry.Sid.SequenceEqual(parts.Group);
             named = named with { IsListed = (isOwner || isGroup) && named.User is not null && named.Group is not null };
@@ -63,8 +63,8 @@ internal sealed class NamedRights
         return rights;
     }
 
-    /// <summary>Reads who gets rights to what is made in a directory.</summary>
-    /// <remarks>Linux passes the same on to files and directories, and on to what is made in those.</remarks>
+    /// <summary>Collects the entries that new files in a directory inherit.</summary>
+    /// <remarks>A POSIX default ACL applies equally to files and directories, and at every depth.</remarks>
     public static NamedRights OfNewFiles(SecurityParts parts, IdMap ids, int maxParties)
     {
         var rights = new NamedRights();
@@ -86,15 +86,16 @@ internal sealed class NamedRights
         return rights;
     }
 
-    /// <summary>Rights that somebody surely has.</summary>
+    /// <summary>Returns the rights that a principal is guaranteed to have.</summary>
     public AccessRights Of(PosixParty party) => Of(party, party, entry => MayMean(entry, party));
 
-    /// <summary>Rights that somebody surely has to what he makes in a directory.</summary>
-    /// <param name="party">Who he is to the directory itself.</param>
+    /// <summary>Returns the rights that a principal is guaranteed to have on files that it creates in a
+    /// directory.</summary>
+    /// <param name="party">The principal's entry in the directory's own ACL.</param>
     public AccessRights OfCreator(PosixParty party) => Of(
         party, PosixParty.Creator, entry => party.Tag != PosixAclEntry.TagUser || entry.MayBeGroup);
 
-    /// <summary>Permission bits for some rights.</summary>
+    /// <summary>Converts an access mask to rwx bits.</summary>
     public static uint ToPermissions(AccessRights rights)
     {
         const AccessRights write = AccessRights.WriteData | AccessRights.AppendData;
@@ -103,7 +104,7 @@ internal sealed class NamedRights
             | ((rights & AccessRights.Execute) != 0 ? 1U : 0);
     }
 
-    // The first entry that names a right decides about it.
+    // For each right, the first entry that mentions it decides.
     private AccessRights Of(PosixParty party, PosixParty alias, Func<Entry, bool> mayMean)
     {
         var given = AccessRights.None;
@@ -121,7 +122,7 @@ internal sealed class NamedRights
         return given;
     }
 
-    // Whoever has an entry of his own is asked about there, and is none of those whom later entries are for.
+    // Linux matches a principal against its own POSIX entry first, so it never falls through to a later class.
     private bool MayMean(Entry entry, PosixParty party)
     {
         if (party.Tag == PosixAclEntry.TagUser)
@@ -149,7 +150,7 @@ internal sealed class NamedRights
 
     private static Entry Name(AclEntry entry, IdMap ids)
     {
-        // Entries with conditions give nothing, and may always deny.
+        // Conditional and object entries grant nothing, and are assumed always to deny.
         const byte denyObject = 6;
         const byte denyIf = 10;
         const byte denyObjectIf = 12;
@@ -167,18 +168,18 @@ internal sealed class NamedRights
             isForAll);
     }
 
-    /// <summary>An entry, with those whom Linux knows by what it names.</summary>
+    /// <summary>An ACE, with its trustee mapped to Linux IDs.</summary>
     private readonly record struct Entry(
         bool IsDenial, AccessRights Rights, PosixParty? User, PosixParty? Group, bool IsForAll)
     {
-        /// <summary>The entry of the file's owner or group is enough: who may be a user or a group is taken for what he
-        /// is there.</summary>
+        /// <summary>The trustee could be a user or a group, but is the file's owner or group, so it needs no named
+        /// entry.</summary>
         public bool IsListed { get; init; }
 
-        /// <summary>Somebody whom Linux does not know can be either.</summary>
+        /// <summary>The trustee may be a user. An unmapped trustee may be either a user or a group.</summary>
         public bool MayBeUser => User is not null || Group is null;
 
-        /// <summary>Likewise.</summary>
+        /// <summary>The trustee may be a group.</summary>
         public bool MayBeGroup => Group is not null || User is null;
 
         public bool Names(PosixParty party) => User == party || Group == party;

@@ -3,13 +3,13 @@ using ScoutFs.Driver.WinFsp.Attributes;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>What a descriptor gives to new files: owner, mode, and xattrs. Files that are made together mostly have the
-/// same.</summary>
+/// <summary>The owner, mode and xattrs that a security descriptor gives a new file. Cached, because files that are
+/// created together usually share a descriptor.</summary>
 /// <param name="Descriptor">The descriptor.</param>
 /// <param name="Type">Type of the inodes.</param>
-/// <param name="GroupId">Group that their directory passes on; null: none.</param>
-/// <param name="Linux">What the program says itself.</param>
-/// <param name="Directory">Where the numbers of users come from.</param>
+/// <param name="GroupId">GID inherited from a setgid directory, or null.</param>
+/// <param name="Linux">The WSL attributes that the application specified.</param>
+/// <param name="Directory">The directory service mappings that were used.</param>
 internal sealed record NewRights(
     byte[] Descriptor, uint Type, uint? GroupId, LinuxAttributes Linux, DirectoryIds Directory)
 {
@@ -25,16 +25,17 @@ internal sealed record NewRights(
     /// <summary>POSIX ACL; empty: none.</summary>
     public required byte[] AccessAcl { get; init; }
 
-    /// <summary>POSIX ACL of what is made inside; empty: none.</summary>
+    /// <summary>POSIX default ACL; empty: none.</summary>
     public required byte[] DefaultAcl { get; init; }
 
-    /// <summary>Value of the xattr that keeps the descriptor; null: the others say all.</summary>
+    /// <summary>Value of the security.NTACL xattr; null if the POSIX permissions fully express the
+    /// descriptor.</summary>
     public byte[]? NtAcl { get; init; }
 
-    /// <summary>The descriptor as it is kept; null as that.</summary>
+    /// <summary>The descriptor as stored; null if <c>NtAcl</c> is null.</summary>
     public byte[]? NtDescriptor { get; init; }
 
-    /// <summary>Whether these are the rights of an inode like that.</summary>
+    /// <summary>Whether this result was computed from the same inputs.</summary>
     public bool AreOf(
         ReadOnlySpan<byte> descriptor, uint type, uint? groupId, in LinuxAttributes linux, DirectoryIds directory) =>
         Type == type && GroupId == groupId && Linux == linux && Directory == directory

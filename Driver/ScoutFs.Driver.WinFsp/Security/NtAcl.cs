@@ -6,9 +6,9 @@ using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>The xattr security.NTACL, in which Samba keeps a file's security descriptor of Windows.</summary>
-/// <remarks>It holds a hash of owner, group, mode and POSIX ACL. When Linux programs have changed those since, they
-/// count, and the descriptor does not. Pure, any thread.</remarks>
+/// <summary>The security.NTACL xattr, in which Samba stores a file's Windows security descriptor.</summary>
+/// <remarks>It includes a hash of the owner, group, mode and POSIX ACL. If a Linux application has changed any of them,
+/// the descriptor is stale and the POSIX permissions apply. Stateless and thread-safe.</remarks>
 internal static class NtAcl
 {
     private const int WrittenVersion = 4;
@@ -28,7 +28,7 @@ internal static class NtAcl
     /// <summary>Name of the xattr.</summary>
     public static ReadOnlySpan<byte> XattrName => "security.NTACL"u8;
 
-    /// <summary>Takes the descriptor out of a value; null when it does not count any more, or is damaged.</summary>
+    /// <summary>Extracts the descriptor from an xattr value; null if it is stale or malformed.</summary>
     /// <param name="value">The xattr's value.</param>
     /// <param name="item">The inode.</param>
     /// <param name="accessAcl">Its POSIX ACL; empty: none.</param>
@@ -40,7 +40,7 @@ internal static class NtAcl
             return null;
         int offset = BinaryPrimitives.ReadUInt16LittleEndian(value) switch
         {
-            // The first two versions do not know what they were made from.
+            // Versions 1 and 2 have no hash of the POSIX permissions.
             1 => 8,
             2 => 28,
             WrittenVersion when IsFresh(value, item, accessAcl, defaultAcl) => DescriptorOffset,
@@ -51,12 +51,12 @@ internal static class NtAcl
             : null;
     }
 
-    /// <summary>The value to store with a descriptor.</summary>
-    /// <param name="descriptor">A sound descriptor.</param>
-    /// <param name="item">The inode as it will be.</param>
-    /// <param name="accessAcl">Its POSIX ACL then; empty: none.</param>
+    /// <summary>Builds the xattr value for a descriptor.</summary>
+    /// <param name="descriptor">A valid descriptor.</param>
+    /// <param name="item">The inode after the change.</param>
+    /// <param name="accessAcl">Its POSIX ACL after the change; empty: none.</param>
     /// <param name="defaultAcl">Its default ACL; empty: none.</param>
-    /// <param name="now">The time, as Windows has it.</param>
+    /// <param name="now">The current time, as a FILETIME.</param>
     public static byte[] Write(
         SecurityParts descriptor,
         in InodeItem item,
@@ -78,7 +78,7 @@ internal static class NtAcl
         return value;
     }
 
-    /// <summary>Writes down what the volume itself says about rights, as Samba does to hash it.</summary>
+    /// <summary>Serializes the POSIX permissions in the form that Samba hashes.</summary>
     public static byte[] DescribeSystemAcl(
         in InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl)
     {
@@ -143,7 +143,7 @@ internal static class NtAcl
         }
     }
 
-    /// <summary>A value as <see cref="Write"/> makes it, with another time.</summary>
+    /// <summary>Copies a value from <see cref="Write"/>, replacing its timestamp.</summary>
     public static byte[] WithTime(ReadOnlySpan<byte> value, ulong now)
     {
         byte[] copy = value.ToArray();

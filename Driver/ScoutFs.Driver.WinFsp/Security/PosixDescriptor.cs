@@ -4,15 +4,15 @@ using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Security descriptors that say what owner, group, mode and POSIX ACL say.</summary>
+/// <summary>Synthesizes a security descriptor from the owner, group, mode and POSIX ACL.</summary>
 /// <remarks>
-/// <para>Linux asks one class alone: who owns a file gets what the owner gets, even if everybody else gets more.
-/// Windows adds up all entries that concern somebody. So what later classes give, and a class does not, is denied right
-/// behind the class's own entry; usual modes need no such entry.</para>
+/// <para>Linux checks a single class: the owner gets the owner permissions even if others get more. Windows combines
+/// all matching entries. So each class's allow entry is followed by a deny entry for the rights that only later classes
+/// have. Common modes need no deny entries.</para>
 /// <para>Windows has no umask, and the primary group of nearly every user is Domain Users or None. Inheritable entries
 /// therefore never give CREATOR GROUP write access, and give it to Everyone only if a default ACL says so. A setgid
 /// directory passes its group permissions on to its own group.</para>
-/// <para>Pure, any thread.</para>
+/// <para>Stateless and thread-safe.</para>
 /// </remarks>
 internal static class PosixDescriptor
 {
@@ -21,15 +21,15 @@ internal static class PosixDescriptor
     private const uint GroupPermissions = 0x38;
     private const uint WritePermission = 2;
 
-    // Two entries for each class, and again for what is passed on.
+    // Two entries per class, and the same again for the inheritable entries.
     private const int FixedBytes = 1024;
     private const int BytesPerAclEntry = 2 * 80;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Builds the descriptor of an inode.</summary>
     /// <param name="item">The inode.</param>
     /// <param name="accessAcl">Its POSIX ACL; empty: none.</param>
-    /// <param name="defaultAcl">What new files in the directory get; empty: none.</param>
-    /// <param name="ids">Users and groups.</param>
+    /// <param name="defaultAcl">Its default ACL; empty: none.</param>
+    /// <param name="ids">The ID map.</param>
     public static byte[] Make(
         in InodeItem item, ReadOnlySpan<byte> accessAcl, ReadOnlySpan<byte> defaultAcl, IdMap ids)
     {
@@ -110,7 +110,7 @@ internal static class PosixDescriptor
                 ofUsers |= entry.Perm & mask;
         }
 
-        // The system has all rights below, which are not the owner's.
+        // A later entry gives SYSTEM full control. If SYSTEM is the owner, the owner permissions must still limit it.
         uint ofLater = owner.SequenceEqual(Sid.LocalSystem) ? 7 : ofUsers | ofGroups | ofOthers;
         var ownerRights = RightsOf(ofOwner, isDirectory, mayDeleteChild: true) | AccessRights.Owners;
         entries.Add(AclEntry.Allow, flags, ownerRights, owner);
@@ -124,7 +124,7 @@ internal static class PosixDescriptor
             entries.Add(AclEntry.Deny, flags, Refused(ofGroups | ofOthers, entry.Perm & mask), sid);
         }
 
-        // Whoever is in several groups gets what any of them gets.
+        // A member of several groups gets the union of their rights.
         uint allowed = group.SequenceEqual(Sid.CreatorGroup) ? ofGroup & ~WritePermission : ofGroup;
         entries.Add(AclEntry.Allow, flags, RightsOf(allowed, isDirectory, !isSticky), group);
         foreach (ref readonly var entry in named)
@@ -151,7 +151,7 @@ internal static class PosixDescriptor
     {
         var rights = AccessRights.Always | DataRights(permissions);
 
-        // Programs that want to write ask for all of these (GENERIC_WRITE).
+        // Applications that open for writing request all of these (GENERIC_WRITE).
         if ((permissions & 2) != 0)
             rights |= AccessRights.WriteAttributes | AccessRights.WriteEa;
         if ((permissions & 2) != 0 && isDirectory && mayDeleteChild)

@@ -2,18 +2,18 @@ using ScoutFs.Volume.Inodes;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Somebody to whom a POSIX ACL gives rights.</summary>
-/// <param name="Tag">Tag of his entry.</param>
-/// <param name="Id">User or group id, where the tag has one.</param>
+/// <summary>The principal of a POSIX ACL entry.</summary>
+/// <param name="Tag">The entry's tag.</param>
+/// <param name="Id">UID or GID, for tags that have one.</param>
 internal readonly record struct PosixParty(ushort Tag, uint Id = uint.MaxValue)
 {
-    /// <summary>Whoever makes a file, in what directories pass on.</summary>
+    /// <summary>The creator of a file, in a default ACL.</summary>
     public static PosixParty Creator => new(PosixAclEntry.TagUserObj);
 
-    /// <summary>The group of whoever makes a file.</summary>
+    /// <summary>The creator's group, in a default ACL.</summary>
     public static PosixParty CreatorsGroup => new(PosixAclEntry.TagGroupObj);
 
-    /// <summary>Everybody who has no entry of his own, nor one of his groups.</summary>
+    /// <summary>All users that match no user or group entry.</summary>
     public static PosixParty Others => new(PosixAclEntry.TagOther);
 
     /// <summary>A user.</summary>

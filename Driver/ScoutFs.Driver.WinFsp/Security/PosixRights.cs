@@ -7,34 +7,34 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Owner, group and permissions that Linux programs see of a file with a descriptor of Windows.</summary>
+/// <summary>The owner, group and permissions that Linux sees on a file with a Windows security descriptor.</summary>
 /// <param name="Uid">Owner.</param>
 /// <param name="Gid">Group.</param>
 /// <param name="Permissions">Permission bits, and for directories the sticky bit; without set-id bits.</param>
 internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions)
 {
-    /// <summary>Others than the owner may not delete what is not theirs.</summary>
+    /// <summary>S_ISVTX: users other than the directory's owner can delete only their own files.</summary>
     public const uint Sticky = 0x200;
 
     private const int MaxNamed = 32;
 
-    /// <summary>POSIX ACL; null: the permissions say all.</summary>
+    /// <summary>POSIX access ACL; null if the permission bits suffice.</summary>
     public byte[]? AccessAcl { get; private init; }
 
-    /// <summary>POSIX ACL of what is made in the directory; null: none.</summary>
+    /// <summary>POSIX default ACL; null if there is none.</summary>
     public byte[]? DefaultAcl { get; private init; }
 
-    /// <summary>Reads them from a descriptor.</summary>
-    /// <param name="parts">The descriptor; without owner or group somebody without an id has the file.</param>
-    /// <param name="ids">Users and groups.</param>
-    /// <param name="isDirectory">It is a directory's.</param>
-    /// <param name="groupId">Group that the file has whatever the descriptor says; null: none.</param>
+    /// <summary>Derives the POSIX permissions from a descriptor.</summary>
+    /// <param name="parts">The descriptor. A missing or unmapped owner or group becomes ID 65534.</param>
+    /// <param name="ids">The ID map.</param>
+    /// <param name="isDirectory">Whether the descriptor belongs to a directory.</param>
+    /// <param name="groupId">A GID that overrides the descriptor's group, or null.</param>
     public static PosixRights Of(SecurityParts parts, IdMap ids, bool isDirectory = false, uint? groupId = null)
     {
         uint uid = parts.Owner.IsEmpty ? IdMap.Nobody : ids.UserOf(parts.Owner) ?? IdMap.Nobody;
         uint gid = groupId ?? (parts.Group.IsEmpty ? IdMap.Nobody : ids.GroupOf(parts.Group) ?? IdMap.Nobody);
 
-        // Without a list everybody may do everything.
+        // A null DACL grants full access to all users.
         if ((parts.Control & SecurityParts.HasDacl) == 0 || parts.Dacl.IsEmpty)
             return new PosixRights(uid, gid, 0x1ff);
         var (owner, group) = (PosixParty.User(uid), PosixParty.Group(gid));
@@ -63,7 +63,7 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
     private static bool CannotDelete(AccessRights rights) =>
         (NamedRights.ToPermissions(rights) & 2) != 0 && (rights & AccessRights.DeleteChild) == 0;
 
-    // On Linux the maker of a file gets the same whoever he is: what all get who can make one.
+    // A default ACL has a single owner entry, so it gets the intersection of the rights of all possible creators.
     private static byte[]? ToDefaultAcl(NamedRights named, PosixParty[] makers)
     {
         if (named.IsEmpty)
@@ -77,7 +77,7 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
         return ToAcl(parties, permissions);
     }
 
-    // The first three are owner, group and everybody else.
+    // The first three parties are the owner, the group and others.
     private static byte[] ToAcl(PosixParty[] parties, uint[] permissions)
     {
         var entries = new List<PosixAclEntry>(parties.Length + 1)
@@ -96,7 +96,7 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
         if (parties.Length > 3)
             entries.Add(ToEntry(PosixAclEntry.TagMask, mask));
 
-        // The order of Linux, in which Samba hashes them.
+        // Sort in Linux order, which is the order that Samba hashes.
         entries.Sort(static (a, b) => (a.Tag.Value, a.Id.Value).CompareTo((b.Tag.Value, b.Id.Value)));
         const uint version = 2;
         byte[] acl = new byte[sizeof(uint) + (entries.Count * Disk.SizeOf<PosixAclEntry>())];

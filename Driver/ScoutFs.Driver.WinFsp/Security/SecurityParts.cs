@@ -3,29 +3,29 @@ using System.Buffers.Binary;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Parts of a security descriptor that Windows keeps in one piece ("self-relative").</summary>
+/// <summary>The components of a self-relative security descriptor.</summary>
 internal readonly ref struct SecurityParts
 {
-    /// <summary>Bytes before the parts.</summary>
+    /// <summary>Size of the header.</summary>
     public const int HeaderBytes = 20;
 
-    /// <summary>There is a list of rights; without one everybody may do everything.</summary>
+    /// <summary>SE_DACL_PRESENT. Without a DACL, all users have full access.</summary>
     public const ushort HasDacl = 0x4;
 
-    /// <summary>There is a list of what to audit.</summary>
+    /// <summary>SE_SACL_PRESENT.</summary>
     public const ushort HasSacl = 0x10;
 
-    /// <summary>The list of rights takes nothing from the directory above.</summary>
+    /// <summary>SE_DACL_PROTECTED: the DACL inherits nothing from the parent directory.</summary>
     public const ushort IsDaclProtected = 0x1000;
 
     private const ushort IsSelfRelative = 0x8000;
     private const ushort DaclBits = 0x140c;
     private const ushort SaclBits = 0x2830;
 
-    // They ask for an inheritance that is computed, and say nothing of a file.
+    // The AUTO_INHERIT_REQ bits are requests, not state of the file.
     private const ushort Requests = 0x300;
 
-    /// <summary>Its flags.</summary>
+    /// <summary>Control flags.</summary>
     public ushort Control { get; init; }
 
     /// <summary>Owner; empty: none.</summary>
@@ -34,16 +34,16 @@ internal readonly ref struct SecurityParts
     /// <summary>Group; empty: none.</summary>
     public ReadOnlySpan<byte> Group { get; init; }
 
-    /// <summary>What to audit; empty: none.</summary>
+    /// <summary>The audit ACL; empty: none.</summary>
     public ReadOnlySpan<byte> Sacl { get; init; }
 
-    /// <summary>Who may do what; empty: none.</summary>
+    /// <summary>The discretionary ACL; empty: none.</summary>
     public ReadOnlySpan<byte> Dacl { get; init; }
 
-    /// <summary>Takes a descriptor apart; false when it is none.</summary>
+    /// <summary>Parses a descriptor; false if it is malformed.</summary>
     /// <param name="bytes">The descriptor.</param>
-    /// <param name="parts">Its parts, in those bytes.</param>
-    /// <param name="shiftBytes">What offsets count too much.</param>
+    /// <param name="parts">Its components, as slices of the input.</param>
+    /// <param name="shiftBytes">Subtracted from each stored offset.</param>
     public static bool TryRead(ReadOnlySpan<byte> bytes, out SecurityParts parts, int shiftBytes = 0)
     {
         parts = default;
@@ -61,12 +61,12 @@ internal readonly ref struct SecurityParts
             Dacl = AclEntries.Take(dacl),
         };
 
-        // Whatever is there must be what it claims to be.
+        // Every component that is present must be well formed.
         return isSound && parts.Owner.IsEmpty == owner.IsEmpty && parts.Group.IsEmpty == group.IsEmpty
             && parts.Sacl.IsEmpty == sacl.IsEmpty && parts.Dacl.IsEmpty == dacl.IsEmpty;
     }
 
-    /// <summary>These parts, with some of another descriptor that a program gives.</summary>
+    /// <summary>Returns a copy with the given sections taken from another descriptor.</summary>
     public SecurityParts With(SecuritySections sections, SecurityParts other)
     {
         bool hasDacl = (sections & SecuritySections.Dacl) != 0;
@@ -82,8 +82,8 @@ internal readonly ref struct SecurityParts
         };
     }
 
-    /// <summary>Puts the parts into one piece.</summary>
-    /// <param name="shiftBytes">What offsets count in addition.</param>
+    /// <summary>Serializes a self-relative descriptor.</summary>
+    /// <param name="shiftBytes">Added to each stored offset.</param>
     public byte[] ToArray(int shiftBytes = 0)
     {
         byte[] bytes = new byte[HeaderBytes + Owner.Length + Group.Length + Sacl.Length + Dacl.Length];
@@ -120,7 +120,7 @@ internal readonly ref struct SecurityParts
     }
 }
 
-/// <summary>Parts of a descriptor that somebody sets; the values of .NET's AccessControlSections.</summary>
+/// <summary>The sections of a descriptor to set. The values match .NET's AccessControlSections.</summary>
 [Flags]
 internal enum SecuritySections
 {

@@ -5,27 +5,27 @@ using System.Text;
 
 namespace ScoutFs.Driver.WinFsp.Security;
 
-/// <summary>Security identifiers, as bytes: revision, count, authority, and up to 15 numbers.</summary>
+/// <summary>Binary security identifiers (SIDs): revision, count, authority and up to 15 subauthorities.</summary>
 internal static class Sid
 {
-    /// <summary>Bytes before the numbers.</summary>
+    /// <summary>Size of the header before the subauthorities.</summary>
     public const int HeaderBytes = 8;
 
     private const int MaxNumbers = 15;
 
-    /// <summary>Everybody.</summary>
+    /// <summary>Everyone.</summary>
     public static byte[] Everyone { get; } = Of(1, 0);
 
-    /// <summary>Whoever creates a file, in what directories pass on.</summary>
+    /// <summary>CREATOR OWNER, a placeholder in inheritable entries.</summary>
     public static byte[] CreatorOwner { get; } = Of(3, 0);
 
-    /// <summary>The group of whoever creates a file.</summary>
+    /// <summary>CREATOR GROUP, a placeholder in inheritable entries.</summary>
     public static byte[] CreatorGroup { get; } = Of(3, 1);
 
-    /// <summary>Everybody who has logged on.</summary>
+    /// <summary>Authenticated Users.</summary>
     public static byte[] AuthenticatedUsers { get; } = Of(5, 11);
 
-    /// <summary>The system itself.</summary>
+    /// <summary>NT AUTHORITY\SYSTEM.</summary>
     public static byte[] LocalSystem { get; } = Of(5, 18);
 
     /// <summary>BUILTIN\Administrators.</summary>
@@ -34,7 +34,7 @@ internal static class Sid
     /// <summary>BUILTIN\Users.</summary>
     public static byte[] Users { get; } = Of(5, 32, 545);
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Builds a SID.</summary>
     public static byte[] Of(byte authority, params ReadOnlySpan<uint> numbers)
     {
         byte[] sid = new byte[HeaderBytes + (numbers.Length * sizeof(uint))];
@@ -46,7 +46,7 @@ internal static class Sid
         return sid;
     }
 
-    /// <summary>Takes the one at the start of some bytes; empty when there is none.</summary>
+    /// <summary>Returns the SID at the start of a buffer; empty if it is missing or malformed.</summary>
     public static ReadOnlySpan<byte> Take(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < HeaderBytes || bytes[0] != 1 || bytes[1] > MaxNumbers)
@@ -55,26 +55,26 @@ internal static class Sid
         return bytes.Length < length ? default : bytes[..length];
     }
 
-    /// <summary>How many numbers follow the authority.</summary>
+    /// <summary>Returns the number of subauthorities.</summary>
     public static int CountOf(ReadOnlySpan<byte> sid) => sid[1];
 
     /// <summary>The authority; those in use are below 256.</summary>
     public static int AuthorityOf(ReadOnlySpan<byte> sid) => BinaryPrimitives.ReadInt32BigEndian(sid[4..]);
 
-    /// <summary>One of the numbers.</summary>
+    /// <summary>Returns a subauthority.</summary>
     public static uint NumberOf(ReadOnlySpan<byte> sid, int index) =>
         BinaryPrimitives.ReadUInt32LittleEndian(sid[(HeaderBytes + (index * sizeof(uint)))..]);
 
-    /// <summary>The last of the numbers, of which there is one at least.</summary>
+    /// <summary>Returns the last subauthority (the RID). The SID must have at least one.</summary>
     public static uint LastNumberOf(ReadOnlySpan<byte> sid) => NumberOf(sid, CountOf(sid) - 1);
 
-    /// <summary>Whether somebody belongs to a domain.</summary>
-    /// <param name="sid">Who he is.</param>
+    /// <summary>Whether a SID belongs to a domain.</summary>
+    /// <param name="sid">The account's SID.</param>
     /// <param name="domain">The domain; empty: none.</param>
     public static bool IsInDomain(ReadOnlySpan<byte> sid, ReadOnlySpan<byte> domain) => !domain.IsEmpty
         && CountOf(sid) == CountOf(domain) + 1 && sid[2..].StartsWith(domain[2..]);
 
-    /// <summary>One of a domain's.</summary>
+    /// <summary>Appends a RID to a domain SID.</summary>
     public static byte[] WithNumber(ReadOnlySpan<byte> domain, uint number)
     {
         byte[] sid = [.. domain, 0, 0, 0, 0];
@@ -83,13 +83,13 @@ internal static class Sid
         return sid;
     }
 
-    /// <summary>Reads "S-1-5-21-…".</summary>
-    /// <exception cref="ArgumentException">It is none.</exception>
+    /// <summary>Parses "S-1-5-21-…".</summary>
+    /// <exception cref="ArgumentException">The text is not a SID.</exception>
     public static byte[] Parse(string text) => TryParse(text, out byte[] sid)
         ? sid
-        : throw new ArgumentException($"\"{text}\" is no security identifier, such as S-1-5-32-544.", nameof(text));
+        : throw new ArgumentException($"\"{text}\" is not a valid SID, such as S-1-5-32-544.", nameof(text));
 
-    /// <summary>Reads "S-1-5-21-…".</summary>
+    /// <summary>Parses "S-1-5-21-…".</summary>
     public static bool TryParse(string text, out byte[] sid)
     {
         sid = [];
@@ -111,7 +111,7 @@ internal static class Sid
         return true;
     }
 
-    /// <summary>Writes "S-1-5-21-…".</summary>
+    /// <summary>Formats a SID as "S-1-5-21-…".</summary>
     public static string ToText(ReadOnlySpan<byte> sid)
     {
         var text = new StringBuilder("S-1-").Append(AuthorityOf(sid));

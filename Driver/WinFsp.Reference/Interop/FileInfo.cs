@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace Fsp.Interop;
 
-/// <summary>What the system wants to know of a file with nearly every answer. Times are FILETIMEs.</summary>
+/// <summary>The file metadata that is returned with nearly every response. Times are FILETIME values.</summary>
 [StructLayout(LayoutKind.Sequential)]
 public struct FileInfo
 {

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace Fsp.Interop;
 
-/// <summary>How an operation ended: its status, and a number that depends on the operation.</summary>
+/// <summary>The result of an operation: its status and an operation-specific value.</summary>
 [StructLayout(LayoutKind.Sequential)]
 public struct IoStatusBlock
 {

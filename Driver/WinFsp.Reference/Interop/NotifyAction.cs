@@ -1,6 +1,6 @@
 namespace Fsp.Interop;
 
-/// <summary>What happened to a name: the FILE_ACTION_ numbers of Windows.</summary>
+/// <summary>The FILE_ACTION_* codes of a change notification.</summary>
 public enum NotifyAction : uint
 {
     Added = 1,

@@ -2,7 +2,7 @@ using System;
 
 namespace Fsp.Interop;
 
-/// <summary>Which watchers a change concerns: the FILE_NOTIFY_CHANGE_ bits of Windows.</summary>
+/// <summary>The FILE_NOTIFY_CHANGE_* flags, which select the watchers to notify.</summary>
 [Flags]
 public enum NotifyFilter : uint
 {

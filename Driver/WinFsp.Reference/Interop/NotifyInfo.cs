@@ -1,6 +1,6 @@
 namespace Fsp.Interop;
 
-/// <summary>A change that the system did not make itself and is told of.</summary>
+/// <summary>A notification of a change that did not go through Windows.</summary>
 public struct NotifyInfo
 {
     public string FileName;

@@ -13,7 +13,7 @@ public struct VolumeInfo
     private ushort _labelBytes;
     private LabelUnits _label;
 
-    /// <summary>Sets the label, of which 32 units are kept.</summary>
+    /// <summary>Sets the label, truncated to 32 UTF-16 code units.</summary>
     public void SetVolumeLabel(string Value)
     {
         ReadOnlySpan<char> kept = Value.AsSpan(0, Math.Min(Value.Length, LabelUnits.Length));
@@ -22,7 +22,7 @@ public struct VolumeInfo
         kept.CopyTo(_label);
     }
 
-    /// <summary>What was set; only the native side of the package reads it.</summary>
+    /// <summary>The label. In the real package, only native code reads it.</summary>
     internal readonly string VolumeLabel => ((ReadOnlySpan<char>)_label)[..(_labelBytes / sizeof(char))].ToString();
 
     [InlineArray(Length)]

@@ -86,7 +86,7 @@ public sealed partial class DiskReservation
             || _registered.Any(older => Confirm(older).Outcome == ScsiOutcome.Done))
         {
             if (reply.Outcome != ScsiOutcome.Done)
-                return Judge(reply, $"does not register the new path {path.Name}");
+                return Judge(reply, $"failed to register the new path {path.Name}");
             _ = _registered.Add(path);
             return new(ReservationState.Held);
         }
@@ -100,7 +100,7 @@ public sealed partial class DiskReservation
         }
 
         return ReadOwnKey(out _) is { IsHeld: false } fenced ? fenced : new(
-            ReservationState.Failed, $"{Name} does not confirm the registration of the new path {path.Name}.");
+            ReservationState.Failed, $"{Name} did not confirm the registration of the new path {path.Name}.");
     }
 
     /// <summary>Replaces the key by itself: changes nothing, and conflicts unless the path is registered.</summary>

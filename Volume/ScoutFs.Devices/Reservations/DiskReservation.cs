@@ -7,55 +7,56 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>How a mount stands with a disk.</summary>
+/// <summary>The reservation state of a mount on a disk.</summary>
 public enum ReservationState
 {
-    /// <summary>It is registered, and only who is registered can write.</summary>
+    /// <summary>The mount is registered, and only registrants can write.</summary>
     Held,
 
-    /// <summary>Others have removed its registration: it is cut off, for good.</summary>
+    /// <summary>Another node removed the mount's registration: it is permanently fenced.</summary>
     Lost,
 
-    /// <summary>The disk does not take reservations, or something else has reserved it.</summary>
+    /// <summary>The disk does not support reservations, or other software has reserved it.</summary>
     Impossible,
 
-    /// <summary>The disk or the way to it failed; nobody knows.</summary>
+    /// <summary>The disk or the path to it failed, so the state is unknown.</summary>
     Failed,
 }
 
-/// <summary>What a disk was found to say.</summary>
-/// <param name="State">How the mount stands.</param>
-/// <param name="Text">A sentence that says what is wrong, or what else there is to know; may be empty.</param>
+/// <summary>The result of a reservation operation.</summary>
+/// <param name="State">The mount's state.</param>
+/// <param name="Text">An error or warning message; may be empty.</param>
 public readonly record struct ReservationAnswer(ReservationState State, string Text = "")
 {
-    /// <summary>All is as it should be.</summary>
+    /// <summary>The operation succeeded.</summary>
     public bool IsHeld => State == ReservationState.Held;
 }
 
-/// <summary>What one mount does with the persistent reservation of one disk (cluster §11.1).</summary>
+/// <summary>Manages one mount's SCSI persistent reservation on one disk.</summary>
 /// <remarks>
-/// <para>Each mount registers its number as key, on every way to the disk. One of them has reserved the disk for all
-/// who are registered, so whoever is not can read only. Fencing a mount is removing its key.</para>
-/// <para>The reservation ends when its holder's registration does, and whoever was fenced before and still lives could
-/// write again. So a holder that leaves stays registered, under <see cref="LeftKey"/>, until another mount takes the
-/// reservation over. A mount that has fenced others leaves <see cref="KeptKey"/> behind, under which the disk stays
-/// reserved when all have left.</para>
-/// <para>Commands block for seconds when a disk does not answer: never from a thread that others wait for. Any thread;
-/// calls wait for each other.</para>
+/// <para>Each mount registers its mount ID (rid) as its key, on every path to the disk. One mount holds a Write
+/// Exclusive, Registrants Only reservation, so unregistered hosts can only read. Fencing a mount removes its
+/// key.</para>
+/// <para>The reservation ends when its holder unregisters, which would let a fenced host that is still running write
+/// again. So a holder that unmounts stays registered under <see cref="LeftKey"/> until another mount takes over the
+/// reservation. A mount that has fenced others leaves <see cref="KeptKey"/>, which keeps the disk reserved after all
+/// nodes have unmounted.</para>
+/// <para>Commands block for seconds on an unresponsive disk, so never call from a thread that others wait for.
+/// Thread-safe; calls are serialized.</para>
 /// </remarks>
 public sealed partial class DiskReservation : IDisposable
 {
-    /// <summary>Key of a machine that has left, and whose reservation is there to be taken over.</summary>
+    /// <summary>Key of a host that has unmounted, and whose reservation other mounts may take over.</summary>
     public const ulong LeftKey = 0x73636f757466_7321;
 
-    /// <summary>Key of a machine that has left after it fenced others, which may still live.</summary>
+    /// <summary>Key of a host that has unmounted after fencing other hosts, which may still be running.</summary>
     public const ulong KeptKey = 0x73636f757466_732b;
 
     /// <summary>How long one command may take before another path is tried. A fence must not take longer than an
     /// election.</summary>
     internal static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(5);
 
-    // Others change reservations at the same time, each a few times.
+    // Other nodes change reservations concurrently, each a few times.
     private const int MaxAttempts = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -73,14 +74,14 @@ public sealed partial class DiskReservation : IDisposable
     private bool _isLasting = true;
     private bool _hasFenced;
 
-    /// <summary>Prepares it; nothing is sent yet.</summary>
+    /// <summary>Creates the object without sending any command.</summary>
     /// <param name="name">Name of the disk, for messages.</param>
-    /// <param name="paths">All ways to it, at least one; disposed of with this.</param>
-    /// <param name="key">Number of the mount.</param>
+    /// <param name="paths">All paths to it, at least one; disposed of with this object.</param>
+    /// <param name="key">Mount ID.</param>
     public DiskReservation(string name, IReadOnlyList<IScsiPath> paths, ulong key)
         : this(name, new FixedScsiPaths(paths), key) => ArgumentOutOfRangeException.ThrowIfZero(paths.Count);
 
-    /// <summary>Prepares it for paths that may change; nothing is sent yet.</summary>
+    /// <summary>Creates the object for paths that may change, without sending any command.</summary>
     /// <param name="name">Name of the disk, for messages.</param>
     /// <param name="paths">The paths to it; disposed of with this.</param>
     /// <param name="key">Mount ID.</param>
@@ -96,17 +97,18 @@ public sealed partial class DiskReservation : IDisposable
     /// <summary>Name of the disk.</summary>
     public string Name { get; }
 
-    /// <summary>The disk cannot abort what a fenced machine has sent before: that may still be written for a moment.
-    /// </summary>
+    /// <summary>The disk does not support PREEMPT AND ABORT, so a fenced host's queued writes may still complete for a
+    /// short time.</summary>
     public bool CannotAbort { get; private set; }
 
-    /// <summary>How long that may be.</summary>
+    /// <summary>How long to wait for those writes after a fence.</summary>
     public TimeSpan LastWrites => TimeSpan.FromSeconds(CannotAbort ? 2 : 0);
 
-    /// <summary>Opens all ways to a device, which stays the caller's; null and a sentence: it is no disk.</summary>
+    /// <summary>Opens all paths to a device, which the caller still owns. Returns null and a message if it is not a
+    /// disk.</summary>
     public static DiskReservation? Open(IBlockDevice device, ulong key, out string refusal)
     {
-        refusal = $"{device.Name} is no disk.";
+        refusal = $"{device.Name} is not a disk.";
         return device is RawBlockDevice raw && raw.OpenScsiPaths(out refusal) is { } paths
             ? new DiskReservation(device.Name, paths, key, key == 0 ? null : raw.GateWrites())
             : null;
@@ -120,8 +122,8 @@ public sealed partial class DiskReservation : IDisposable
             return _source.FindHazard() is { } hazard ? new(ReservationState.Impossible, hazard.Text) : Read(out _);
     }
 
-    /// <summary>Asks whether reserving the disk would take it from mounts that work; changes nothing.</summary>
-    /// <returns>Held when it would not; else from whom.</returns>
+    /// <summary>Checks whether reserving the disk would lock out running mounts; changes nothing.</summary>
+    /// <returns>Held if it would not; otherwise a message that names them.</returns>
     public ReservationAnswer MayReserve(IEnumerable<DiskUser> users)
     {
         if (Probe() is { IsHeld: false } impossible)
@@ -131,9 +133,9 @@ public sealed partial class DiskReservation : IDisposable
             .Select(static user => QuorumSlot.TextOf(user.Address)).Distinct()];
         return !answer.IsHeld || isReserved || missing.Length == 0 ? answer : new(
             ReservationState.Impossible,
-            $"Reserving {Name} would cut off the nodes at {string.Join(", ", missing)}, which are not registered on "
-            + "it. Run \"scoutfs reservation join META DATA\" on each that has the Linux module. If all mounts are "
-            + "certainly dead, mount one of this product with --take-over first.");
+            $"Reserving {Name} would fence the nodes at {string.Join(", ", missing)}, which are not registered on "
+            + "it. Run \"scoutfs reservation join META DATA\" on each kernel-module node. If all of those mounts are "
+            + "down, first mount a user-mode node with --take-over.");
     }
 
     /// <summary>Registers the mount, before it writes anything. A failure leaves no key behind, unless the disk
@@ -164,7 +166,7 @@ public sealed partial class DiskReservation : IDisposable
         }
     }
 
-    /// <summary>Looks whether the mount is still registered, registers new paths, and makes sure that the disk is
+    /// <summary>Checks that the mount is still registered, registers new paths, and ensures that the disk is
     /// reserved.</summary>
     public ReservationAnswer Look()
     {
@@ -172,7 +174,7 @@ public sealed partial class DiskReservation : IDisposable
         {
             var hazard = _source.FindHazard();
             if (hazard is { IsActive: true, Text: var text })
-                return Lose($"{text} Mount with fence=program, on all nodes alike.");
+                return Lose($"{text} Mount with fence=program on all nodes.");
             ListPaths();
             if (ReadOwnKey(out _) is { IsHeld: false } absent)
                 return absent;
@@ -183,10 +185,10 @@ public sealed partial class DiskReservation : IDisposable
         }
     }
 
-    /// <summary>Makes sure that a mount can never write to the disk again.</summary>
+    /// <summary>Fences a mount, so that it can never write to the disk again.</summary>
     /// <param name="rid">The mount.</param>
-    /// <param name="address">Its machine, which has the key if it runs the Linux module; 0: it does not.</param>
-    /// <returns>Held: that is certain.</returns>
+    /// <param name="address">Its host's address, which identifies the key of a kernel-module node; otherwise 0.</param>
+    /// <returns>Held if the mount is certainly fenced.</returns>
     public ReservationAnswer Fence(ulong rid, uint address = 0)
     {
         var gone = new DiskUser(rid, address);
@@ -201,19 +203,19 @@ public sealed partial class DiskReservation : IDisposable
                 var reply = Preempt(found);
                 _hasFenced |= reply.Outcome == ScsiOutcome.Done;
                 if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
-                    return Judge(reply, "does not remove a registration");
+                    return Judge(reply, "failed to remove a registration");
 
                 // Another node was faster, or every path that still works is new.
                 if (reply.Outcome == ScsiOutcome.Conflict && RegisterNewPaths() is { IsHeld: false } unregistered)
                     return unregistered;
             }
 
-            return new(ReservationState.Failed, $"{Name} registers the mount again and again.");
+            return new(ReservationState.Failed, $"The fenced mount's key keeps reappearing on {Name}.");
         }
     }
 
-    /// <summary>Ends the registration, after the last write. The last mount leaves the disk to everybody, unless some
-    /// were fenced.</summary>
+    /// <summary>Unregisters the mount after its last write. The last mount releases the disk, unless a host was
+    /// fenced.</summary>
     public ReservationAnswer Leave()
     {
         lock (_latch)
@@ -228,18 +230,18 @@ public sealed partial class DiskReservation : IDisposable
                 if (!answer.IsHeld)
                     return answer;
                 if (ReadReservation(out var held) is { } fault)
-                    return Judge(fault, "does not say who has reserved it");
+                    return Judge(fault, "failed to report its reservation");
                 bool isNeeded = held.Key == _key && keys.Any(key => key != _key && key != LeftKey);
                 if (RegisterOnAll(ReserveAction.Register, _hasFenced ? KeptKey : isNeeded ? LeftKey : 0) is { } reply)
-                    return Judge(reply, "does not end the registration of this machine");
+                    return Judge(reply, "failed to unregister this host");
 
-                // Mounts that leave together may each have counted on the other.
+                // Mounts that unmount concurrently may each have left LeftKey for the other to take over.
                 if (ReadKeys(out keys) is not null || keys.Count == 0 || keys.Any(static key => key != LeftKey))
                     return answer;
                 _ = RegisterOnAll(ReserveAction.RegisterAnyway, _key);
             }
 
-            return new(ReservationState.Failed, $"{Name} is registered and released again and again.");
+            return new(ReservationState.Failed, $"The registrations on {Name} keep changing.");
         }
     }
 
@@ -251,10 +253,10 @@ public sealed partial class DiskReservation : IDisposable
             _source.Dispose();
     }
 
-    /// <summary>The same ways to the disk, which stay this one's, for another key.</summary>
+    /// <summary>Returns an object for another key that shares this one's paths without owning them.</summary>
     internal DiskReservation WithKey(ulong key) => new(Name, _source, key);
 
-    /// <summary>Reads who is registered, and whether all others are kept from writing.</summary>
+    /// <summary>Reads the registered keys, and whether the disk is reserved.</summary>
     internal ReservationAnswer Read(out IReadOnlyList<ulong> keys, out bool isReserved)
     {
         var answer = Read(out var found);
@@ -273,12 +275,12 @@ public sealed partial class DiskReservation : IDisposable
             found = new DiskRegistrations(Name, keys, held.Key, held.Type);
             return failure is not { } fault ? new(ReservationState.Held) : Judge(
                 fault,
-                fault.Outcome == ScsiOutcome.Refused ? "takes no persistent reservations" : "does not respond");
+                fault.Outcome == ScsiOutcome.Refused ? "does not support persistent reservations" : "does not respond");
         }
     }
 
-    /// <summary>Registers the key on all ways, and reserves nothing.</summary>
-    /// <param name="former">Keys that the machine had, perhaps on ways that it has no more.</param>
+    /// <summary>Registers the key on all paths without reserving the disk.</summary>
+    /// <param name="former">The host's previous keys, to be removed even from paths that no longer exist.</param>
     internal ReservationAnswer Enrol(IEnumerable<ulong> former)
     {
         lock (_latch)
@@ -298,18 +300,18 @@ public sealed partial class DiskReservation : IDisposable
             var reply = clearer.Send(ReserveAction.Clear, 0);
             return reply.Outcome == ScsiOutcome.Done
                 ? new(ReservationState.Held)
-                : Judge(reply, "does not clear its registrations");
+                : Judge(reply, "failed to clear its registrations");
         }
     }
 
-    /// <summary>Ends the registration on a disk that nobody has reserved.</summary>
+    /// <summary>Unregisters from a disk that is not reserved.</summary>
     internal ReservationAnswer Withdraw()
     {
         lock (_latch)
         {
             ListPaths();
             return RegisterOnAll(ReserveAction.Register, 0) is { } reply
-                ? Judge(reply, "does not end the registration of this machine")
+                ? Judge(reply, "failed to unregister this host")
                 : new(ReservationState.Held);
         }
     }
@@ -328,11 +330,11 @@ public sealed partial class DiskReservation : IDisposable
         }
 
         if (failed.Count == _paths.Count)
-            return Judge(reply, "does not register this machine");
+            return Judge(reply, "failed to register this host");
         foreach (ulong key in former.Where(key => key != _key))
         {
             if (Preempt(key) is { Outcome: not (ScsiOutcome.Done or ScsiOutcome.Conflict) } refused)
-                return Judge(refused, "does not remove a registration");
+                return Judge(refused, "failed to remove a registration");
         }
 
         return Reached(failed);
@@ -350,17 +352,17 @@ public sealed partial class DiskReservation : IDisposable
         if (_loss is { } loss)
             return loss;
         if (ReadKeys(out keys) is { } fault)
-            return Judge(fault, "does not say who is registered");
+            return Judge(fault, "failed to report its registrations");
         return keys.Contains(_key) ? new(ReservationState.Held) : Lost();
     }
 
-    // Whoever holds it: what counts is that it is there, and stays.
+    // Any mount may hold the reservation. It only has to exist and persist.
     private ReservationAnswer Reserve()
     {
         for (int turn = 0; turn < MaxAttempts; turn++)
         {
             if (ReadReservation(out var held) is { } fault)
-                return Judge(fault, "does not say who has reserved it");
+                return Judge(fault, "failed to report its reservation");
             if (!held.IsNone && !held.IsForRegistrants)
                 return Foreign(held);
             if (!held.IsNone && held.Key != LeftKey)
@@ -369,12 +371,12 @@ public sealed partial class DiskReservation : IDisposable
             if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
                 return Judge(reply, "cannot be reserved");
 
-            // Another was faster, or has removed this mount.
+            // Another node reserved the disk first, or has fenced this mount.
             if (reply.Outcome == ScsiOutcome.Conflict && ReadKeys(out var keys) is null && !keys.Contains(_key))
                 return Lost();
         }
 
-        return new(ReservationState.Failed, $"{Name} is reserved and released again and again.");
+        return new(ReservationState.Failed, $"The reservation on {Name} keeps changing.");
     }
 
     private ScsiReply Preempt(ulong key)
@@ -393,7 +395,7 @@ public sealed partial class DiskReservation : IDisposable
     private ReservationAnswer Lost() =>
         Lose($"Other nodes have removed this one's registration on {Name}: it was fenced.");
 
-    // Final, even if the key turns up again.
+    // Permanent, even if the key reappears.
     private ReservationAnswer Lose(string text)
     {
         _gate?.Seal();
@@ -401,7 +403,7 @@ public sealed partial class DiskReservation : IDisposable
     }
 
     private ReservationAnswer Foreign(HeldReservation held) => new(
-        ReservationState.Impossible, $"{Name} is reserved by another program (type {held.Type}). End that use first.");
+        ReservationState.Impossible, $"{Name} is reserved by another program (type {held.Type}). Release it first.");
 
     private ReservationAnswer Judge(ScsiReply reply, string fault) => new(
         reply.Outcome == ScsiOutcome.Refused ? ReservationState.Impossible : ReservationState.Failed,
@@ -412,7 +414,7 @@ public sealed partial class DiskReservation : IDisposable
         ScsiReply? failure = null;
         foreach (var path in _paths)
         {
-            // A way that was not there at first is not registered.
+            // A conflict is expected on a path that appeared later and was never registered.
             var reply = RegisterOn(path, action, key);
             if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
                 failure = reply;
@@ -429,7 +431,7 @@ public sealed partial class DiskReservation : IDisposable
         if (reply.Outcome != ScsiOutcome.Refused || !_isLasting)
             return reply;
 
-        // Not every disk keeps registrations without power.
+        // Not every disk supports APTPL (persistence through power loss).
         reply = Send(path, command, PersistentReserve.Parameters(present, key), []);
         _isLasting = reply.Outcome != ScsiOutcome.Done;
         return reply;
@@ -485,7 +487,7 @@ public sealed partial class DiskReservation : IDisposable
         var reply = path.Execute(command, parameters, answer);
         for (int turn = 1; reply.Outcome == ScsiOutcome.Again && turn < MaxAttempts; turn++)
         {
-            // The first time it mostly has something to say only.
+            // The first failure is usually just a unit attention, so the first retry is immediate.
             if (turn > 1)
                 Thread.Sleep(Pause);
             reply = path.Execute(command, parameters, answer);

@@ -1,20 +1,20 @@
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>A mount that a volume knows, and by which keys it may write to reserved disks.</summary>
-/// <remarks>Nodes of this product register the number of their mount. The Linux module registers nothing, and draws
-/// that number only when it must write already. So its machine is registered before: the lower half of such a key is
-/// the machine's address. The upper half is that of the mount which the machine had until it crashed, so that the key
-/// stays when that one is fenced.</remarks>
-/// <param name="Rid">Number of the mount.</param>
+/// <summary>A mount that the volume records, and the keys that allow it to write to reserved disks.</summary>
+/// <remarks>A user-mode node registers its mount ID. The kernel module registers nothing, and chooses its mount ID only
+/// when it already needs to write. So its host is registered beforehand, with a key whose lower half is the host's
+/// address. The upper half comes from the host's previous, crashed mount, so that the key survives when that mount is
+/// fenced.</remarks>
+/// <param name="Rid">Mount ID.</param>
 /// <param name="Address">IPv4 address at which it was seen; 0: unknown.</param>
 public readonly record struct DiskUser(ulong Rid, uint Address)
 {
-    /// <summary>Key of its machine once it is known to have ended.</summary>
+    /// <summary>The key that its host registers once this mount is known to have ended.</summary>
     internal ulong SuccessorKey => (Rid & ~(ulong)uint.MaxValue) | Address;
 
-    /// <summary>Whether a key is one of its machine.</summary>
+    /// <summary>Whether a key belongs to this mount's host.</summary>
     internal bool IsMachineKey(ulong key) => Address != 0 && (uint)key == Address;
 
-    /// <summary>Whether it may write while a key is registered.</summary>
+    /// <summary>Whether a registered key allows this mount to write.</summary>
     internal bool MayWriteBy(ulong key) => key == Rid || (IsMachineKey(key) && key != SuccessorKey);
 }

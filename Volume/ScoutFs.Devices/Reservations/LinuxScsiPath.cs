@@ -4,7 +4,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>One way to a disk on Linux, by the kernel's SCSI generic interface.</summary>
+/// <summary>One path to a disk on Linux, using the SG_IO ioctl.</summary>
 internal sealed class LinuxScsiPath : IScsiPath
 {
     private readonly SafeFileHandle _handle;
@@ -41,9 +41,9 @@ internal sealed class LinuxScsiPath : IScsiPath
         if (!LinuxNative.TrySendScsi(_handle, command, parameters, answer, sense, timeoutMs, out var reply))
             return Fail(Marshal.GetLastPInvokeError());
 
-        // Without a status of the disk the way to it has failed. Older kernels tell of a conflict in both places.
+        // A host status without a SCSI status is a path failure. Older kernels report a conflict in both fields.
         return reply is { Status: 0, HostStatus: not 0 }
-            ? new ScsiReply(ScsiOutcome.Failed, Text: $"the way to it failed, {reply.HostStatus:x2}h")
+            ? new ScsiReply(ScsiOutcome.Failed, Text: $"path failure, host status {reply.HostStatus:x2}h")
             : ScsiReply.Of(reply.Status, sense[..Math.Min(sense.Length, reply.SenseBytes)], reply.AnswerBytes);
     }
 
@@ -54,7 +54,7 @@ internal sealed class LinuxScsiPath : IScsiPath
     {
         IsStale |= RawBlockDevice.IsRemovalOnLinux(error);
 
-        // The device is no SCSI disk, or this program may not send such commands.
+        // The device is not a SCSI disk, or this process lacks permission to send such commands.
         bool isRefused = error is LinuxNative.Enotty or LinuxNative.Einval or LinuxNative.Eperm or LinuxNative.Eacces;
         return new ScsiReply(
             isRefused ? ScsiOutcome.Refused : ScsiOutcome.Failed, Text: Marshal.GetPInvokeErrorMessage(error));

@@ -25,7 +25,7 @@ internal sealed class LinuxScsiPaths(string device, string folder, string root, 
     /// <param name="refusal">Why it is not a whole disk, or empty.</param>
     public static LinuxScsiPaths? Open(string device, out string refusal)
     {
-        refusal = $"{device} is no disk.";
+        refusal = $"{device} is not a disk.";
         if (!LinuxNative.TryGetStatus(device, out var status) || !status.IsBlockDevice)
             return null;
         string folder = Path.Combine("/sys/dev/block", status.OwnNumber);

@@ -5,21 +5,21 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>Does with the disks of a volume, for a machine that runs the Linux module, what nodes of this product do
+/// <summary>Manages the reservations of a volume's disks on behalf of a kernel-module node. User-mode nodes do this
 /// themselves.</summary>
-/// <remarks>It remembers nothing: the disks say what key the machine has (<see cref="DiskUser"/>). Calls block, and
-/// throw <see cref="VolumeException"/>.</remarks>
-/// <param name="disks">Metadata disk and data disk, with any key; they stay the caller's.</param>
-/// <param name="address">IPv4 address by which leaders know the machine.</param>
-/// <param name="users">Mounts that the volume knows.</param>
+/// <remarks>Stateless: the host's key is read from the disks (<see cref="DiskUser"/>). Calls block, and throw
+/// <see cref="VolumeException"/>.</remarks>
+/// <param name="disks">Metadata disk and data disk, with any key; the caller keeps ownership.</param>
+/// <param name="address">IPv4 address from which the leader sees this host connect.</param>
+/// <param name="users">Mounts that the volume records.</param>
 public sealed class MachineReservation(
     IReadOnlyList<DiskReservation> disks, uint address, IReadOnlyList<DiskUser> users)
 {
     private readonly DiskUser _machine = new(0, address);
 
-    /// <summary>Registers the machine. Nothing is reserved by that, so that others can follow while they work.
-    /// </summary>
-    /// <param name="isInUse">Something on this machine has the disks: a mount, which may have been cut off.</param>
+    /// <summary>Registers this host without reserving the disks, so that other running hosts can register
+    /// later.</summary>
+    /// <param name="isInUse">A mount on this host has the disks open. It may have been fenced.</param>
     public void Join(bool isInUse)
     {
         var states = disks.Select(Read).ToArray();
@@ -27,8 +27,8 @@ public sealed class MachineReservation(
         {
             throw new VolumeException(
                 FsError.VolumeInUse,
-                $"{disks[0].Name} is in use on this machine, which may have been cut off: what it writes now could "
-                + "destroy the volume. Unmount with \"umount -f\" first.");
+                $"{disks[0].Name} is in use on this host, which may have been fenced. Its writes could now corrupt "
+                + "the volume. Unmount with \"umount -f\" first.");
         }
 
         var ended = isInUse ? _machine : users.FirstOrDefault(user => user.Address == address, _machine);
@@ -40,20 +40,20 @@ public sealed class MachineReservation(
         }
     }
 
-    /// <summary>Makes sure that a mount of either kind can never write to the disks again.</summary>
-    /// <returns>How long what it has sent before may still be written.</returns>
+    /// <summary>Fences a user-mode or kernel-module mount, so that it can never write to the disks again.</summary>
+    /// <returns>How long its queued writes may still take to complete.</returns>
     public TimeSpan Fence(DiskUser gone)
     {
         var own = disks.Select(disk => FindOwn(disk) ?? throw new VolumeException(
             FsError.Isolated,
-            $"This machine is not registered on {disk.Name}: others have cut it off, or \"scoutfs reservation join\" "
+            $"This host is not registered on {disk.Name}: it was fenced, or \"scoutfs reservation join\" "
             + "was not run on it.")).ToArray();
         if (disks.Any(disk => Read(disk).Keys.Any(gone.MayWriteBy)))
         {
             throw new VolumeException(
                 FsError.VolumeInUse,
-                $"Mount {gone.Rid:x16} may be the one that this machine has now, and no machine can cut itself off. "
-                + "Another leader can; or unmount here with \"umount -f\", join, and mount again.");
+                $"Mount {gone.Rid:x16} may be this host's current mount, and a host cannot fence itself. Fence it "
+                + "from another leader, or unmount here with \"umount -f\", join, and mount again.");
         }
 
         foreach (var disk in own)
@@ -63,7 +63,7 @@ public sealed class MachineReservation(
         return own.Max(static disk => disk.LastWrites);
     }
 
-    /// <summary>Ends the registration of a machine that has unmounted; nothing when there is none.</summary>
+    /// <summary>Unregisters this host after it has unmounted. Does nothing if it is not registered.</summary>
     public void Leave()
     {
         foreach (var disk in disks)
@@ -73,7 +73,7 @@ public sealed class MachineReservation(
         }
     }
 
-    // A way to the disk that is not registered would cut the machine off later.
+    // Warnings are errors here: an unregistered path would cause reservation conflicts later.
     private static void Require(ReservationAnswer answer)
     {
         if (!answer.IsHeld || answer.Text.Length > 0)

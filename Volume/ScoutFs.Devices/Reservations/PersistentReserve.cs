@@ -7,7 +7,7 @@ namespace ScoutFs.Devices.Reservations;
 /// <summary>Service actions of PERSISTENT RESERVE OUT.</summary>
 internal enum ReserveAction : byte
 {
-    /// <summary>Changes or removes the registration of the way that the command comes by.</summary>
+    /// <summary>Changes or removes the registration of the path that carries the command.</summary>
     Register = 0,
 
     /// <summary>Reserves the disk.</summary>
@@ -19,33 +19,34 @@ internal enum ReserveAction : byte
     /// <summary>Removes all registrations of a key, and takes its reservation over.</summary>
     Preempt = 4,
 
-    /// <summary>The same, and aborts what came from there and is not done yet.</summary>
+    /// <summary>Preempts, and also aborts the outstanding commands of the removed registrants.</summary>
     PreemptAndAbort = 5,
 
-    /// <summary>Registers whatever was registered before.</summary>
+    /// <summary>REGISTER AND IGNORE EXISTING KEY.</summary>
     RegisterAnyway = 6,
 }
 
-/// <summary>Who has reserved a disk, and how.</summary>
-/// <param name="Key">Key of the holder; 0 where all who are registered hold it.</param>
+/// <summary>The holder and type of a disk's reservation.</summary>
+/// <param name="Key">Key of the holder; 0 for an All Registrants reservation.</param>
 /// <param name="Type">Type of the reservation; 0: there is none.</param>
 internal readonly record struct HeldReservation(ulong Key, byte Type)
 {
-    /// <summary>Nobody has reserved the disk.</summary>
+    /// <summary>The disk is not reserved.</summary>
     public bool IsNone => Type == 0;
 
-    /// <summary>Only who is registered can write, everybody can read.</summary>
+    /// <summary>Only registrants can write; all hosts can read.</summary>
     public bool IsForRegistrants => Type is PersistentReserve.WriteRegistrantsOnly or PersistentReserve.WriteAllHold;
 }
 
-/// <summary>Commands and answers of SCSI-3 persistent reservations, byte for byte (SPC-3 §6.11, §6.12).</summary>
+/// <summary>Encodes the commands and decodes the responses of SCSI-3 persistent reservations (SPC-3 sections 6.11 and
+/// 6.12).</summary>
 internal static class PersistentReserve
 {
-    /// <summary>The one type that is made here: who is registered writes, everybody reads. Windows knows it, too.
-    /// </summary>
+    /// <summary>Write Exclusive, Registrants Only: the only type that this code creates. Windows supports it
+    /// too.</summary>
     public const byte WriteRegistrantsOnly = 5;
 
-    /// <summary>The same, held by all who are registered. Good, where others have made it.</summary>
+    /// <summary>Write Exclusive, All Registrants. Accepted if other software has created it.</summary>
     public const byte WriteAllHold = 7;
 
     /// <summary>First byte of PERSISTENT RESERVE IN.</summary>
@@ -81,9 +82,9 @@ internal static class PersistentReserve
     }
 
     /// <summary>Parameter list of PERSISTENT RESERVE OUT.</summary>
-    /// <param name="key">Key by which the sender is registered.</param>
-    /// <param name="actionKey">Key that the action is about: the sender's new one, or whom it is to remove.</param>
-    /// <param name="isLasting">Registrations outlive a loss of power; for registering only.</param>
+    /// <param name="key">The sender's registered key.</param>
+    /// <param name="actionKey">The service action key: the sender's new key, or the key to preempt.</param>
+    /// <param name="isLasting">APTPL: registrations persist through power loss. Applies only to registering.</param>
     public static byte[] Parameters(ulong key, ulong actionKey, bool isLasting = false)
     {
         byte[] list = new byte[ParameterBytes];
@@ -93,10 +94,10 @@ internal static class PersistentReserve
         return list;
     }
 
-    /// <summary>Reads an answer to READ KEYS.</summary>
-    /// <param name="answer">As many bytes as there are.</param>
-    /// <param name="neededBytes">Room for all keys; more than the answer has: some are missing.</param>
-    /// <returns>Keys of all ways, so that one may stand there several times.</returns>
+    /// <summary>Parses a READ KEYS response.</summary>
+    /// <param name="answer">The bytes received.</param>
+    /// <param name="neededBytes">Size of the full response. If it exceeds the bytes received, keys are missing.</param>
+    /// <returns>The key of every registered path, so a key may appear more than once.</returns>
     public static IReadOnlyList<ulong> KeysOf(ReadOnlySpan<byte> answer, out long neededBytes)
     {
         neededBytes = HeaderBytes;
@@ -110,7 +111,7 @@ internal static class PersistentReserve
         return keys;
     }
 
-    /// <summary>Reads an answer to READ RESERVATION.</summary>
+    /// <summary>Parses a READ RESERVATION response.</summary>
     public static HeldReservation ReservationOf(ReadOnlySpan<byte> answer)
     {
         const int DescriptorBytes = 16;

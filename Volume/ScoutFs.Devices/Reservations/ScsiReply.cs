@@ -2,29 +2,29 @@ using System;
 
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>What became of a SCSI command.</summary>
+/// <summary>The outcome of a SCSI command.</summary>
 public enum ScsiOutcome
 {
-    /// <summary>It was carried out.</summary>
+    /// <summary>The command succeeded.</summary>
     Done,
 
-    /// <summary>Reservation conflict: who sent it is not registered, or the key that it named is not.</summary>
+    /// <summary>Reservation conflict: the sender, or the key that it named, is not registered.</summary>
     Conflict,
 
-    /// <summary>The disk does not know the command, or a field of it.</summary>
+    /// <summary>The disk does not support the command or one of its fields.</summary>
     Refused,
 
-    /// <summary>It was not carried out, and may be a moment later.</summary>
+    /// <summary>The command was not executed and can be retried.</summary>
     Again,
 
-    /// <summary>The disk or the way to it failed. The command may have been carried out.</summary>
+    /// <summary>The disk or the path failed. The command may have been executed.</summary>
     Failed,
 }
 
 /// <summary>A disk's reply to a command.</summary>
-/// <param name="Outcome">What became of it.</param>
-/// <param name="AnswerBytes">Bytes that were answered.</param>
-/// <param name="Text">What went wrong, for a sentence; empty: nothing.</param>
+/// <param name="Outcome">The outcome.</param>
+/// <param name="AnswerBytes">Bytes received.</param>
+/// <param name="Text">The error, for messages; empty on success.</param>
 public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0, string Text = "")
 {
     private const byte Good = 0;
@@ -33,10 +33,10 @@ public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0
     private const byte ReservationConflict = 0x18;
     private const byte TaskSetFull = 0x28;
 
-    /// <summary>Reads status and sense data of a command that the disk has answered.</summary>
+    /// <summary>Interprets the status and sense data of a completed command.</summary>
     /// <param name="status">SCSI status byte.</param>
     /// <param name="sense">Sense data in either format, empty if there are none.</param>
-    /// <param name="answerBytes">Bytes that were answered.</param>
+    /// <param name="answerBytes">Bytes received.</param>
     public static ScsiReply Of(byte status, ReadOnlySpan<byte> sense, int answerBytes) => status switch
     {
         Good => new(ScsiOutcome.Done, answerBytes),
@@ -52,7 +52,7 @@ public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0
         const int IllegalRequest = 5;
         const int UnitAttention = 6;
 
-        // Descriptors have key and code in front, the fixed format has them further back.
+        // The sense key and ASC are at different offsets in the descriptor and fixed formats.
         bool hasDescriptors = sense.Length > 0 && (sense[0] & 0x7f) is 0x72 or 0x73;
         int keyAt = hasDescriptors ? 1 : 2;
         int codeAt = hasDescriptors ? 2 : 12;
@@ -63,7 +63,7 @@ public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0
             NotReady => new(ScsiOutcome.Again, Text: "it is not ready" + code),
             IllegalRequest => new(ScsiOutcome.Refused, Text: "illegal request" + code),
 
-            // Something has changed since the last command, which the next one will show.
+            // The disk's state changed since the last command. A retry shows the new state.
             UnitAttention => new(ScsiOutcome.Again, Text: "unit attention" + code),
             _ => new(ScsiOutcome.Failed, Text: $"sense key {key:x}h{code}"),
         };

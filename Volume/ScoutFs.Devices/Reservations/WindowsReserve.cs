@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 
 namespace ScoutFs.Devices.Reservations;
 
-/// <summary>Persistent reservations as Windows wants to be asked for them: PERSISTENT_RESERVE_COMMAND.</summary>
-/// <remarks>Its class driver makes the command from that, and knows no other actions and types than those that
+/// <summary>Translates persistent reservation commands to Windows' PERSISTENT_RESERVE_COMMAND.</summary>
+/// <remarks>The class driver builds the SCSI command from it, and supports only the actions and types that
 /// <see cref="PersistentReserve"/> uses.</remarks>
 internal static class WindowsReserve
 {
@@ -14,7 +14,7 @@ internal static class WindowsReserve
     private const int HeaderBytes = 12;
     private const int ListAt = 10;
 
-    /// <summary>The argument of the control code for a command.</summary>
+    /// <summary>Builds the ioctl input for a command.</summary>
     /// <param name="command">Made by <see cref="PersistentReserve"/>.</param>
     /// <param name="parameters">Its parameter list; empty for PERSISTENT RESERVE IN.</param>
     public static byte[] Argument(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters)
@@ -38,10 +38,10 @@ internal static class WindowsReserve
         return argument;
     }
 
-    /// <summary>What an error number of Windows means for such a command.</summary>
-    /// <param name="error">0: none.</param>
-    /// <param name="answerBytes">Bytes that were answered.</param>
-    /// <param name="text">The error in words.</param>
+    /// <summary>Maps the Win32 error of a command to a SCSI reply.</summary>
+    /// <param name="error">The Win32 error; 0 for success.</param>
+    /// <param name="answerBytes">Bytes received.</param>
+    /// <param name="text">The error message.</param>
     /// <param name="isProbe">No command has succeeded on this disk yet.</param>
     public static ScsiReply ReplyOf(int error, int answerBytes, string text, bool isProbe = false)
     {
