@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace ScoutFs.Platform.Text;
 
-/// <summary>Numbers of bytes for people.</summary>
+/// <summary>Formats byte counts in human-readable form.</summary>
 public static class ByteText
 {
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
-    /// <summary>As 3.4 GiB.</summary>
+    /// <summary>Formats a byte count, for example "3.4 GiB".</summary>
     public static string Of(double bytes)
     {
         int unit = 0;

@@ -5,12 +5,11 @@ using System.Text;
 
 namespace ScoutFs.Platform.Text;
 
-/// <summary>Names, which are bytes of no particular encoding, as text and back.</summary>
+/// <summary>Converts between file names, which are bytes in no particular encoding, and text.</summary>
 /// <remarks>
-/// The lossless form takes UTF-8 where the bytes are UTF-8, and a lone surrogate U+DC00 + byte for every other byte, as
-/// Python does under the name surrogateescape and the Windows front end does, too. The printable form is for people
-/// and terminals: whatever could not be shown, or could make a terminal do something, is written as <c>\xNN</c>.
-/// Contract: pure, any thread.
+/// The lossless form decodes valid UTF-8 and maps every other byte to the lone surrogate U+DC00 + byte, like Python's
+/// surrogateescape and the Windows front end. The printable form is for display: it writes unprintable bytes and
+/// terminal control characters as <c>\xNN</c>. Stateless and thread-safe.
 /// </remarks>
 public static class NameText
 {
@@ -18,7 +17,7 @@ public static class NameText
     private const char EscapeLast = '\udcff';
     private const char EscapeOffset = '\udc00';
 
-    /// <summary>Bytes as text, losslessly.</summary>
+    /// <summary>Converts bytes to text losslessly.</summary>
     public static string Decode(ReadOnlySpan<byte> name)
     {
         var text = new StringBuilder(name.Length);
@@ -35,7 +34,7 @@ public static class NameText
         return text.ToString();
     }
 
-    /// <summary>Text as bytes, the inverse of <see cref="Decode"/>.</summary>
+    /// <summary>Converts text to bytes; the inverse of <see cref="Decode"/>.</summary>
     /// <param name="text">Any text without lone surrogates other than U+DC80..U+DCFF.</param>
     /// <param name="name">The bytes; empty when false is returned.</param>
     /// <returns>False for other lone surrogates, and for escapes of bytes that are valid UTF-8 together.</returns>
@@ -69,7 +68,7 @@ public static class NameText
         return false;
     }
 
-    /// <summary>True when text has bytes in it that are no UTF-8, as <see cref="Decode"/> writes them.</summary>
+    /// <summary>Whether the text contains escapes of non-UTF-8 bytes, as produced by <see cref="Decode"/>.</summary>
     public static bool HasOtherBytes(ReadOnlySpan<char> text)
     {
         for (int i = 0; i < text.Length; i++)
@@ -77,7 +76,7 @@ public static class NameText
             if (text[i] is >= EscapeFirst and <= EscapeLast)
                 return true;
 
-            // The second half of a pair may look like such a byte.
+            // The low half of a surrogate pair can look like an escape.
             if (char.IsHighSurrogate(text[i]) && i + 1 < text.Length && char.IsLowSurrogate(text[i + 1]))
                 i++;
         }
@@ -85,7 +84,7 @@ public static class NameText
         return false;
     }
 
-    /// <summary>A sentence with names in it, for people: bytes that are no UTF-8 as <c>\xNN</c>.</summary>
+    /// <summary>Makes a message that contains names displayable, by writing non-UTF-8 bytes as <c>\xNN</c>.</summary>
     public static string Readable(string text)
     {
         if (!HasOtherBytes(text))
@@ -102,7 +101,7 @@ public static class NameText
         return readable.ToString();
     }
 
-    /// <summary>Text with names in it as one line, escaped as by <see cref="Printable"/>.</summary>
+    /// <summary>Escapes text that contains names as <see cref="Printable"/> does, producing a single line.</summary>
     public static string Escape(string text) =>
         Printable(TryEncode(text, out byte[] bytes) ? bytes : Encoding.UTF8.GetBytes(text));
 
@@ -123,7 +122,8 @@ public static class NameText
         return escaped.ToString();
     }
 
-    /// <summary>Bytes for people: UTF-8 as it is, control characters and other bytes as <c>\xNN</c>.</summary>
+    /// <summary>Formats bytes for display: UTF-8 unchanged, control characters and invalid bytes as
+    /// <c>\xNN</c>.</summary>
     public static string Printable(ReadOnlySpan<byte> name)
     {
         var text = new StringBuilder(name.Length);

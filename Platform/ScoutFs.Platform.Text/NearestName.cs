@@ -3,16 +3,16 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Platform.Text;
 
-/// <summary>Finds the name that somebody means who has mistyped one.</summary>
-/// <remarks>Contract: pure, any thread.</remarks>
+/// <summary>Suggests the intended name for a mistyped one.</summary>
+/// <remarks>Stateless and thread-safe.</remarks>
 public static class NearestName
 {
-    /// <summary>The name that takes fewest changes: a letter more, less or another, or two that changed
-    /// places.</summary>
-    /// <param name="typed">What was typed.</param>
-    /// <param name="names">What there is; the first of several as near wins.</param>
-    /// <returns>Null when none is near: one change in three letters is allowed, or a word that was not
-    /// finished.</returns>
+    /// <summary>Finds the name with the smallest edit distance, counting insertions, deletions, substitutions and
+    /// adjacent transpositions.</summary>
+    /// <param name="typed">The input.</param>
+    /// <param name="names">The valid names. The first one wins a tie.</param>
+    /// <returns>A name within one edit per three characters, or else one that starts with the input; null if there is
+    /// none.</returns>
     public static string? Find(string typed, IEnumerable<string> names)
     {
         ArgumentNullException.ThrowIfNull(typed);
@@ -34,7 +34,7 @@ public static class NearestName
 
     private static int CountChanges(string typed, string name)
     {
-        // Rows of a table: changes from the first letters of one to the first letters of the other.
+        // The last three rows of the table of edit distances between prefixes.
         var (before, last, row) = (new int[name.Length + 1], new int[name.Length + 1], new int[name.Length + 1]);
         for (int i = 0; i <= name.Length; i++)
             last[i] = i;

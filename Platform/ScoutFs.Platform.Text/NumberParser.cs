@@ -8,10 +8,11 @@ public static class NumberParser
 {
     private const string Suffixes = "KMGTP";
 
-    /// <summary>Reads a number: decimal, 0x hexadecimal, 0 octal; negative ones wrap, -1 is the greatest.</summary>
-    /// <param name="text">What was typed.</param>
+    /// <summary>Parses a decimal, hexadecimal (0x) or octal (0) number. Negative numbers wrap, so -1 is the
+    /// maximum.</summary>
+    /// <param name="text">The input.</param>
     /// <param name="value">The number.</param>
-    /// <returns>Null, or what is wrong with it.</returns>
+    /// <returns>Null, or an error message.</returns>
     public static string? TryParse(string text, out ulong value)
     {
         bool isNegative = text.StartsWith('-');
@@ -21,7 +22,7 @@ public static class NumberParser
         if (isGood)
             _ = TryParseDigits(digits, out value);
 
-        // Two's complement holds 2^63 as the least number.
+        // The minimum in two's complement is -2^63.
         if (!isGood || (isNegative && value > 1UL << 63))
             return $"invalid 64bit value: '{text}'";
         if (isNegative)
@@ -29,10 +30,10 @@ public static class NumberParser
         return null;
     }
 
-    /// <summary>Reads a size: a number with at most one suffix K, M, G, T or P (powers of 1024).</summary>
-    /// <param name="text">What was typed.</param>
-    /// <param name="value">Bytes, or whatever is counted.</param>
-    /// <returns>Null, or what is wrong with it.</returns>
+    /// <summary>Parses a size: a number with at most one suffix K, M, G, T or P (powers of 1024).</summary>
+    /// <param name="text">The input.</param>
+    /// <param name="value">The number multiplied by its suffix.</param>
+    /// <returns>Null, or an error message.</returns>
     public static string? TryParseSize(string text, out ulong value)
     {
         value = 0;

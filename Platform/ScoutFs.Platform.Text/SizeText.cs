@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace ScoutFs.Platform.Text;
 
-/// <summary>Sizes in messages (archive §12.1): powers of 1024, two decimals.</summary>
+/// <summary>Formats sizes as Linux scoutfs does: powers of 1024, with two decimals.</summary>
 public static class SizeText
 {
     private static readonly string[] Units = ["B", "KB", "MB", "GB", "TB", "PB", "EB"];
 
-    /// <summary>A number of bytes, <c>64.00 GB</c>.</summary>
+    /// <summary>Formats a byte count, for example <c>64.00 GB</c>.</summary>
     /// <param name="bytes">The size.</param>
     /// <param name="separator">Between number and unit.</param>
     public static string Of(ulong bytes, string separator = " ")
@@ -23,9 +23,9 @@ public static class SizeText
         return string.Create(CultureInfo.InvariantCulture, $"{value:F2}{separator}{Units[unit]}");
     }
 
-    /// <summary>A count with the size it stands for, <c>1048576 (64.00 GB)</c>.</summary>
-    /// <param name="count">How many.</param>
-    /// <param name="unitBytes">Bytes of one; the product saturates.</param>
+    /// <summary>Formats a count and its total size, for example <c>1048576 (64.00 GB)</c>.</summary>
+    /// <param name="count">Number of units.</param>
+    /// <param name="unitBytes">Size of one unit. The product saturates.</param>
     public static string OfCount(ulong count, int unitBytes)
     {
         ulong bytes = count > ulong.MaxValue / (ulong)unitBytes ? ulong.MaxValue : count * (ulong)unitBytes;

@@ -29,7 +29,7 @@ internal sealed class VolumeWindowsTests
 
     [TestCase("--user", "somebody=1000", "Invalid argument (22)", "is not \"user SID ID\"")]
     [TestCase("--user", User, "Invalid argument (22)", "is not \"user SID ID\"")]
-    [TestCase("--user", "S-1-5-21-1-2-3-9=1000", "Invalid argument (22)", "the id of another user")]
+    [TestCase("--user", "S-1-5-21-1-2-3-9=1000", "Invalid argument (22)", "the ID of another user")]
     [TestCase("--forget", "S-1-5-21-1-2-3-9", "No such file or directory (2)", "has no explicit mapping")]
     public async Task Settings_ThatAreNone_ChangeNothing(string option, string value, string error, string reason)
     {

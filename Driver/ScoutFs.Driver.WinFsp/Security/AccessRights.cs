@@ -52,7 +52,7 @@ internal static class GenericRights
 
     private const AccessRights Standard = AccessRights.ReadControl | AccessRights.Synchronize;
 
-    /// <summary>Replaces generic rights with the specific rights that they map to.</summary>
+    /// <summary>Expands generic rights to the file rights that they map to.</summary>
     public static AccessRights Resolve(AccessRights rights)
     {
         if ((rights & Any) == 0)

@@ -6,7 +6,7 @@ using ScoutFs.Platform.Linux;
 
 namespace ScoutFs.Platform.Files;
 
-/// <summary>Makes files and names of directories durable, and says when that fails.</summary>
+/// <summary>Makes files and directory entries durable, and reports failures.</summary>
 public static class DurableFiles
 {
     private const int CloseOnExec = 0x80000;
@@ -15,11 +15,11 @@ public static class DurableFiles
     // MOVEFILE_REPLACE_EXISTING and MOVEFILE_WRITE_THROUGH.
     private const uint ReplaceAndWriteThrough = 0x1 | 0x8;
 
-    /// <summary>Makes durable what was written through a handle.</summary>
-    /// <exception cref="IOException">Some of it is lost.</exception>
+    /// <summary>Flushes the data written through a handle to stable storage.</summary>
+    /// <exception cref="IOException">The flush failed, so data may be lost.</exception>
     public static void Flush(SafeFileHandle file)
     {
-        // The call of .NET takes some errors for a device that has nothing to flush.
+        // On Linux, .NET ignores some fsync errors, assuming that the device does not support flushing.
         if (OperatingSystem.IsWindows())
             RandomAccess.FlushToDisk(file);
         else if (Libc.Sync(file) != 0)
@@ -28,7 +28,7 @@ public static class DurableFiles
 
     /// <summary>Renames a file, replacing the target. Windows cannot flush a directory later, so there the new name
     /// is written through.</summary>
-    /// <exception cref="IOException">The file keeps its name.</exception>
+    /// <exception cref="IOException">The rename failed; the file keeps its old name.</exception>
     public static void Rename(string from, string to)
     {
         if (!OperatingSystem.IsWindows())
@@ -45,8 +45,9 @@ public static class DurableFiles
         _ => @"\\?\" + path,
     };
 
-    /// <summary>Makes names of a directory durable. On Windows <see cref="Rename"/> has done that.</summary>
-    /// <returns>Null, or why it failed.</returns>
+    /// <summary>Calls fsync on a directory. Does nothing on Windows, where <see cref="Rename"/> writes
+    /// through.</summary>
+    /// <returns>Null, or an error message.</returns>
     public static string? TryFlushDirectory(string path)
     {
         if (OperatingSystem.IsWindows())
@@ -55,7 +56,7 @@ public static class DurableFiles
         if (!file.IsInvalid && Libc.Sync(file) == 0)
             return null;
 
-        // Deleted meanwhile, it has no names any more.
+        // A directory that was deleted concurrently has no entries to flush.
         int errno = Marshal.GetLastPInvokeError();
         return errno == ErrorNoEntry ? null : $"{path}: {Marshal.GetPInvokeErrorMessage(errno)}";
     }

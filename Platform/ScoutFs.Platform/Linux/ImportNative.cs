@@ -3,44 +3,44 @@ using Microsoft.Win32.SafeHandles;
 
 namespace ScoutFs.Platform.Linux;
 
-/// <summary>Calls of Linux to read trees as they are: names as bytes, times in nanoseconds, holes.</summary>
+/// <summary>Linux calls for reading directory trees exactly: names as bytes, nanosecond times, and holes.</summary>
 /// <remarks>
-/// Every call answers negative (a directory stream: zero) for failure, with errno in
-/// <see cref="Marshal.GetLastPInvokeError"/>. Structures are those of the kernel's ABI for 64 bits.
+/// On failure, every call returns a negative value (zero for a directory stream), with errno in
+/// <see cref="Marshal.GetLastPInvokeError"/>. Structures follow the 64-bit kernel ABI.
 /// </remarks>
 public static class ImportNative
 {
-    /// <summary>Open without a change of the time of the last access; the owner's and root's.</summary>
+    /// <summary>O_NOATIME; allowed only for the file's owner and root.</summary>
     public const int OpenNoAccessTime = 0x40000;
 
-    /// <summary>Do not wait for the other end of a fifo.</summary>
+    /// <summary>O_NONBLOCK, so that opening a FIFO does not block.</summary>
     public const int OpenNonBlocking = 0x800;
 
-    /// <summary>The handle itself, with an empty path.</summary>
+    /// <summary>AT_EMPTY_PATH.</summary>
     public const int AtEmptyPath = 0x1000;
 
-    /// <summary>All that stat knows.</summary>
+    /// <summary>STATX_BASIC_STATS.</summary>
     public const uint BasicStatus = 0x7ff;
 
-    /// <summary>Find the next data.</summary>
+    /// <summary>SEEK_DATA.</summary>
     public const int SeekData = 3;
 
-    /// <summary>Find the next hole.</summary>
+    /// <summary>SEEK_HOLE.</summary>
     public const int SeekHole = 4;
 
-    /// <summary>No such device or address: no data follows.</summary>
+    /// <summary>ENXIO: SEEK_DATA found no more data.</summary>
     public const int ErrorNoAddress = 6;
 
-    /// <summary>The buffer is too small.</summary>
+    /// <summary>ERANGE: the buffer is too small.</summary>
     public const int ErrorRange = 34;
 
-    /// <summary>No such attribute.</summary>
+    /// <summary>ENODATA: the xattr does not exist.</summary>
     public const int ErrorNoData = 61;
 
-    /// <summary>Not supported here.</summary>
+    /// <summary>EOPNOTSUPP.</summary>
     public const int ErrorNotSupported = 95;
 
-    /// <summary>Place of the name in an entry of a directory stream.</summary>
+    /// <summary>Offset of d_name in struct dirent.</summary>
     public const int EntryNameOffset = 19;
 
     private const string Library = "libc";
@@ -49,11 +49,11 @@ public static class ImportNative
     [DllImport(Library, EntryPoint = "readlinkat", SetLastError = true)]
     public static extern nint ReadLinkAt(SafeFileHandle directory, byte[] name, byte[] target, nint length);
 
-    /// <summary>Makes a stream of entries of an open directory, which it takes over.</summary>
+    /// <summary>Opens a directory stream, which takes ownership of the descriptor.</summary>
     [DllImport(Library, EntryPoint = "fdopendir", SetLastError = true)]
     public static extern nint OpenStream(int directory);
 
-    /// <summary>The next entry; zero at the end, too.</summary>
+    /// <summary>Returns the next entry; zero on failure and at the end.</summary>
     [DllImport(Library, EntryPoint = "readdir", SetLastError = true)]
     public static extern nint ReadStream(nint stream);
 
@@ -61,7 +61,7 @@ public static class ImportNative
     [DllImport(Library, EntryPoint = "closedir", SetLastError = true)]
     public static extern int CloseStream(nint stream);
 
-    /// <summary>Lists names of extended attributes of an open node.</summary>
+    /// <summary>Lists the extended attribute names of an open file.</summary>
     [DllImport(Library, EntryPoint = "flistxattr", SetLastError = true)]
     public static extern nint ListXattrs(SafeFileHandle node, byte[] list, nint size);
 
@@ -69,7 +69,7 @@ public static class ImportNative
     [DllImport(Library, EntryPoint = "llistxattr", SetLastError = true)]
     public static extern nint ListLinkXattrs(byte[] path, byte[] list, nint size);
 
-    /// <summary>Reads an extended attribute of an open node.</summary>
+    /// <summary>Reads an extended attribute of an open file.</summary>
     [DllImport(Library, EntryPoint = "fgetxattr", SetLastError = true)]
     public static extern nint GetXattr(SafeFileHandle node, byte[] name, byte[] value, nint size);
 

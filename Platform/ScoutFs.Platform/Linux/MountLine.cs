@@ -4,15 +4,15 @@ using System.Text;
 
 namespace ScoutFs.Platform.Linux;
 
-/// <summary>A line of Linux's table of mounts, /proc/self/mountinfo. Contract: pure, any thread.</summary>
+/// <summary>A line of /proc/self/mountinfo. Immutable and thread-safe.</summary>
 /// <param name="Device">Device number, "98:0".</param>
 /// <param name="Path">Mount point.</param>
 /// <param name="FsType">Type, "ext4", "fuse.scoutfs".</param>
-/// <param name="Source">What is mounted, "/dev/sdb1".</param>
-/// <param name="Options">Of the file system, escaped: "rw,lowerdir=/usr".</param>
+/// <param name="Source">Mount source, "/dev/sdb1".</param>
+/// <param name="Options">Superblock options, still escaped: "rw,lowerdir=/usr".</param>
 public sealed record MountLine(string Device, string Path, string FsType, string Source, string Options)
 {
-    /// <summary>Reads a line; null when it is none.</summary>
+    /// <summary>Parses a line; null if it is malformed.</summary>
     public static MountLine? TryParse(string line)
     {
         // 36 35 98:0 /root /mount\040point rw,noatime shared:1 - ext4 /dev/sdb1 rw
@@ -23,9 +23,9 @@ public sealed record MountLine(string Device, string Path, string FsType, string
             : null;
     }
 
-    /// <summary>Whether nothing can be changed through a mount, for its own sake or its file system's.</summary>
+    /// <summary>Whether a mount or its superblock is read-only.</summary>
     /// <param name="lines">Lines of the table.</param>
-    /// <param name="id">Number of the mount, "36".</param>
+    /// <param name="id">The mountinfo mount ID, "36".</param>
     public static bool IsReadOnly(IEnumerable<string> lines, string id)
     {
         foreach (string line in lines)
@@ -42,7 +42,8 @@ public sealed record MountLine(string Device, string Path, string FsType, string
     private static bool IsReadOnly(string options) =>
         options == "ro" || options.StartsWith("ro,", StringComparison.Ordinal);
 
-    /// <summary>Blanks, tabs, line feeds and backslashes are three octal digits there, of bytes in UTF-8.</summary>
+    /// <summary>Decodes the three-digit octal escapes that the kernel uses for space, tab, newline and
+    /// backslash.</summary>
     public static string Unescape(string text)
     {
         if (!text.Contains('\\', StringComparison.Ordinal))

@@ -106,7 +106,7 @@ public sealed partial class RawBlockDeviceTests
     public void Open_CharacterDevice_IsUnsupported()
     {
         if (OperatingSystem.IsWindows())
-            Require(FsError.Unsupported, @"\\.\NUL", DeviceOpenOptions.ForReading, "is no disk");
+            Require(FsError.Unsupported, @"\\.\NUL", DeviceOpenOptions.ForReading, "is not a disk");
         else
             Require(FsError.Unsupported, "/dev/zero", DeviceOpenOptions.ForWriting, "is a character device");
     }
@@ -449,7 +449,8 @@ public sealed partial class RawBlockDeviceTests
                 error = await device.WriteAsync(at, block, default);
             Assert.That(error, Is.EqualTo(FsError.Io));
             Assert.That(device.LastIoError, Does.StartWith($"Cannot write {device.Name} at byte "));
-            Assert.That(device.Trouble, Does.EndWith(": the disk that holds this file is full; make room there."));
+            Assert.That(
+                device.Trouble, Does.EndWith(": the disk that holds this file is full; free some space on it."));
             Assert.That(await device.FlushAsync(default), Is.EqualTo(FsError.None));
             Assert.That(device.Trouble, Is.Null);
         }

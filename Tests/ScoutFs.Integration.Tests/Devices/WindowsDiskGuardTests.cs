@@ -45,14 +45,14 @@ public sealed class WindowsDiskGuardTests
 
     [Test]
     public void Find_DiskThatIsNotThere_SaysSo() =>
-        Require(_gate.Find(Id, out _), FsError.DeviceNotFound, $"There is no disk {Id} on this machine now");
+        Require(_gate.Find(Id, out _), FsError.DeviceNotFound, $"There is no disk {Id} on this host");
 
     [Test]
     public void Find_TwoDisksWithOneId_AreRefused()
     {
         _ = _machine.AddDisk(5, TestWindowsDisks.Naa(Digits));
         _ = _machine.AddDisk(4, TestWindowsDisks.Naa(Digits));
-        Require(_gate.Find(Id, out _), FsError.Invalid, "Disks 4 and 5 have the same id", "MPIO");
+        Require(_gate.Find(Id, out _), FsError.Invalid, "Disks 4 and 5 have the same ID", "MPIO");
     }
 
     [TestCase(false, "\"Set-Disk -Number 3 -IsOffline $true\"")]
@@ -91,7 +91,8 @@ public sealed class WindowsDiskGuardTests
     [Test]
     public void Check_DiskWithPartitions_MayBeRead()
     {
-        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits)).With(DiskProperties.GetLayout, TestWindowsDisks.Layout(1, 1));
+        _ = _machine.AddDisk(3, TestWindowsDisks.Naa(Digits))
+            .With(DiskProperties.GetLayout, TestWindowsDisks.Layout(1, 1));
         Assert.That(_gate.Check(Id, WindowsDiskGuard.PathOf(3), DeviceOpenOptions.ForReading), Is.Null);
     }
 
@@ -156,7 +157,7 @@ public sealed class WindowsDiskGuardTests
     public void Check_NumberWentToAnotherDisk_IsRefusedAlsoForReading()
     {
         var refusal = _gate.Check(Id, WindowsDiskGuard.PathOf(0), DeviceOpenOptions.ForReading);
-        Require(refusal, FsError.DeviceNotFound, "went away", "Try again");
+        Require(refusal, FsError.DeviceNotFound, "was removed", "Try again");
     }
 
     [Test]

@@ -24,7 +24,7 @@ public sealed class WindowsDiskListTests
             IsOffline = true,
             Model = "MSFT Virtual HD",
         }));
-        Assert.That(disks[1].Fault, Does.StartWith("Disks 1 and 2 have the same id"));
+        Assert.That(disks[1].Fault, Does.StartWith("Disks 1 and 2 have the same ID"));
         Assert.That(disks[2].Fault, Is.EqualTo(disks[1].Fault));
     }
 }

@@ -69,7 +69,7 @@ internal sealed class DiskReservationTests
         var answer = new DiskReservation("disk 7", [disk.Connect("a")], A).Register();
         Assert.That(answer.State, Is.EqualTo(ReservationState.Impossible));
         Assert.That(answer.Text, Is.EqualTo(
-            "disk 7 takes no persistent reservations (illegal request, 20h/00h)."));
+            "disk 7 does not support persistent reservations (illegal request, 20h/00h)."));
     }
 
     [Test]
