@@ -416,7 +416,7 @@ public sealed class ArchiveClient
             await sending;
             return true;
         }
-        catch (Exception exception) when (exception is InvalidOperationException or RpcException)
+        catch (Exception exception) when (exception is InvalidOperationException or RpcException or IOException)
         {
             return false;
         }

@@ -141,6 +141,18 @@ public sealed class ArchiveServiceTests
     }
 
     [Test]
+    public async Task Stage_ThatIsRefused_RespondsAfterTheWholeRequest(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        ulong ino = await MakeFileAsync(service, "file", new byte[8192], cancellationToken);
+        using var contents = new MemoryStream(new byte[16 << 20]);
+        var failure = await Assert.ThrowsAsync<NodeAdminException>(
+            () => service.Client.Archive.StageAsync(ino, dataVersion: 999, 0, contents, cancellationToken));
+        Assert.That(failure!.Errno, Is.Not.Zero);
+        Assert.That(contents.Position, Is.EqualTo(contents.Length), "An early response can break the connection");
+    }
+
+    [Test]
     public async Task Stage_OfAnOpenUnlinkedFile_WakesItsReader(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

@@ -75,30 +75,18 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         }));
 
     /// <inheritdoc/>
-    public override Task<StageReply> Stage(
-        IAsyncStreamReader<StagePiece> requestStream, ServerCallContext context) => ChangeAsync(
-        context,
-        async volume =>
+    public override async Task<StageReply> Stage(
+        IAsyncStreamReader<StagePiece> requestStream, ServerCallContext context)
+    {
+        try
         {
-            if (!await requestStream.MoveNext(volume.Cancelled))
-                throw ArchiveFailure.Of(FsError.Invalid, "The stream is empty; its first message must name the file.");
-            var first = requestStream.Current;
-            return await volume.UseAsync(first.Ino, async _ =>
-            {
-                var reply = new StageReply();
-                do
-                {
-                    var contents = requestStream.Current.Contents.Memory;
-                    int staged = await StageAsync(volume, first, first.Offset + reply.Bytes, contents);
-                    reply.Bytes += (ulong)staged;
-                    if (staged < contents.Length)
-                        break;
-                }
-                while (await requestStream.MoveNext(volume.Cancelled));
-
-                return reply;
-            });
-        });
+            return await StagePiecesAsync(requestStream, context);
+        }
+        finally
+        {
+            await DrainAsync(requestStream).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
 
     /// <inheritdoc/>
     public override Task<MoveBlocksReply> MoveBlocks(MoveBlocksRequest request, ServerCallContext context)
@@ -238,6 +226,41 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         ArchiveFailure.Require(error, $"Only regular files can be released. {WholeBlocks}");
     }
 
+    // A response before the end of the request resets the stream. Data still in flight can then make Kestrel close the
+    // whole connection, with the agent's other calls. The limits keep a refusal from waiting for a huge file.
+    private static async Task DrainAsync(IAsyncStreamReader<StagePiece> requestStream)
+    {
+        const long maxBytes = 64 << 20;
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+        for (long bytes = 0; bytes < maxBytes && await requestStream.MoveNext(timeout.Token);)
+            bytes += requestStream.Current.Contents.Length;
+    }
+
+    private Task<StageReply> StagePiecesAsync(
+        IAsyncStreamReader<StagePiece> requestStream, ServerCallContext context) => ChangeAsync(
+        context,
+        async volume =>
+        {
+            if (!await requestStream.MoveNext(volume.Cancelled))
+                throw ArchiveFailure.Of(FsError.Invalid, "The stream is empty; its first message must name the file.");
+            var first = requestStream.Current;
+            return await volume.UseAsync(first.Ino, async _ =>
+            {
+                var reply = new StageReply();
+                do
+                {
+                    var contents = requestStream.Current.Contents.Memory;
+                    int staged = await StageAsync(volume, first, first.Offset + reply.Bytes, contents);
+                    reply.Bytes += (ulong)staged;
+                    if (staged < contents.Length)
+                        break;
+                }
+                while (await requestStream.MoveNext(volume.Cancelled));
+
+                return reply;
+            });
+        });
+
     // Returns the number of bytes staged, which is short if the volume runs out of space.
     private static async Task<int> StageAsync(
         MountedVolume volume, StagePiece first, ulong offset, ReadOnlyMemory<byte> contents)
@@ -296,7 +319,9 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
         if (IsOther("scoutfs-fsid", fs.Fsid))
         {
             throw ArchiveFailure.Of(
-                FsError.Isolated, $"A different volume is mounted at {node.MountPoint} than the one this call is for.");
+                FsError.Isolated,
+                $"A different volume is mounted at {node.MountPoint} than the one this call is for. To work on it, "
+                + "restart the calling program.");
         }
 
         if (IsOther("scoutfs-rid", fs.Rid))
