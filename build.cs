@@ -25,7 +25,7 @@ const string Help = """
       test          run all tests; arguments go to the test programs: test --filter FullyQualifiedName~Btree
       format        rewrite the sources as .editorconfig asks
       format-check  fail when `format` would change something
-      format-doc    make the tables of docs/internals/format.md and the help of cmdlets anew from the sources
+      format-doc    regenerate docs/reference, the tables of docs/internals/format.md and the cmdlet help
       bench         run benchmarks; arguments go to BenchmarkDotNet: bench --filter *Crc*
       soak          simulate until a seed fails; arguments go to it: soak crash --seeds 1-100
                     or kill nodes under programs that use a mounted volume: soak mount --load sqlite
@@ -92,9 +92,14 @@ void FormatDoc()
 {
     Environment.SetEnvironmentVariable("TIDY_REWRITE", "1");
     Dotnet("test", "--project", "Tests/Tidy", "-c", "Release", "--filter", "FullyQualifiedName~Tables_Document");
-    Dotnet(
-        "test", "--project", "Tests/ScoutFs.PowerShell.Tests", "-c", "Release",
-        "--filter", "FullyQualifiedName~Help_Document");
+
+    // One at a time, because some pages have parts from two projects.
+    foreach (string project in (string[])["Service", "Archiver", "PowerShell"])
+    {
+        Dotnet(
+            "test", "--project", $"Tests/ScoutFs.{project}.Tests", "-c", "Release",
+            "--filter", "FullyQualifiedName~Reference_Page|FullyQualifiedName~Help_Document");
+    }
 }
 
 void Bench(string[] filter)

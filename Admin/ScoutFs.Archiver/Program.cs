@@ -71,7 +71,8 @@ internal static class Program
         return exitCode;
     }
 
-    private static RootCommand CreateRoot() => new(
+    /// <summary>Creates the root command.</summary>
+    internal static RootCommand CreateRoot() => new(
         "Copies changed files of a scoutfs volume into an archive, frees their space when it is needed, and brings "
         + "contents back when a program reads them.\n\n"
         + "Begin with \"scoutfs-archiver init\", which writes a configuration, and \"scoutfs-archiver run\".")

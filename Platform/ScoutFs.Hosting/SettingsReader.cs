@@ -16,6 +16,8 @@ public sealed class SettingsReader
 {
     private readonly IConfigurationRoot _configuration;
     private readonly HashSet<string> _known = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, (string Values, string? Fallback)> _read = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _oldKeys = new(StringComparer.Ordinal);
 
     /// <summary>Loads the files; later ones override earlier ones.</summary>
     /// <exception cref="NodeException">A file cannot be read or is not valid JSON.</exception>
@@ -45,6 +47,10 @@ public sealed class SettingsReader
         }
     }
 
+    /// <summary>The keys that have been read, except groups.</summary>
+    public IEnumerable<SettingKey> Keys => _read.Select(
+        pair => new SettingKey(pair.Key, pair.Value.Values, pair.Value.Fallback, _oldKeys.GetValueOrDefault(pair.Key)));
+
     /// <summary>Whether the last file has a key.</summary>
     public bool IsInLastFile(string key) => _configuration.Providers.Last().TryGet(key, out _);
 
@@ -53,6 +59,7 @@ public sealed class SettingsReader
     /// </returns>
     public string ChooseKey(string key, string oldKey)
     {
+        _oldKeys[key] = oldKey;
         if (!_configuration.Providers.Any(provider => provider.TryGet(oldKey, out _)))
             return key;
         _known.UnionWith([key, oldKey]);
@@ -62,6 +69,7 @@ public sealed class SettingsReader
     /// <summary>Reads a string, or returns the fallback if the key is missing.</summary>
     public string Text(string key, string? fallback = null)
     {
+        _ = _read.TryAdd(key, ("string", fallback));
         _ = _known.Add(key);
         if (_configuration.GetSection(key).GetChildren().Any())
             throw Refusal(key, "it must be a string, not a group");
@@ -89,30 +97,35 @@ public sealed class SettingsReader
     }
 
     /// <summary>Reads an integer within a range.</summary>
-    public int Number(string key, int min, int max) =>
-        int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+    public int Number(string key, int min, int max)
+    {
+        string range = FormattableString.Invariant($"{min}..{max}");
+        _read[key] = (range, null);
+        return int.TryParse(Text(key), NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             && number >= min && number <= max
             ? number
-            : throw Refusal(key, FormattableString.Invariant($"it must be a whole number, {min}..{max}"));
+            : throw Refusal(key, $"it must be a whole number, {range}");
+    }
 
     /// <summary>Reads one of several keywords.</summary>
     public T Choice<T>(string key, params ReadOnlySpan<(string Word, T Value)> choices)
     {
+        string words = string.Join(", ", choices.ToArray().Select(choice => choice.Word));
+        _read[key] = (words, null);
         string text = Text(key);
-        var words = new List<string>();
         foreach (var (word, value) in choices)
         {
             if (word.Equals(text, StringComparison.OrdinalIgnoreCase))
                 return value;
-            words.Add(word);
         }
 
-        throw Refusal(key, $"it must be one of {string.Join(", ", words)}");
+        throw Refusal(key, $"it must be one of {words}");
     }
 
     /// <summary>Reads a list of strings, or a single string.</summary>
     public IReadOnlyList<string> Texts(string key)
     {
+        _read[key] = (SettingKey.List, null);
         _ = _known.Add(key);
         var section = _configuration.GetSection(key);
         if (section.Value is { Length: > 0 } single)

@@ -37,7 +37,8 @@ internal static class ArchiverConfiguration
         return settings;
     }
 
-    private static ArchiverSettings Read(SettingsReader reader)
+    /// <summary>Reads all settings from a reader.</summary>
+    public static ArchiverSettings Read(SettingsReader reader)
     {
         string volume = reader.Text("volume");
         if (volume.Length == 0 || volume.Contains('\0', StringComparison.Ordinal))

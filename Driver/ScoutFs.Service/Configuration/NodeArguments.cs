@@ -111,6 +111,9 @@ internal sealed class NodeArguments
         _alone = [.. all.Except([_service, _config])];
     }
 
+    /// <summary>The command with all options.</summary>
+    public Command Root => _root;
+
     /// <summary>File descriptor for the start report, or null.</summary>
     public int? ReadyFd { get; private set; }
 

@@ -208,14 +208,14 @@ internal static class NodeOptionTable
         .. DriveOptions.All,
     ];
 
-    // The filesystem-independent options of mount(8).
-    private static readonly FrozenSet<string> General = FrozenSet.Create(
+    /// <summary>The filesystem-independent options of mount(8).</summary>
+    public static FrozenSet<string> General { get; } = FrozenSet.Create(
         StringComparer.Ordinal,
         "ro", "rw", "suid", "nosuid", "dev", "nodev", "exec", "noexec", "sync", "async", "dirsync", "atime", "noatime",
         "diratime", "nodiratime", "relatime", "strictatime", "lazytime");
 
-    // Meant for the programs that read /etc/fstab, not for the filesystem.
-    private static readonly FrozenSet<string> Ignored = FrozenSet.Create(
+    /// <summary>Options for the programs that read /etc/fstab, not for the filesystem.</summary>
+    public static FrozenSet<string> Ignored { get; } = FrozenSet.Create(
         StringComparer.Ordinal, "defaults", "auto", "noauto", "nofail", "user", "nouser", "users", "owner");
 
     private static readonly FrozenDictionary<string, NodeOption> ByName = All
