@@ -52,7 +52,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -156,14 +156,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Limit</maml:name>
         <maml:description>
-          <maml:para>What the total may be.</maml:para>
+          <maml:para>The limit on the total.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Three parts of the name of the total that is compared with the limit, each as '13,L,-': a number; L for the number itself, P, U or G for the project, user or group that asks for space; S when the rule counts for that number alone, else -.</maml:para>
+          <maml:para>The three parts of the name of the total that is compared with the limit, each like '13,L,-': a number; L for that literal number, or P, U or G for the project, user or group ID of the operation; and S to match only when that ID equals the number, otherwise -.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -176,21 +176,21 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Operation</maml:name>
         <maml:description>
-          <maml:para>Create: making files. Write: writing contents.</maml:para>
+          <maml:para>Create limits file creation. Write limits writing file data.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Priority</maml:name>
         <maml:description>
-          <maml:para>0 to 255; of the rules that match, the greatest decides.</maml:para>
+          <maml:para>0 to 255. The matching rule with the highest priority applies.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -204,7 +204,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Nobody writes whose total 1.USER.0 is 10 TB</maml:title>
+        <maml:title>Example 1: Deny writes by users whose total 1.UID.0 reaches 10 TB</maml:title>
         <dev:code>Add-ScoutFsQuotaRule -Priority 7 -Name '1,L,-', '0,U,-', '0,L,-' -Operation Write -Limit 10TB</dev:code>
         <dev:remarks>
           <maml:para />
@@ -264,7 +264,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -323,13 +323,13 @@
     <command:details>
       <command:name>Clear-ScoutFsOfflineRange</command:name>
       <maml:description>
-        <maml:para>Makes archived blocks of a file holes, as when a sparse file is restored.</maml:para>
+        <maml:para>Turns offline blocks of a file into holes, for example to restore a sparse file.</maml:para>
       </maml:description>
       <command:verb>Clear</command:verb>
       <command:noun>ScoutFsOfflineRange</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Makes archived blocks of a file holes, as when a sparse file is restored.</maml:para>
+      <maml:para>Turns offline blocks of a file into holes, for example to restore a sparse file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -426,42 +426,42 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>DataVersion</maml:name>
         <maml:description>
-          <maml:para>Version that the file must have.</maml:para>
+          <maml:para>Expected data version of the file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
         <maml:name>InputObject</maml:name>
         <maml:description>
-          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+          <maml:para>A file piped from Get-ScoutFsFile. Its inode is used, even if its path now refers to another file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">ArchiveFile</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Length</maml:name>
         <maml:description>
-          <maml:para>Its length in bytes, of whole blocks.</maml:para>
+          <maml:para>Length of the hole in bytes, a multiple of 4096.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offset</maml:name>
         <maml:description>
-          <maml:para>Where the hole begins, in bytes; the start of a block of 4096.</maml:para>
+          <maml:para>Byte offset of the hole, a multiple of 4096.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
@@ -475,7 +475,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -489,7 +489,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What would read as zeros</maml:title>
+        <maml:title>Example 1: Preview turning an offline range into a hole</maml:title>
         <dev:code>Get-ScoutFsFile S:\film.mov | Clear-ScoutFsOfflineRange -Offset 4096 -Length 8192 -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
@@ -501,13 +501,13 @@
     <command:details>
       <command:name>Confirm-ScoutFsFence</command:name>
       <maml:description>
-        <maml:para>Confirms that a mount of another node can never write again, so that the others go on.</maml:para>
+        <maml:para>Confirms that you have fenced a mount manually, so that the other nodes can resume.</maml:para>
       </maml:description>
       <command:verb>Confirm</command:verb>
       <command:noun>ScoutFsFence</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Confirms that a mount of another node can never write again, so that the others go on. Switch its machine off first: one that is confirmed but lives destroys the volume together with the others.</maml:para>
+      <maml:para>Confirms that you have fenced a mount manually, so that the other nodes can resume. Power off its host first: confirming a mount that is still running corrupts the volume.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -538,14 +538,14 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Rid</maml:name>
         <maml:description>
-          <maml:para>IDs of mounts whose hosts are certainly off or have rebooted, as Get-ScoutFsVolume shows them.</maml:para>
+          <maml:para>Mount IDs, as Get-ScoutFsVolume shows them, whose hosts you have powered off or rebooted.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -559,7 +559,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: After the machines that it shows were switched off</maml:title>
+        <maml:title>Example 1: Confirm all listed mounts, after powering off their hosts</maml:title>
         <dev:code>Get-ScoutFsFence | Confirm-ScoutFsFence</dev:code>
         <dev:remarks>
           <maml:para />
@@ -571,13 +571,13 @@
     <command:details>
       <command:name>Dismount-ScoutFsVolume</command:name>
       <maml:description>
-        <maml:para>Unmounts a volume and returns when everything is on its devices.</maml:para>
+        <maml:para>Unmounts a volume and returns when all data is on its devices.</maml:para>
       </maml:description>
       <command:verb>Dismount</command:verb>
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Unmounts a volume and returns when everything is on its devices. They may be used elsewhere then.</maml:para>
+      <maml:para>Unmounts a volume and returns when all data is on its devices. They can then be used elsewhere.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -607,13 +607,13 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Also while programs use it: they get errors, and what they have not written yet is lost.</maml:para>
+          <maml:para>Unmount even if the volume is busy. Applications get errors and lose unwritten data.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Where the volume is mounted.</maml:para>
+          <maml:para>Mount point.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -627,14 +627,14 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Refused while programs use it, with their names</maml:title>
+        <maml:title>Example 1: Dismount a drive; if it is in use, the error lists the processes</maml:title>
         <dev:code>Dismount-ScoutFsVolume S:</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: All volumes of this machine</maml:title>
+        <maml:title>Example 2: Dismount all volumes on this host</maml:title>
         <dev:code>Get-ScoutFsVolume | Dismount-ScoutFsVolume</dev:code>
         <dev:remarks>
           <maml:para />
@@ -646,13 +646,13 @@
     <command:details>
       <command:name>Export-ScoutFsDiagnostic</command:name>
       <maml:description>
-        <maml:para>Writes what whoever helps you needs to know of a mounted volume to a file of JSON: state, options, nodes that are gone, space, allocators, all counters.</maml:para>
+        <maml:para>Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators and all counters.</maml:para>
       </maml:description>
       <command:verb>Export</command:verb>
       <command:noun>ScoutFsDiagnostic</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Writes what whoever helps you needs to know of a mounted volume to a file of JSON: state, options, nodes that are gone, space, allocators, all counters. No names of files are in it.</maml:para>
+      <maml:para>Writes diagnostics of a mounted volume to a JSON file: state, options, unresponsive nodes, space, allocators and all counters. It contains no file names.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -683,14 +683,14 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>File to write; one that is there is replaced.</maml:para>
+          <maml:para>File to write; an existing file is overwritten.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -710,7 +710,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What to send along with a question</maml:title>
+        <maml:title>Example 1: Create a file to attach to a bug report</maml:title>
         <dev:code>Export-ScoutFsDiagnostic report.json</dev:code>
         <dev:remarks>
           <maml:para />
@@ -722,13 +722,13 @@
     <command:details>
       <command:name>Export-ScoutFsQuotaRule</command:name>
       <maml:description>
-        <maml:para>Writes the quota rules of a volume to a file, a line each, as the command "quota-restore" reads them, too.</maml:para>
+        <maml:para>Writes the quota rules of a volume to a file, one per line, in the format that "quota-restore" also reads.</maml:para>
       </maml:description>
       <command:verb>Export</command:verb>
       <command:noun>ScoutFsQuotaRule</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Writes the quota rules of a volume to a file, a line each, as the command "quota-restore" reads them, too.</maml:para>
+      <maml:para>Writes the quota rules of a volume to a file, one per line, in the format that "quota-restore" also reads.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -759,14 +759,14 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>File to write; one that is there is replaced.</maml:para>
+          <maml:para>File to write; an existing file is overwritten.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -786,7 +786,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Keep the rules before they are changed</maml:title>
+        <maml:title>Example 1: Save the rules before changing them</maml:title>
         <dev:code>Export-ScoutFsQuotaRule rules.txt</dev:code>
         <dev:remarks>
           <maml:para />
@@ -798,13 +798,13 @@
     <command:details>
       <command:name>Find-ScoutFsNameConflict</command:name>
       <maml:description>
-        <maml:para>Finds names that Windows and Linux do not see alike, before a volume of Linux is used on Windows: those that differ in case alone, have characters that Windows does not allow, or are those of devices.</maml:para>
+        <maml:para>Finds names that behave differently on Windows and Linux: names that differ only in case, contain characters that Windows forbids, or are reserved device names.</maml:para>
       </maml:description>
       <command:verb>Find</command:verb>
       <command:noun>ScoutFsNameConflict</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Finds names that Windows and Linux do not see alike, before a volume of Linux is used on Windows: those that differ in case alone, have characters that Windows does not allow, or are those of devices.</maml:para>
+      <maml:para>Finds names that behave differently on Windows and Linux: names that differ only in case, contain characters that Windows forbids, or are reserved device names. Run it before using a Linux volume on Windows.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -822,14 +822,14 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>Directory whose names are looked at.</maml:para>
+          <maml:para>Directory to search.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Recurse</maml:name>
         <maml:description>
-          <maml:para>Look at all directories below it, too.</maml:para>
+          <maml:para>Also search all subdirectories.</maml:para>
         </maml:description>
       </command:parameter>
     </command:parameters>
@@ -842,7 +842,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: How many there are on a volume</maml:title>
+        <maml:title>Example 1: Count the conflicts on a volume</maml:title>
         <dev:code>Find-ScoutFsNameConflict S:\ -Recurse | Group-Object Reason</dev:code>
         <dev:remarks>
           <maml:para />
@@ -860,7 +860,7 @@
       <command:noun>ScoutFsXattr</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Finds the files that have an extended attribute tagged srch, without walking the tree. A few may be among them that do not have it any more.</maml:para>
+      <maml:para>Finds the files that have an extended attribute tagged srch, without walking the tree. The results may include files that no longer have the attribute.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -886,7 +886,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -900,7 +900,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Files that are marked so</maml:title>
+        <maml:title>Example 1: Get the files that have this attribute</maml:title>
         <dev:code>Find-ScoutFsXattr scoutfs.srch.shelf17 | Get-ScoutFsFile</dev:code>
         <dev:remarks>
           <maml:para />
@@ -912,13 +912,13 @@
     <command:details>
       <command:name>Get-ScoutFsAllocatedInode</command:name>
       <maml:description>
-        <maml:para>Lists the inode numbers in use, from one on to the end of its group of 1024.</maml:para>
+        <maml:para>Lists allocated inode numbers, from a given number to the end of its group of 1024.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsAllocatedInode</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the inode numbers in use, from one on to the end of its group of 1024.</maml:para>
+      <maml:para>Lists allocated inode numbers, from a given number to the end of its group of 1024.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -937,14 +937,14 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>The first inode number to look at.</maml:para>
+          <maml:para>The first inode number to check.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -991,7 +991,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1017,13 +1017,13 @@
     <command:details>
       <command:name>Get-ScoutFsDataWaiter</command:name>
       <maml:description>
-        <maml:para>Lists the blocks of files that programs wait for, so that an archive agent can bring them back.</maml:para>
+        <maml:para>Lists the offline blocks that processes are waiting for, so that an archive agent can stage them.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsDataWaiter</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the blocks of files that programs wait for, so that an archive agent can bring them back.</maml:para>
+      <maml:para>Lists the offline blocks that processes are waiting for, so that an archive agent can stage them.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1041,13 +1041,13 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Follow</maml:name>
         <maml:description>
-          <maml:para>Go on with those that begin to wait later, until Ctrl-C.</maml:para>
+          <maml:para>Keep reporting new waiters until Ctrl-C.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1061,7 +1061,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Files that somebody waits for</maml:title>
+        <maml:title>Example 1: Get the files that operations are blocked on</maml:title>
         <dev:code>Get-ScoutFsDataWaiter | Get-ScoutFsFile</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1073,13 +1073,13 @@
     <command:details>
       <command:name>Get-ScoutFsDisk</command:name>
       <maml:description>
-        <maml:para>Shows the disks of this machine: unique id, size, what they hold, whether a volume can use them.</maml:para>
+        <maml:para>Lists this host's disks: unique ID, size, contents, and whether a volume can use them.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsDisk</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the disks of this machine: unique id, size, what they hold, whether a volume can use them.</maml:para>
+      <maml:para>Lists this host's disks: unique ID, size, contents, and whether a volume can use them.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1094,7 +1094,7 @@
       <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Disk</maml:name>
         <maml:description>
-          <maml:para>Id or path of one disk. Without: all disks of this machine.</maml:para>
+          <maml:para>ID or path of one disk. Default: all disks on this host.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1108,7 +1108,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Which command makes a disk usable</maml:title>
+        <maml:title>Example 1: Show why a disk is unusable and how to fix it</maml:title>
         <dev:code>Get-ScoutFsDisk | Format-List Id, IsUsable, Fault</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1120,13 +1120,13 @@
     <command:details>
       <command:name>Get-ScoutFsFence</command:name>
       <maml:description>
-        <maml:para>Shows mounts of other nodes that are gone and that all others wait for, until somebody confirms that they are dead.</maml:para>
+        <maml:para>Lists unresponsive mounts that are waiting to be fenced.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsFence</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows mounts of other nodes that are gone and that all others wait for, until somebody confirms that they are dead. Only the node that leads knows them.</maml:para>
+      <maml:para>Lists unresponsive mounts that are waiting to be fenced. The other nodes wait until fencing succeeds or is confirmed. Only the leader knows these mounts.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1141,7 +1141,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1155,7 +1155,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Who is waited for; nothing when all is well</maml:title>
+        <maml:title>Example 1: List pending fences; a healthy cluster has none</maml:title>
         <dev:code>Get-ScoutFsFence</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1167,13 +1167,13 @@
     <command:details>
       <command:name>Get-ScoutFsFile</command:name>
       <maml:description>
-        <maml:para>Shows what archive agents know of a file: versions, blocks, times, retention, project.</maml:para>
+        <maml:para>Shows a file's archive attributes: versions, block counts, times, retention and project ID.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsFile</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows what archive agents know of a file: versions, blocks, times, retention, project. Reads no contents.</maml:para>
+      <maml:para>Shows a file's archive attributes: versions, block counts, times, retention and project ID. It does not read or recall file data.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1206,14 +1206,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -1227,7 +1227,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1248,7 +1248,7 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Files whose contents are in the archive</maml:title>
+        <maml:title>Example 2: Find files that have offline data</maml:title>
         <dev:code>Get-ChildItem S:\ -Recurse -File | Get-ScoutFsFile | Where-Object OfflineBytes -gt 0</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1260,13 +1260,13 @@
     <command:details>
       <command:name>Get-ScoutFsFileExtent</command:name>
       <maml:description>
-        <maml:para>Shows where the contents of a file lie, and which of them are in the archive alone.</maml:para>
+        <maml:para>Lists the extents of a file and shows which are offline.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsFileExtent</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows where the contents of a file lie, and which of them are in the archive alone. Holes are left out.</maml:para>
+      <maml:para>Lists the extents of a file and shows which are offline. Holes are omitted.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1299,14 +1299,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -1320,7 +1320,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1334,7 +1334,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: All parts of a file</maml:title>
+        <maml:title>Example 1: List all extents of a file</maml:title>
         <dev:code>Get-ScoutFsFileExtent S:\film.mov</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1352,7 +1352,7 @@
       <command:noun>ScoutFsFileVersion</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path takes a search of the whole catalogue.</maml:para>
+      <maml:para>Lists the archived versions of a file, or of all files below a directory, including deleted ones. Each path takes a search of the whole catalog.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1375,14 +1375,14 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>FromFsid</maml:name>
         <maml:description>
-          <maml:para>Search the catalogue of an earlier volume, one that was lost or rolled back.</maml:para>
+          <maml:para>Search the catalog of an earlier volume, one that was lost or rolled back.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1454,14 +1454,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -1475,7 +1475,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1489,7 +1489,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What agents have noted on a file</maml:title>
+        <maml:title>Example 1: List the attributes that archive agents have set</maml:title>
         <dev:code>Get-ScoutFsHiddenXattr S:\film.mov</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1501,13 +1501,13 @@
     <command:details>
       <command:name>Get-ScoutFsIdMap</command:name>
       <maml:description>
-        <maml:para>Shows the numbers that users and groups of Windows were given on a volume, which must not be mounted.</maml:para>
+        <maml:para>Shows the UIDs and GIDs that Windows users and groups are mapped to.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the numbers that users and groups of Windows were given on a volume, which must not be mounted.</maml:para>
+      <maml:para>Shows the UIDs and GIDs that Windows users and groups are mapped to. The volume must not be mounted.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1533,7 +1533,7 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1547,7 +1547,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Groups that have one</maml:title>
+        <maml:title>Example 1: List the mapped groups</maml:title>
         <dev:code>Get-ScoutFsIdMap $meta $data | Where-Object Kind -eq Group</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1559,13 +1559,13 @@
     <command:details>
       <command:name>Get-ScoutFsInode</command:name>
       <maml:description>
-        <maml:para>Lists files in the order of their last change: how archive agents find what is new.</maml:para>
+        <maml:para>Lists inodes in the order of their last change.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsInode</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists files in the order of their last change: how archive agents find what is new. However many files there are, it takes no longer than there are changes. Only durable ones are in it, and a file comes again after each later change.</maml:para>
+      <maml:para>Lists inodes in the order of their last change. Archive agents use it to find changed files. The run time depends on the number of changes, not of files. Only durable changes are listed, and a file appears again after each later change.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1591,27 +1591,27 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>After</maml:name>
         <maml:description>
-          <maml:para>Place of the last file that was dealt with. From the beginning without.</maml:para>
+          <maml:para>The Place property of the last entry that you processed. Default: the beginning.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Follow</maml:name>
         <maml:description>
-          <maml:para>Go on with what changes from now on, until Ctrl-C.</maml:para>
+          <maml:para>Keep reporting new changes until Ctrl-C.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Index</maml:name>
         <maml:description>
-          <maml:para>Meta: all changes, of names and attributes, too. Data: changes of contents, of files alone.</maml:para>
+          <maml:para>Meta lists all changes, including names and attributes. Data lists changes to file data. Default: Meta.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1625,14 +1625,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Files by the last change of their contents</maml:title>
+        <maml:title>Example 1: List files in the order of their last data change</maml:title>
         <dev:code>Get-ScoutFsInode -Index Data | Get-ScoutFsFile</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: What is new since the last time; store $last where it stays</maml:title>
+        <maml:title>Example 2: List changes since the last run; save $last between runs</maml:title>
         <dev:code>$last = '0.0'; Get-ScoutFsInode -Index Data -After $last | ForEach-Object { $last = $_.Place }</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1644,13 +1644,13 @@
     <command:details>
       <command:name>Get-ScoutFsLink</command:name>
       <maml:description>
-        <maml:para>Shows every path of an inode number, from the root of the volume.</maml:para>
+        <maml:para>Shows every path of an inode, relative to the volume root.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsLink</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows every path of an inode number, from the root of the volume. Files may also be named by one of their paths.</maml:para>
+      <maml:para>Shows every path of an inode, relative to the volume root. You can also specify a file by one of its paths.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1683,14 +1683,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -1704,7 +1704,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1718,7 +1718,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Other names of a file</maml:title>
+        <maml:title>Example 1: List the hard links of a file</maml:title>
         <dev:code>Get-ScoutFsLink S:\film.mov</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1737,13 +1737,13 @@
     <command:details>
       <command:name>Get-ScoutFsLock</command:name>
       <maml:description>
-        <maml:para>Shows the locks of a volume that its mount on this machine has.</maml:para>
+        <maml:para>Lists the cluster locks that this host's mount holds.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsLock</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the locks of a volume that its mount on this machine has. A node keeps them until another one wants them, so that many are no sign of trouble; one that stays wanted is.</maml:para>
+      <maml:para>Lists the cluster locks that this host's mount holds. A node caches locks until another node needs them, so a large number is normal. A lock that stays contended (IsWanted) indicates a problem.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1758,7 +1758,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1772,7 +1772,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What other nodes wait for</maml:title>
+        <maml:title>Example 1: List the locks that other nodes are waiting for</maml:title>
         <dev:code>Get-ScoutFsLock -Volume S: | Where-Object IsWanted</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1784,13 +1784,13 @@
     <command:details>
       <command:name>Get-ScoutFsNode</command:name>
       <maml:description>
-        <maml:para>Shows the mounts of this machine that share their volume with other nodes: which one leads, and how they do.</maml:para>
+        <maml:para>Shows the role, election term and lock count of each cluster mount on this host.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsNode</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the mounts of this machine that share their volume with other nodes: which one leads, and how they do.</maml:para>
+      <maml:para>Shows the role, election term and lock count of each cluster mount on this host.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1807,7 +1807,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: The one that leads, if it is on this machine</maml:title>
+        <maml:title>Example 1: Get the leader, if it is on this host</maml:title>
         <dev:code>Get-ScoutFsNode | Where-Object IsLeading</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1819,13 +1819,13 @@
     <command:details>
       <command:name>Get-ScoutFsPath</command:name>
       <maml:description>
-        <maml:para>Shows every path of an inode number, from the root of the volume.</maml:para>
+        <maml:para>Shows every path of an inode, relative to the volume root.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsPath</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows every path of an inode number, from the root of the volume. Answers text; Get-ScoutFsLink has more of each name.</maml:para>
+      <maml:para>Shows every path of an inode, relative to the volume root. It returns strings; Get-ScoutFsLink returns more detail for each link.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1858,14 +1858,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -1879,7 +1879,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1893,7 +1893,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Which files have new contents</maml:title>
+        <maml:title>Example 1: List the paths of files whose data has changed</maml:title>
         <dev:code>Get-ScoutFsInode -Index Data | Get-ScoutFsPath</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1905,13 +1905,13 @@
     <command:details>
       <command:name>Get-ScoutFsQuorum</command:name>
       <maml:description>
-        <maml:para>Shows the quorum slots of a volume: the nodes that vote and may lead.</maml:para>
+        <maml:para>Shows the quorum slots of a volume: the nodes that vote and can become leader.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsQuorum</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the quorum slots of a volume: the nodes that vote and may lead.</maml:para>
+      <maml:para>Shows the quorum slots of a volume: the nodes that vote and can become leader.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1926,7 +1926,7 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -1940,14 +1940,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Those of a volume, mounted or not</maml:title>
+        <maml:title>Example 1: Read the slots from a device, whether or not it is mounted</maml:title>
         <dev:code>Get-ScoutFsQuorum $meta</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Those of a drive</maml:title>
+        <maml:title>Example 2: Show the slots of a mounted drive</maml:title>
         <dev:code>Get-ScoutFsVolume S: | Get-ScoutFsQuorum</dev:code>
         <dev:remarks>
           <maml:para />
@@ -1959,13 +1959,13 @@
     <command:details>
       <command:name>Get-ScoutFsQuotaRule</command:name>
       <maml:description>
-        <maml:para>Lists the quota rules of a volume, those first that decide.</maml:para>
+        <maml:para>Lists the quota rules of a volume, highest precedence first.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsQuotaRule</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists the quota rules of a volume, those first that decide.</maml:para>
+      <maml:para>Lists the quota rules of a volume, highest precedence first.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -1980,7 +1980,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2006,13 +2006,13 @@
     <command:details>
       <command:name>Get-ScoutFsRecallPolicy</command:name>
       <maml:description>
-        <maml:para>Shows which programs bring contents from the archive when they use files.</maml:para>
+        <maml:para>Shows which processes trigger a recall when they access offline files.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsRecallPolicy</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows which programs bring contents from the archive when they use files.</maml:para>
+      <maml:para>Shows which processes trigger a recall when they access offline files.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2027,7 +2027,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2041,7 +2041,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: That of the mounted volume</maml:title>
+        <maml:title>Example 1: Show the policy of the mounted volume</maml:title>
         <dev:code>Get-ScoutFsRecallPolicy</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2053,13 +2053,13 @@
     <command:details>
       <command:name>Get-ScoutFsSession</command:name>
       <maml:description>
-        <maml:para>Shows all mounts of a volume, on whatever machine.</maml:para>
+        <maml:para>Lists the mounts of a volume on all hosts.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsSession</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows all mounts of a volume, on whatever machine.</maml:para>
+      <maml:para>Lists the mounts of a volume on all hosts.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2074,7 +2074,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2088,7 +2088,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Which machine leads</maml:title>
+        <maml:title>Example 1: Find the leader's host</maml:title>
         <dev:code>Get-ScoutFsSession -Volume S: | Where-Object IsLeading</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2100,13 +2100,13 @@
     <command:details>
       <command:name>Get-ScoutFsStatistics</command:name>
       <maml:description>
-        <maml:para>Shows what a mount has done since it was mounted, by more than 200 counters.</maml:para>
+        <maml:para>Shows the event counters of a mount, accumulated since it was mounted.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsStatistics</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows what a mount has done since it was mounted, by more than 200 counters.</maml:para>
+      <maml:para>Shows the event counters of a mount, accumulated since it was mounted.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2125,14 +2125,14 @@
       <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="true">
         <maml:name>Counter</maml:name>
         <maml:description>
-          <maml:para>Names of counters, with wildcards. All without.</maml:para>
+          <maml:para>Names of counters, with wildcards. Default: all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2146,14 +2146,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What has happened at all</maml:title>
+        <maml:title>Example 1: Show the nonzero counters</maml:title>
         <dev:code>Get-ScoutFsStatistics | Where-Object Value -gt 0</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: What the cache of metadata does</maml:title>
+        <maml:title>Example 2: Show the counters of the metadata cache</maml:title>
         <dev:code>Get-ScoutFsStatistics block_cache_* -Volume S:</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2165,13 +2165,13 @@
     <command:details>
       <command:name>Get-ScoutFsTotal</command:name>
       <maml:description>
-        <maml:para>Shows the sums over extended attributes that are tagged "totl", as they were at most ten seconds ago.</maml:para>
+        <maml:para>Shows the totals of the extended attributes tagged "totl".</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsTotal</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the sums over extended attributes that are tagged "totl", as they were at most ten seconds ago.</maml:para>
+      <maml:para>Shows the totals of the extended attributes tagged "totl". They can be up to ten seconds old.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2186,7 +2186,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2200,7 +2200,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: The greatest ones</maml:title>
+        <maml:title>Example 1: Show the ten largest totals</maml:title>
         <dev:code>Get-ScoutFsTotal | Sort-Object Sum -Descending | Select-Object -First 10</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2212,13 +2212,13 @@
     <command:details>
       <command:name>Get-ScoutFsVolume</command:name>
       <maml:description>
-        <maml:para>Shows the volumes that are mounted on this machine: state, activity, free space.</maml:para>
+        <maml:para>Shows the state, activity and free space of the volumes mounted on this host.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the volumes that are mounted on this machine: state, activity, free space.</maml:para>
+      <maml:para>Shows the state, activity and free space of the volumes mounted on this host.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2233,7 +2233,7 @@
       <command:parameter required="false" position="0" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="true">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drives or directories where volumes are mounted, with wildcards. All volumes of this machine without.</maml:para>
+          <maml:para>Mount points (drives or directories), with wildcards. Default: all volumes on this host.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -2254,14 +2254,14 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Everything that is known of one</maml:title>
+        <maml:title>Example 2: Show all properties of one volume</maml:title>
         <dev:code>Get-ScoutFsVolume S: | Format-List</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 3: Those that have a problem</maml:title>
+        <maml:title>Example 3: List the volumes that have a problem</maml:title>
         <dev:code>Get-ScoutFsVolume | Where-Object State -ne Mounted</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2273,13 +2273,13 @@
     <command:details>
       <command:name>Get-ScoutFsVolumeOption</command:name>
       <maml:description>
-        <maml:para>Shows the mount options that are in force on a mounted volume.</maml:para>
+        <maml:para>Shows the effective mount options of a mounted volume.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsVolumeOption</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows the mount options that are in force on a mounted volume.</maml:para>
+      <maml:para>Shows the effective mount options of a mounted volume.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2298,14 +2298,14 @@
       <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="true">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Names of options, with wildcards. All without.</maml:para>
+          <maml:para>Names of options, with wildcards. Default: all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2326,7 +2326,7 @@
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Some of them</maml:title>
+        <maml:title>Example 2: Options that match a pattern</maml:title>
         <dev:code>Get-ScoutFsVolumeOption data_prealloc*</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2338,13 +2338,13 @@
     <command:details>
       <command:name>Get-ScoutFsVolumeState</command:name>
       <maml:description>
-        <maml:para>Shows how each node of a volume is, and why: those of this machine, and what they know of the others.</maml:para>
+        <maml:para>Shows the node status of each mount of a volume, with the reason.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsVolumeState</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Shows how each node of a volume is, and why: those of this machine, and what they know of the others. Ask on the machine whose node leads to know all.</maml:para>
+      <maml:para>Shows the node status of each mount of a volume, with the reason. Other hosts are shown as this host sees them; run it on the leader's host for complete information.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2359,7 +2359,7 @@
       <command:parameter required="false" position="0" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2373,7 +2373,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Nodes that have something to say</maml:title>
+        <maml:title>Example 1: List the nodes that need attention</maml:title>
         <dev:code>Get-ScoutFsVolumeState S: | Where-Object Reason</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2385,13 +2385,13 @@
     <command:details>
       <command:name>Get-ScoutFsXattrIndex</command:name>
       <maml:description>
-        <maml:para>Lists files in the order of the numbers in their extended attributes tagged indx.</maml:para>
+        <maml:para>Lists inodes sorted by the keys of their extended attributes tagged indx.</maml:para>
       </maml:description>
       <command:verb>Get</command:verb>
       <command:noun>ScoutFsXattrIndex</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Lists files in the order of the numbers in their extended attributes tagged indx.</maml:para>
+      <maml:para>Lists inodes sorted by the keys of their extended attributes tagged indx.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2418,28 +2418,28 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>From</maml:name>
         <maml:description>
-          <maml:para>The least second number, with -Major.</maml:para>
+          <maml:para>The lowest minor key, with -Major. Default: 0.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Major</maml:name>
         <maml:description>
-          <maml:para>The first number, 0 to 255. All without.</maml:para>
+          <maml:para>The major key, 0 to 255. Default: all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>To</maml:name>
         <maml:description>
-          <maml:para>The greatest second number, with -Major.</maml:para>
+          <maml:para>The highest minor key, with -Major. Default: no limit.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2453,7 +2453,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Files whose attributes have 3 for their first number</maml:title>
+        <maml:title>Example 1: Get the files that are indexed under major key 3</maml:title>
         <dev:code>Get-ScoutFsXattrIndex 3 | Get-ScoutFsFile</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2465,13 +2465,13 @@
     <command:details>
       <command:name>Import-ScoutFsQuotaRule</command:name>
       <maml:description>
-        <maml:para>Adds the quota rules of a file that Export-ScoutFsQuotaRule or the command "quota-list" has written.</maml:para>
+        <maml:para>Adds the quota rules from a file written by Export-ScoutFsQuotaRule or "quota-list".</maml:para>
       </maml:description>
       <command:verb>Import</command:verb>
       <command:noun>ScoutFsQuotaRule</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Adds the quota rules of a file that Export-ScoutFsQuotaRule or the command "quota-list" has written. Rules that are there stay. When a line is no rule, none is added.</maml:para>
+      <maml:para>Adds the quota rules from a file written by Export-ScoutFsQuotaRule or "quota-list". Existing rules are kept. If any line is invalid, no rule is added.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2509,7 +2509,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2523,7 +2523,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Bring them back</maml:title>
+        <maml:title>Example 1: Save and restore</maml:title>
         <dev:code>Export-ScoutFsQuotaRule rules.txt -WhatIf:$false; Import-ScoutFsQuotaRule rules.txt</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2629,7 +2629,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Fence</maml:name>
         <maml:description>
-          <maml:para>How a failed node is fenced: by SCSI reservations, by a program, or by an administrator's confirmation. Without: program if one is given, otherwise confirm.</maml:para>
+          <maml:para>How a failed node is fenced: by SCSI reservations, by a program, or by an administrator's confirmation. Default: program if one is given, otherwise confirm.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2649,7 +2649,7 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2663,7 +2663,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Name of the volume in this host's configuration. Without: the last part of the mount point.</maml:para>
+          <maml:para>Name of the volume in this host's configuration. Default: the last part of the mount point.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2715,13 +2715,13 @@
     <command:details>
       <command:name>Initialize-ScoutFsDataDisk</command:name>
       <maml:description>
-        <maml:para>Makes an empty device the data device of a volume without file contents.</maml:para>
+        <maml:para>Replaces the data device of a volume that has no online data.</maml:para>
       </maml:description>
       <command:verb>Initialize</command:verb>
       <command:noun>ScoutFsDataDisk</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Makes an empty device the data device of a volume without file contents. The volume must be unmounted cleanly, and everything on its old data device released.</maml:para>
+      <maml:para>Replaces the data device of a volume that has no online data. The volume must be cleanly unmounted, and all data on the old device must be released.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2759,7 +2759,7 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -2773,7 +2773,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What it would do</maml:title>
+        <maml:title>Example 1: Preview the operation</maml:title>
         <dev:code>Initialize-ScoutFsDataDisk $meta $data -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2791,7 +2791,7 @@
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Creates a volume on two devices. Everything they hold is lost; devices that hold something recognisable are refused.</maml:para>
+      <maml:para>Creates a volume on two devices. All data on them is lost. Devices with a known signature are rejected unless -Force is given.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -2838,7 +2838,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>AllowSmall</maml:name>
         <maml:description>
-          <maml:para>Allow devices of less than 64 GiB: for trials.</maml:para>
+          <maml:para>Allow devices smaller than 64 GiB, for testing.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
@@ -2857,41 +2857,41 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataSize</maml:name>
         <maml:description>
-          <maml:para>Use at most so many bytes of the data device: 10TB.</maml:para>
+          <maml:para>Maximum bytes of the data device to use, such as 10TB. Default: all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Overwrite whatever the devices hold, even a volume that is mounted elsewhere.</maml:para>
+          <maml:para>Overwrite any data on the devices, even a volume that is mounted elsewhere.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>FormatVersion</maml:name>
         <maml:description>
-          <maml:para>Format version, 1 or 2. Without: 2.</maml:para>
+          <maml:para>Format version, 1 or 2. Default: 2.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaSize</maml:name>
         <maml:description>
-          <maml:para>Use at most so many bytes of the metadata device: 100GB.</maml:para>
+          <maml:para>Maximum bytes of the metadata device to use, such as 100GB. Default: all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>QuorumSlot</maml:name>
         <maml:description>
-          <maml:para>Nodes that vote and may lead, each as 'NUMBER,ADDRESS,PORT': number 0 to 14, IPv4 address, and a port of it.</maml:para>
+          <maml:para>The quorum members, each as 'NUMBER,ADDRESS,PORT': a slot number from 0 to 14, an IPv4 address and a port.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -2911,7 +2911,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What it would do</maml:title>
+        <maml:title>Example 1: Preview the operation</maml:title>
         <dev:code>Initialize-ScoutFsVolume $meta $data -QuorumSlot '0,10.0.0.1,5000' -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
@@ -2971,7 +2971,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3071,7 +3071,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3111,7 +3111,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: The films of a folder</maml:title>
+        <maml:title>Example 1: Release the .mov files of a folder</maml:title>
         <dev:code>Get-ChildItem S:\ -Filter *.mov | Invoke-ScoutFsArchiverRelease</dev:code>
         <dev:remarks>
           <maml:para />
@@ -3123,13 +3123,13 @@
     <command:details>
       <command:name>Invoke-ScoutFsRelease</command:name>
       <maml:description>
-        <maml:para>Frees the blocks of a file whose contents the archive has.</maml:para>
+        <maml:para>Frees the blocks of an archived file and marks them offline.</maml:para>
       </maml:description>
       <command:verb>Invoke</command:verb>
       <command:noun>ScoutFsRelease</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Frees the blocks of a file whose contents the archive has. Whoever reads them from now on waits for the archive. It must have exactly the version that is named: without it the contents are lost.</maml:para>
+      <maml:para>Frees the blocks of an archived file and marks them offline. Reads then block until the data is recalled. The archive must hold exactly the given version; otherwise the data is lost.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3226,42 +3226,42 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>DataVersion</maml:name>
         <maml:description>
-          <maml:para>Version of the contents that the archive has.</maml:para>
+          <maml:para>Data version of the archived copy.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
         <maml:name>InputObject</maml:name>
         <maml:description>
-          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+          <maml:para>A file piped from Get-ScoutFsFile. Its inode is used, even if its path now refers to another file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">ArchiveFile</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Length</maml:name>
         <maml:description>
-          <maml:para>How many bytes, whole blocks of 4096. Without: up to the end of the file.</maml:para>
+          <maml:para>Length in bytes, a multiple of 4096. Default: to the end of the file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offset</maml:name>
         <maml:description>
-          <maml:para>Where what is freed begins, in bytes; the start of a block of 4096.</maml:para>
+          <maml:para>Byte offset of the range to release, a multiple of 4096. Default: 0.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
@@ -3275,7 +3275,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3289,7 +3289,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Note the version before copying: if the file changes meanwhile, it is another one, and nothing is freed</maml:title>
+        <maml:title>Example 1: Read the version before copying, so that nothing is released if the file changes during the copy</maml:title>
         <dev:code>$file = Get-ScoutFsFile S:\film.mov; Copy-Item S:\film.mov T:\film.copy -ErrorAction Stop; $file | Invoke-ScoutFsRelease</dev:code>
         <dev:remarks>
           <maml:para />
@@ -3301,13 +3301,13 @@
     <command:details>
       <command:name>Invoke-ScoutFsStage</command:name>
       <maml:description>
-        <maml:para>Brings archived contents of a file back; whoever waits for them goes on.</maml:para>
+        <maml:para>Writes archived data into the offline blocks of a file and resumes blocked readers.</maml:para>
       </maml:description>
       <command:verb>Invoke</command:verb>
       <command:noun>ScoutFsStage</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Brings archived contents of a file back; whoever waits for them goes on. What was brought before it is interrupted stays.</maml:para>
+      <maml:para>Writes archived data into the offline blocks of a file and resumes blocked readers. If it is interrupted, the data staged so far stays online.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3398,7 +3398,7 @@
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ArchivePath</maml:name>
         <maml:description>
-          <maml:para>File that has the contents.</maml:para>
+          <maml:para>File with the archived data.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3411,35 +3411,35 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>DataVersion</maml:name>
         <maml:description>
-          <maml:para>Version of these contents; nothing is brought when the file has another one by now.</maml:para>
+          <maml:para>Data version of the archived copy. Nothing is staged if the file has a different version.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByValue)" aliases="none" globbing="false">
         <maml:name>InputObject</maml:name>
         <maml:description>
-          <maml:para>A file that is piped from Get-ScoutFsFile. Its inode is used, whatever has its path by now.</maml:para>
+          <maml:para>A file piped from Get-ScoutFsFile. Its inode is used, even if its path now refers to another file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">ArchiveFile</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offset</maml:name>
         <maml:description>
-          <maml:para>Where in the file they begin, in bytes; the start of a block of 4096.</maml:para>
+          <maml:para>Byte offset in the file to stage to, a multiple of 4096. Default: 0.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
@@ -3453,7 +3453,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3564,7 +3564,7 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3578,7 +3578,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Name of the volume in this host's configuration. Without: the last part of the mount point.</maml:para>
+          <maml:para>Name of the volume in this host's configuration. Default: the last part of the mount point.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3630,13 +3630,13 @@
     <command:details>
       <command:name>Mount-ScoutFsVolume</command:name>
       <maml:description>
-        <maml:para>Mounts a volume and returns when it can be used.</maml:para>
+        <maml:para>Mounts a volume and returns when it is ready.</maml:para>
       </maml:description>
       <command:verb>Mount</command:verb>
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Mounts a volume and returns when it can be used. The node program stays until Dismount-ScoutFsVolume.</maml:para>
+      <maml:para>Mounts a volume and returns when it is ready. The daemon keeps running until Dismount-ScoutFsVolume.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3688,7 +3688,7 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3702,7 +3702,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>NoService</maml:name>
         <maml:description>
-          <maml:para>Windows: runs the node under your own account, even if the ScoutFs service is running.</maml:para>
+          <maml:para>Windows: run the node under your own account, even if the ScoutFs service is running.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
@@ -3715,7 +3715,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>TakeOver</maml:name>
         <maml:description>
-          <maml:para>Says that whoever holds the volume is dead and stays so; recovers the volume first.</maml:para>
+          <maml:para>Confirm that every holder of the volume is down and will stay down, and recover the volume.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
@@ -3753,13 +3753,13 @@
     <command:details>
       <command:name>Move-ScoutFsBlock</command:name>
       <maml:description>
-        <maml:para>Moves blocks from one file into a hole of another, or behind its end, without copying them.</maml:para>
+        <maml:para>Moves blocks from one file into a hole of another, or past its end, without copying them.</maml:para>
       </maml:description>
       <command:verb>Move</command:verb>
       <command:noun>ScoutFsBlock</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Moves blocks from one file into a hole of another, or behind its end, without copying them.</maml:para>
+      <maml:para>Moves blocks from one file into a hole of another, or past its end, without copying them.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3864,42 +3864,42 @@
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>File of the same volume that gets them; it has a hole there, or ends.</maml:para>
+          <maml:para>File on the same volume. The range must be a hole or past its end.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DestinationOffset</maml:name>
         <maml:description>
-          <maml:para>Where they go, in bytes; the start of a block of 4096.</maml:para>
+          <maml:para>Byte offset in the destination, a multiple of 4096. Default: 0.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Length</maml:name>
         <maml:description>
-          <maml:para>How many bytes: whole blocks of 4096, or up to the end of the file.</maml:para>
+          <maml:para>Length in bytes: a multiple of 4096, or up to the end of the source.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offset</maml:name>
         <maml:description>
-          <maml:para>Where they begin, in bytes; the start of a block of 4096.</maml:para>
+          <maml:para>Byte offset in the source, a multiple of 4096. Default: 0.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
@@ -3913,7 +3913,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -3927,7 +3927,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: How a file is put together out of parts</maml:title>
+        <maml:title>Example 1: Preview assembling a file from parts</maml:title>
         <dev:code>Move-ScoutFsBlock S:\film.mov -Destination S:\new.mov -DestinationOffset 1GB -Length 1GB -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
@@ -3939,13 +3939,13 @@
     <command:details>
       <command:name>Move-ScoutFsLeader</command:name>
       <maml:description>
-        <maml:para>Has another node lead the volume, and returns when it does.</maml:para>
+        <maml:para>Transfers leadership to another node and waits until it has taken over.</maml:para>
       </maml:description>
       <command:verb>Move</command:verb>
       <command:noun>ScoutFsLeader</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Has another node lead the volume, and returns when it does. To be run on the machine whose node leads, as before it is switched off. Programs go on.</maml:para>
+      <maml:para>Transfers leadership to another node and waits until it has taken over. Run it on the leader's host, for example before a shutdown. Applications keep running.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -3976,14 +3976,14 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>To</maml:name>
         <maml:description>
-          <maml:para>Quorum slot of the node that is to lead, as Get-ScoutFsQuorum has them. Without: any other one.</maml:para>
+          <maml:para>Quorum slot of the new leader, from Get-ScoutFsQuorum. Default: any other slot.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4003,7 +4003,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: No node of this machine leads any more</maml:title>
+        <maml:title>Example 1: Transfer leadership away from this host</maml:title>
         <dev:code>Get-ScoutFsNode | Where-Object IsLeading | Move-ScoutFsLeader</dev:code>
         <dev:remarks>
           <maml:para />
@@ -4015,13 +4015,13 @@
     <command:details>
       <command:name>New-ScoutFsAuthority</command:name>
       <maml:description>
-        <maml:para>Makes the authority of a volume, which signs the certificates of its nodes.</maml:para>
+        <maml:para>Creates the certificate authority (CA) of a volume, which signs its node certificates.</maml:para>
       </maml:description>
       <command:verb>New</command:verb>
       <command:noun>ScoutFsAuthority</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Makes the authority of a volume, which signs the certificates of its nodes.</maml:para>
+      <maml:para>Creates the certificate authority (CA) of a volume, which signs its node certificates.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4056,21 +4056,21 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Days</maml:name>
         <maml:description>
-          <maml:para>Days that it is valid. Without: 10950.</maml:para>
+          <maml:para>Validity period in days. Default: 10950.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Folder</maml:name>
         <maml:description>
-          <maml:para>Folder with the certificates of one volume; made if it is not there.</maml:para>
+          <maml:para>Directory for the certificates of one volume; created if necessary.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="1" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4102,13 +4102,13 @@
     <command:details>
       <command:name>New-ScoutFsCertificate</command:name>
       <maml:description>
-        <maml:para>Makes the certificate of one node, signed by the authority in a folder.</maml:para>
+        <maml:para>Creates a node certificate, signed by the CA in DIR.</maml:para>
       </maml:description>
       <command:verb>New</command:verb>
       <command:noun>ScoutFsCertificate</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Makes the certificate of one node, signed by the authority in a folder.</maml:para>
+      <maml:para>Creates a node certificate, signed by the CA in DIR.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4144,7 +4144,7 @@
       <command:parameter required="false" position="2" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Address</maml:name>
         <maml:description>
-          <maml:para>Addresses that other nodes reach it at: that of its quorum slot. A node without a slot needs none.</maml:para>
+          <maml:para>IP addresses of the node, including that of its quorum slot. A node without a slot needs none.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -4157,27 +4157,27 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Days</maml:name>
         <maml:description>
-          <maml:para>Days that it is valid. Without: 3650.</maml:para>
+          <maml:para>Validity period in days. Default: 3650.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Folder</maml:name>
         <maml:description>
-          <maml:para>Folder that has the authority of the volume.</maml:para>
+          <maml:para>Folder with the volume's certificate authority (CA).</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Force</maml:name>
         <maml:description>
-          <maml:para>Replace the node's files if they are there.</maml:para>
+          <maml:para>Overwrite the node's existing files.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Name of the node, which its files get.</maml:para>
+          <maml:para>Name of the node, used for its file names.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4197,7 +4197,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What it would make</maml:title>
+        <maml:title>Example 1: Preview creating a node certificate</maml:title>
         <dev:code>New-ScoutFsCertificate certificates node1 10.0.0.1 -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
@@ -4209,13 +4209,13 @@
     <command:details>
       <command:name>New-ScoutFsLink</command:name>
       <maml:description>
-        <maml:para>Gives a file one more name: a hard link.</maml:para>
+        <maml:para>Creates a hard link to a file.</maml:para>
       </maml:description>
       <command:verb>New</command:verb>
       <command:noun>ScoutFsLink</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Gives a file one more name: a hard link. On Windows nothing else makes them on a volume.</maml:para>
+      <maml:para>Creates a hard link to a file. On Windows, applications cannot create them on a volume.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4246,7 +4246,7 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Path</maml:name>
         <maml:description>
-          <maml:para>Its new path, in the same volume.</maml:para>
+          <maml:para>Path of the new link, on the same volume.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4273,7 +4273,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: The film has two names</maml:title>
+        <maml:title>Example 1: Create a second hard link to a file</maml:title>
         <dev:code>New-ScoutFsLink S:\other.mov -Target S:\film.mov</dev:code>
         <dev:remarks>
           <maml:para />
@@ -4285,13 +4285,13 @@
     <command:details>
       <command:name>Remove-ScoutFsIdMap</command:name>
       <maml:description>
-        <maml:para>Takes the number of a user or group of Windows on a volume away.</maml:para>
+        <maml:para>Removes the UID or GID mapping of a Windows user or group.</maml:para>
       </maml:description>
       <command:verb>Remove</command:verb>
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Takes the number of a user or group of Windows on a volume away. The volume must not be mounted.</maml:para>
+      <maml:para>Removes the UID or GID mapping of a Windows user or group. The volume must not be mounted.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4333,14 +4333,14 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="2" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Sid</maml:name>
         <maml:description>
-          <maml:para>Identifier of the user or group.</maml:para>
+          <maml:para>SID of the user or group.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4354,7 +4354,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: His files belong to nobody whom Windows knows</maml:title>
+        <maml:title>Example 1: Unmap a user; its files lose their Windows owner</maml:title>
         <dev:code>Remove-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104</dev:code>
         <dev:remarks>
           <maml:para />
@@ -4414,7 +4414,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4466,13 +4466,13 @@
     <command:details>
       <command:name>Remove-ScoutFsQuotaRule</command:name>
       <maml:description>
-        <maml:para>Removes a quota rule of a volume, which must be named as a whole.</maml:para>
+        <maml:para>Removes a quota rule from a volume.</maml:para>
       </maml:description>
       <command:verb>Remove</command:verb>
       <command:noun>ScoutFsQuotaRule</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Removes a quota rule of a volume, which must be named as a whole.</maml:para>
+      <maml:para>Removes a quota rule from a volume. Every field must match the existing rule.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4518,14 +4518,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Limit</maml:name>
         <maml:description>
-          <maml:para>What the total may be.</maml:para>
+          <maml:para>The limit on the total.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Name</maml:name>
         <maml:description>
-          <maml:para>Three parts of the name of the total that is compared with the limit, each as '13,L,-': a number; L for the number itself, P, U or G for the project, user or group that asks for space; S when the rule counts for that number alone, else -.</maml:para>
+          <maml:para>The three parts of the name of the total that is compared with the limit, each like '13,L,-': a number; L for that literal number, or P, U or G for the project, user or group ID of the operation; and S to match only when that ID equals the number, otherwise -.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -4538,21 +4538,21 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Operation</maml:name>
         <maml:description>
-          <maml:para>Create: making files. Write: writing contents.</maml:para>
+          <maml:para>Create limits file creation. Write limits writing file data.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Priority</maml:name>
         <maml:description>
-          <maml:para>0 to 255; of the rules that match, the greatest decides.</maml:para>
+          <maml:para>0 to 255. The matching rule with the highest priority applies.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4578,13 +4578,13 @@
     <command:details>
       <command:name>Request-ScoutFsRecall</command:name>
       <maml:description>
-        <maml:para>Asks for the contents of files that are in the archive alone, before somebody needs them.</maml:para>
+        <maml:para>Requests a recall of offline files before an application needs them.</maml:para>
       </maml:description>
       <command:verb>Request</command:verb>
       <command:noun>ScoutFsRecall</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Asks for the contents of files that are in the archive alone, before somebody needs them. The request lasts until they are there, the volume is unmounted, or Stop-ScoutFsRecall ends it.</maml:para>
+      <maml:para>Requests a recall of offline files before an application needs them. The request remains until the files are online, the volume is unmounted, or Stop-ScoutFsRecall cancels it.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4650,14 +4650,14 @@
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -4671,14 +4671,14 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Wait</maml:name>
         <maml:description>
-          <maml:para>Return when the contents of all files are there, and answer the files.</maml:para>
+          <maml:para>Wait until all files are online, and return them.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
@@ -4697,14 +4697,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: The films of a folder</maml:title>
+        <maml:title>Example 1: Recall the .mov files of a folder</maml:title>
         <dev:code>Get-ChildItem S:\ -Filter *.mov | Request-ScoutFsRecall</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Go on when it is there</maml:title>
+        <maml:title>Example 2: Recall a file and wait until it is online</maml:title>
         <dev:code>Request-ScoutFsRecall S:\film.mov -Wait</dev:code>
         <dev:remarks>
           <maml:para />
@@ -4716,13 +4716,13 @@
     <command:details>
       <command:name>Resize-ScoutFsVolume</command:name>
       <maml:description>
-        <maml:para>Makes a mounted volume use more of its devices, after they have grown.</maml:para>
+        <maml:para>Grows a mounted volume after its devices have been enlarged.</maml:para>
       </maml:description>
       <command:verb>Resize</command:verb>
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Makes a mounted volume use more of its devices, after they have grown. It cannot shrink again.</maml:para>
+      <maml:para>Grows a mounted volume after its devices have been enlarged. A volume cannot shrink.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -4757,21 +4757,21 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataSize</maml:name>
         <maml:description>
-          <maml:para>New size of the data device, in bytes. It stays without.</maml:para>
+          <maml:para>New size of the data device, in bytes. Default: unchanged.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaSize</maml:name>
         <maml:description>
-          <maml:para>New size of the metadata device, in bytes. It stays without.</maml:para>
+          <maml:para>New size of the metadata device, in bytes. Default: unchanged.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4851,7 +4851,7 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Configuration</maml:name>
         <maml:description>
-          <maml:para>The archiver's configuration file. Without: the default one, archiver.json.</maml:para>
+          <maml:para>The archiver's configuration file. Default: the standard archiver.json.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4864,14 +4864,14 @@
       <command:parameter required="false" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Destination</maml:name>
         <maml:description>
-          <maml:para>The new path, on the volume. It must not exist. Without: the old path.</maml:para>
+          <maml:para>The new path, on the volume. It must not exist. Default: the old path.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>FromFsid</maml:name>
         <maml:description>
-          <maml:para>Search the catalogue of an earlier volume, one that was lost or rolled back.</maml:para>
+          <maml:para>Search the catalog of an earlier volume, one that was lost or rolled back.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4885,7 +4885,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Version</maml:name>
         <maml:description>
-          <maml:para>A version from Get-ScoutFsFileVersion. Without this and -At: the newest.</maml:para>
+          <maml:para>A version from Get-ScoutFsFileVersion. Default: the newest, unless -At is given.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -4924,13 +4924,13 @@
     <command:details>
       <command:name>Set-ScoutFsFile</command:name>
       <maml:description>
-        <maml:para>Sets what archive agents know of a file: retention, project, times; of a new file version and size, too.</maml:para>
+        <maml:para>Sets a file's retention flag, project ID and times, and the data version and size of a new file.</maml:para>
       </maml:description>
       <command:verb>Set</command:verb>
       <command:noun>ScoutFsFile</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Sets what archive agents know of a file: retention, project, times; of a new file version and size, too.</maml:para>
+      <maml:para>Sets a file's retention flag, project ID and times, and the data version and size of a new file.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5065,41 +5065,41 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>CreationTime</maml:name>
         <maml:description>
-          <maml:para>When it was made.</maml:para>
+          <maml:para>The creation time.</maml:para>
         </maml:description>
         <command:parameterValue required="true">DateTime</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DataVersion</maml:name>
         <maml:description>
-          <maml:para>Version of the contents in the archive. Only of a file that never had contents.</maml:para>
+          <maml:para>Data version of the archived copy. Only for a file that has never been written.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Offline</maml:name>
         <maml:description>
-          <maml:para>The archive has all of -Size.</maml:para>
+          <maml:para>Mark all of -Size offline.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>PassThru</maml:name>
         <maml:description>
-          <maml:para>Answer the file as it is afterwards.</maml:para>
+          <maml:para>Return the updated file.</maml:para>
         </maml:description>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByValue)" aliases="none" globbing="true">
@@ -5112,28 +5112,28 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ProjectId</maml:name>
         <maml:description>
-          <maml:para>Number of the project that its space counts for.</maml:para>
+          <maml:para>The project ID that the file's space is charged to.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Retention</maml:name>
         <maml:description>
-          <maml:para>$true protects a file: contents and most attributes cannot change, and it cannot be removed. $false ends that.</maml:para>
+          <maml:para>$true protects the file: its data and most attributes cannot change, and it cannot be deleted. $false removes the protection.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Boolean</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Size</maml:name>
         <maml:description>
-          <maml:para>Size of the contents in the archive, in bytes; together with -DataVersion.</maml:para>
+          <maml:para>Size of the archived copy, in bytes. Requires -DataVersion.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5153,14 +5153,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Nobody can change or remove it any more</maml:title>
+        <maml:title>Example 1: Protect a file from changes and deletion</maml:title>
         <dev:code>Set-ScoutFsFile S:\film.mov -Retention $true</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Make an empty file one whose contents are in the archive, and come when somebody reads them</maml:title>
+        <maml:title>Example 2: Turn an empty file into an offline file that is recalled when it is read</maml:title>
         <dev:code>Set-ScoutFsFile S:\new.mov -DataVersion 7 -Size 1GB -Offline</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5172,13 +5172,13 @@
     <command:details>
       <command:name>Set-ScoutFsIdMap</command:name>
       <maml:description>
-        <maml:para>Gives a user or group of Windows a number on a volume, which must not be mounted: that of the same user on Linux.</maml:para>
+        <maml:para>Maps a Windows user or group to the UID or GID that it has on Linux.</maml:para>
       </maml:description>
       <command:verb>Set</command:verb>
       <command:noun>ScoutFsIdMap</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Gives a user or group of Windows a number on a volume, which must not be mounted: that of the same user on Linux. Nodes heed it from their next mount on.</maml:para>
+      <maml:para>Maps a Windows user or group to the UID or GID that it has on Linux. The volume must not be mounted. Nodes use the mapping from their next mount.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5249,28 +5249,28 @@
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Gid</maml:name>
         <maml:description>
-          <maml:para>Number of the group on the volume.</maml:para>
+          <maml:para>GID of the group on the volume.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt32</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="2" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Sid</maml:name>
         <maml:description>
-          <maml:para>Identifier of the user or group; "whoami /user" prints one's own.</maml:para>
+          <maml:para>SID of the user or group. "whoami /user" prints your own.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Uid</maml:name>
         <maml:description>
-          <maml:para>Number of the user on the volume.</maml:para>
+          <maml:para>UID of the user on the volume.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt32</command:parameterValue>
       </command:parameter>
@@ -5290,7 +5290,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Say who a user of Linux is</maml:title>
+        <maml:title>Example 1: Map a Windows user to UID 1000</maml:title>
         <dev:code>Set-ScoutFsIdMap $meta $data S-1-5-21-1-2-3-1104 -Uid 1000</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5308,7 +5308,7 @@
       <command:noun>ScoutFsQuorum</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Replaces all quorum slots of a volume. The volume must be unmounted cleanly everywhere.</maml:para>
+      <maml:para>Replaces all quorum slots of a volume. The volume must be cleanly unmounted on all nodes.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5339,14 +5339,14 @@
       <command:parameter required="true" position="0" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="1" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>QuorumSlot</maml:name>
         <maml:description>
-          <maml:para>Nodes that vote and may lead, each as 'NUMBER,ADDRESS,PORT', or as Get-ScoutFsQuorum gives them. All others lose their slot.</maml:para>
+          <maml:para>The quorum members, each as 'NUMBER,ADDRESS,PORT' or from Get-ScoutFsQuorum. The list replaces all existing slots.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -5372,13 +5372,13 @@
     <command:details>
       <command:name>Set-ScoutFsRecallPolicy</command:name>
       <maml:description>
-        <maml:para>Keeps programs from bringing contents from the archive: scanners for viruses, indexers.</maml:para>
+        <maml:para>Prevents processes, such as virus scanners and indexers, from recalling offline files.</maml:para>
       </maml:description>
       <command:verb>Set</command:verb>
       <command:noun>ScoutFsRecallPolicy</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Keeps programs from bringing contents from the archive: scanners for viruses, indexers. They get an error at once. It holds until the volume is unmounted; the mount options recall and never_recall set it from the start.</maml:para>
+      <maml:para>Prevents processes, such as virus scanners and indexers, from recalling offline files. Their access fails immediately. The policy lasts until unmount; the mount options recall and never_recall set it at mount time.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5413,21 +5413,21 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>DenyProcess</maml:name>
         <maml:description>
-          <maml:para>Names of the programs that bring nothing. An empty list lets all do it.</maml:para>
+          <maml:para>Names of processes that never trigger a recall. An empty list allows all.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ImplicitRecall</maml:name>
         <maml:description>
-          <maml:para>$false: no program brings anything. $true: all but those of -DenyProcess do.</maml:para>
+          <maml:para>$false disables recalls. $true enables them, except for -DenyProcess.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Boolean</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5441,14 +5441,14 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Scanners do not empty the archive</maml:title>
+        <maml:title>Example 1: Prevent scanners from recalling files</maml:title>
         <dev:code>Set-ScoutFsRecallPolicy -DenyProcess clamd, updatedb</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: Nobody does</maml:title>
+        <maml:title>Example 2: Disable recalls for all processes</maml:title>
         <dev:code>Set-ScoutFsRecallPolicy -ImplicitRecall $false</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5460,13 +5460,13 @@
     <command:details>
       <command:name>Set-ScoutFsVolumeOption</command:name>
       <maml:description>
-        <maml:para>Changes a mount option of a mounted volume until it is unmounted.</maml:para>
+        <maml:para>Changes a mount option until the volume is unmounted.</maml:para>
       </maml:description>
       <command:verb>Set</command:verb>
       <command:noun>ScoutFsVolumeOption</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Changes a mount option of a mounted volume until it is unmounted. What is to stay belongs into the configuration. Some options cannot change while a volume is mounted; then an error says so.</maml:para>
+      <maml:para>Changes a mount option until the volume is unmounted. To make it permanent, set it in the configuration file. Options that cannot change while the volume is mounted cause an error.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5515,7 +5515,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5541,13 +5541,13 @@
     <command:details>
       <command:name>Stop-ScoutFsRecall</command:name>
       <maml:description>
-        <maml:para>Ends waits for archived contents with an error, as when the archive cannot be read.</maml:para>
+        <maml:para>Fails operations that are waiting for offline data, for example when the archive is unreadable.</maml:para>
       </maml:description>
       <command:verb>Stop</command:verb>
       <command:noun>ScoutFsRecall</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Ends waits for archived contents with an error, as when the archive cannot be read. Answers how many there were.</maml:para>
+      <maml:para>Fails operations that are waiting for offline data, for example when the archive is unreadable. It returns the number of operations that it failed.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5616,21 +5616,21 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ErrorNumber</maml:name>
         <maml:description>
-          <maml:para>Number of the error on Linux that programs get: 5, an input or output error, without.</maml:para>
+          <maml:para>The Linux errno that the operations fail with. Default: 5 (EIO).</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>Ino</maml:name>
         <maml:description>
-          <maml:para>Inode number, as Get-ScoutFsInode gives it.</maml:para>
+          <maml:para>Inode number, such as one from Get-ScoutFsInode.</maml:para>
         </maml:description>
         <command:parameterValue required="true">UInt64</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="named" pipelineInput="true (ByPropertyName)" aliases="PSPath, FullName" globbing="false">
         <maml:name>LiteralPath</maml:name>
         <maml:description>
-          <maml:para>Files or directories as they are written, as Get-ChildItem gives them.</maml:para>
+          <maml:para>Files or directories exactly as written, such as those from Get-ChildItem.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String[]</command:parameterValue>
       </command:parameter>
@@ -5644,7 +5644,7 @@
       <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
         <maml:name>Volume</maml:name>
         <maml:description>
-          <maml:para>Drive or directory where the volume of -Ino is mounted. It may be left out when only one is, or when the current location is in it.</maml:para>
+          <maml:para>Mount point (drive or directory) of the volume of -Ino. Optional if only one volume is mounted or the current location is on it.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5664,7 +5664,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Nobody waits any longer</maml:title>
+        <maml:title>Example 1: Fail all blocked operations</maml:title>
         <dev:code>Get-ScoutFsDataWaiter | Stop-ScoutFsRecall</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5676,13 +5676,13 @@
     <command:details>
       <command:name>Test-ScoutFsCluster</command:name>
       <maml:description>
-        <maml:para>Tests whether this machine has what it needs to join the cluster of a volume.</maml:para>
+        <maml:para>Checks whether this host can join the cluster of a volume.</maml:para>
       </maml:description>
       <command:verb>Test</command:verb>
       <command:noun>ScoutFsCluster</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Tests whether this machine has what it needs to join the cluster of a volume. It changes nothing.</maml:para>
+      <maml:para>Checks whether this host can join the cluster of a volume. It changes nothing.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5717,14 +5717,14 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Authority</maml:name>
         <maml:description>
-          <maml:para>Certificate of the volume's authority.</maml:para>
+          <maml:para>Certificate of the volume's certificate authority (CA).</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Certificate</maml:name>
         <maml:description>
-          <maml:para>Certificate of this machine's node.</maml:para>
+          <maml:para>Certificate of this host's node.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5738,21 +5738,21 @@
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Key</maml:name>
         <maml:description>
-          <maml:para>Its key, when it is in a file of its own.</maml:para>
+          <maml:para>Private key of that certificate, if it is in a separate file.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>ReportPath</maml:name>
         <maml:description>
-          <maml:para>Also write the findings to this file, as a page for browsers.</maml:para>
+          <maml:para>Also write the findings to this file, as an HTML report.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
@@ -5766,7 +5766,7 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What to mend before the first mount</maml:title>
+        <maml:title>Example 1: Find problems before the first mount</maml:title>
         <dev:code>Test-ScoutFsCluster $meta $data | Where-Object Verdict -ne Good</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5784,7 +5784,7 @@
       <command:noun>ScoutFsVolume</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Checks a volume against every invariant of the format. Reads only, so that a mounted or crashed volume may be checked, too; then the state of the last commit is.</maml:para>
+      <maml:para>Checks a volume against every invariant of the format. The check is read-only. On a mounted or crashed volume, it checks the last committed state.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5813,14 +5813,14 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Quiet</maml:name>
         <maml:description>
-          <maml:para>Answer $true or $false instead of a report.</maml:para>
+          <maml:para>Return $true or $false instead of a report.</maml:para>
         </maml:description>
       </command:parameter>
     </command:parameters>
@@ -5838,14 +5838,14 @@
     </command:returnValues>
     <command:examples>
       <command:example>
-        <maml:title>Example 1: Check a volume that nobody has mounted</maml:title>
+        <maml:title>Example 1: Check an unmounted volume</maml:title>
         <dev:code>Test-ScoutFsVolume $meta $data</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
       </command:example>
       <command:example>
-        <maml:title>Example 2: What is wrong with one that is in use</maml:title>
+        <maml:title>Example 2: List the findings for a mounted volume</maml:title>
         <dev:code>(Get-ScoutFsVolume S: | Test-ScoutFsVolume).Findings</dev:code>
         <dev:remarks>
           <maml:para />
@@ -5857,13 +5857,13 @@
     <command:details>
       <command:name>Update-ScoutFsVolumeFormat</command:name>
       <maml:description>
-        <maml:para>Raises the format version of a volume.</maml:para>
+        <maml:para>Upgrades the format version of a volume.</maml:para>
       </maml:description>
       <command:verb>Update</command:verb>
       <command:noun>ScoutFsVolumeFormat</command:noun>
     </command:details>
     <maml:description>
-      <maml:para>Raises the format version of a volume. It cannot be lowered again, and every mount must know the new version. The volume must be unmounted everywhere.</maml:para>
+      <maml:para>Upgrades the format version of a volume. The upgrade is irreversible, and every node must support the new version. The volume must be unmounted on all nodes.</maml:para>
     </maml:description>
     <command:syntax>
       <command:syntaxItem>
@@ -5905,14 +5905,14 @@
       <command:parameter required="true" position="0" pipelineInput="true (ByPropertyName)" aliases="none" globbing="false">
         <maml:name>MetaDevice</maml:name>
         <maml:description>
-          <maml:para>Metadata device: a block device or an image file (on Windows a disk's unique id, which Get-ScoutFsDisk shows, or \\.\PhysicalDriveN).</maml:para>
+          <maml:para>Metadata device: a block device or an image file. On Windows, a disk is named by its unique ID from Get-ScoutFsDisk, or as \\.\PhysicalDriveN.</maml:para>
         </maml:description>
         <command:parameterValue required="true">String</command:parameterValue>
       </command:parameter>
       <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
         <maml:name>Version</maml:name>
         <maml:description>
-          <maml:para>The new version. Without: the latest.</maml:para>
+          <maml:para>The new version. Default: the latest.</maml:para>
         </maml:description>
         <command:parameterValue required="true">Int32</command:parameterValue>
       </command:parameter>
@@ -5926,7 +5926,7 @@
     <command:returnValues />
     <command:examples>
       <command:example>
-        <maml:title>Example 1: What it would do</maml:title>
+        <maml:title>Example 1: Preview the operation</maml:title>
         <dev:code>Update-ScoutFsVolumeFormat $meta $data -WhatIf</dev:code>
         <dev:remarks>
           <maml:para />
