@@ -17,7 +17,7 @@ internal sealed class ReplicationBacklog(ulong fsid)
     // A merge can replace a part after it was listed.
     private const int MaxAttempts = 4;
 
-    private readonly ConcurrentDictionary<(ArchiveStore Store, string Part), Lazy<Task<HashSet<ulong>>>> _parts = new();
+    private readonly ConcurrentDictionary<(ArchiveStore Store, string Part), Task<HashSet<ulong>>> _parts = new();
 
     /// <summary>The inodes with missing records, for each part that a store lacks.</summary>
     /// <exception cref="StoreException">That cannot be found out now.</exception>
@@ -60,8 +60,7 @@ internal sealed class ReplicationBacklog(ulong fsid)
     {
         try
         {
-            return await _parts
-                .GetOrAdd((store, part), _ => new(() => ReadAsync(store, part, replaced, cancellationToken))).Value;
+            return await _parts.GetOrAdd((store, part), _ => ReadAsync(store, part, replaced, cancellationToken));
         }
         catch
         {
