@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.CommandLine;
 using System.Linq;
 using System.Management.Automation;
+using System.Text.RegularExpressions;
 using NUnit.Framework;
 using ScoutFs.Cli;
 using ScoutFs.Cli.Shared;
@@ -12,7 +13,7 @@ using static ScoutFs.ReferencePages.ReferencePage;
 namespace ScoutFs.PowerShell.Tests;
 
 /// <summary>The reference pages of the cmdlets, and of the commands whose help they share, match the code.</summary>
-internal sealed class ReferencePageTests
+internal sealed partial class ReferencePageTests
 {
     [Test]
     public void Reference_Page_Commands()
@@ -46,7 +47,7 @@ internal sealed class ReferencePageTests
 
     private static IEnumerable<string> NotesOf(Command command) => command is not CliCommand known ? [] :
     [
-        .. known.Notes.Select(Paragraphs),
+        .. known.Notes.Select(note => Paragraphs(DaemonHelp().Replace(note, "\"scoutfsd --help\""))),
         known.Examples.Count == 0 ? "" : Block(
             "sh",
             known.Examples.SelectMany(example => new[] { $"# {example.Meaning}", $"scoutfs {example.CommandLine}" }),
@@ -90,4 +91,8 @@ internal sealed class ReferencePageTests
         string usage = type == typeof(SwitchParameter) ? name : $"{name} <{type.Name}>";
         return parameter.IsMandatory ? usage : $"[{usage}]";
     }
+
+    // Help quotes the full path of the daemon unless it is in PATH.
+    [GeneratedRegex("""(?<= )"((?! ").)*?scoutfsd(\.exe)?['"]? --help"(?= )""")]
+    private static partial Regex DaemonHelp();
 }

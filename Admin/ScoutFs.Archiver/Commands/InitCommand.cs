@@ -39,7 +39,11 @@ internal static class InitCommand
             Description = "Address of an S3 service other than Amazon's, as https://s3.example.org.",
             HelpName = "URL",
         };
-        var region = new Option<string?>("--region") { Description = "Region of an S3 service.", HelpName = "REGION" };
+        var region = new Option<string?>("--region")
+        {
+            Description = "Region of an S3 service. [default: us-east-1]",
+            HelpName = "REGION",
+        };
         var replace = new Option<string[]>("--replace")
         {
             Description = "Set up a store again that is empty because it was replaced. It is filled from the others.",

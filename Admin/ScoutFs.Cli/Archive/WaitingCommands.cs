@@ -22,8 +22,8 @@ internal static class WaitingCommands
             new CliExample("data-waiting -p /mnt/archive -I 0 -B 0", "List all waiters on this mount"));
         command.Notes.Add("The block size is 4096 bytes. Each node lists only its local waiters.");
         var path = command.AddPath();
-        var ino = command.AddOption("INO", "Start after this inode number and --block.", "--inode", "-I");
-        var block = command.AddOption("BLOCK", "Block number of the starting position.", "--block", "-B");
+        var ino = command.AddOption("INO", "Start after this inode number and --block. Required.", "--inode", "-I");
+        var block = command.AddOption("BLOCK", "Block number of the starting position. Required.", "--block", "-B");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>
         {
