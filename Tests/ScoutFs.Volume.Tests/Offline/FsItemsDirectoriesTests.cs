@@ -60,7 +60,7 @@ internal sealed class FsItemsDirectoriesTests
     public void Name_NotAllowed_IsI92(string name)
     {
         _fs.AddLink(Docs, name, Text);
-        FsItemsAssert.FindsOne(_fs, "I92", "No name holds a slash");
+        FsItemsAssert.FindsOne(_fs, "I92", "The name contains a slash");
     }
 
     [Test]
@@ -320,7 +320,7 @@ internal sealed class FsItemsDirectoriesTests
     public void NextReaddirPos_TooLow_IsI94Alone(ulong pos)
     {
         _fs.EditInode(Docs, (ref InodeItem inode) => inode.NextReaddirPos = pos);
-        FsItemsAssert.FindsOne(_fs, "I94", $"The next position to hand out is {pos}, but positions up to 5");
+        FsItemsAssert.FindsOne(_fs, "I94", $"next_readdir_pos is {pos}, but positions up to 5");
     }
 
     [Test]

@@ -88,7 +88,7 @@ internal sealed class FsItemsExtentsTests
     public void Blkno_OutsideDevice_IsI96Alone(ulong blkno)
     {
         Disk.Ref<DataExtentItem>(_fs.Items[Extent(0)].AsSpan()).Blkno = blkno;
-        FsItemsAssert.FindsOne(_fs, "I96", $"10 blocks from {blkno}, but file contents are in blocks 64 to 1048575");
+        FsItemsAssert.FindsOne(_fs, "I96", $"10 blocks from {blkno}, but file data must be in blocks 64 to 1048575");
         Assert.That(_fs.Extents.Any(extent => extent.Blkno == blkno), Is.False, "is not passed on");
     }
 

@@ -63,7 +63,7 @@ internal sealed class FsItemsIndexesTests
     public void DataSeqItem_OfDirectory_IsI97Alone()
     {
         _fs.Items[Keys.DataSeqIndex(7, _fs.Lookup("docs"))] = [];
-        FsItemsAssert.FindsOne(_fs, "I97", "expected none as it is no regular file.");
+        FsItemsAssert.FindsOne(_fs, "I97", "but it is not a regular file.");
     }
 
     [Test]

@@ -37,7 +37,7 @@ internal sealed class FsItemsXattrsTests
         var key = _fs.XattrOf(Text, name);
         key.Fourth = part;
         _fs.Items[key] = new byte[10];
-        FsItemsAssert.FindsOne(_fs, "I101", $"Part {part} is too many");
+        FsItemsAssert.FindsOne(_fs, "I101", $"Part {part} is unexpected");
     }
 
     [TestCase("user.large", 0, 895)]
@@ -128,7 +128,7 @@ internal sealed class FsItemsXattrsTests
     public void NextXattrId_TooLow_IsOneI101()
     {
         _fs.EditInode(Text, static (ref InodeItem inode) => inode.NextXattrId = 3);
-        FsItemsAssert.FindsOne(_fs, "I101", "The next xattr id to hand out is 3, but an xattr has id");
+        FsItemsAssert.FindsOne(_fs, "I101", "next_xattr_id is 3, but an xattr has id");
     }
 
     [Test]
@@ -212,7 +212,7 @@ internal sealed class FsItemsXattrsTests
     public void TotlValue_NoNumber_IsI90Alone(byte last)
     {
         _fs.Items[_fs.XattrOf(Text, "scoutfs.totl.a.1.2.3")][^1] = last;
-        FsItemsAssert.FindsOne(_fs, "I90", "is tagged totl, but name or value do not hold the numbers");
+        FsItemsAssert.FindsOne(_fs, "I90", "is tagged totl, but its name or value lacks the required numbers");
     }
 
     [TestCase("")]

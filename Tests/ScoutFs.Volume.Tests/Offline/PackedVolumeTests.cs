@@ -175,7 +175,7 @@ public sealed class PackedVolumeTests
     {
         byte[] packed = await SamplePackAsync();
         var thrown = await Assert.ThrowsAsync<VolumeException>(async () => await UnpackAsync([.. packed, 0]));
-        Assert.That(thrown!.Message, Does.Contain("something follows its end"));
+        Assert.That(thrown!.Message, Does.Contain("it has trailing data"));
     }
 
     [TestCase(0ul, 4096ul)]
@@ -207,7 +207,8 @@ public sealed class PackedVolumeTests
             async () => await UnpackAsync(Craft(16 * 4096, 16 * 4096, body)));
 
         Assert.That(thrown!.Error, Is.EqualTo(FsError.Corrupt));
-        Assert.That(thrown.Message, Does.Contain($"an extent of {count} blocks at block {block} is out of place"));
+        Assert.That(
+            thrown.Message, Does.Contain($"an extent of {count} blocks at block {block} is out of order or out of range"));
     }
 
     [Test]
@@ -235,7 +236,7 @@ public sealed class PackedVolumeTests
         long before = GC.GetTotalAllocatedBytes(precise: true);
         var thrown = await Assert.ThrowsAsync<VolumeException>(async () => await UnpackAsync(packed));
 
-        Assert.That(thrown!.Message, Does.Contain("there is more in it than two devices"));
+        Assert.That(thrown!.Message, Does.Contain("it has extra data after the two devices"));
         Assert.That(GC.GetTotalAllocatedBytes(precise: true) - before, Is.LessThan(1 << 20));
     }
 

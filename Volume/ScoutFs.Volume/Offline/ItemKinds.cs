@@ -3,7 +3,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline;
 
-/// <summary>Names of item kinds for people (format §6.2).</summary>
+/// <summary>Human-readable names of item kinds (format §6.2).</summary>
 public static class ItemKinds
 {
     /// <summary>Name of the items of a zone and type, "zone.type" for unknown ones.</summary>

@@ -11,12 +11,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
 
-/// <summary>A volume opened for reading, not mounted: both devices, the super block, a cache and the forest.</summary>
+/// <summary>An unmounted volume opened for reading: both devices, the super block, a cache and the forest.</summary>
 /// <remarks>
-/// <para>Shows the state of the last commit, which for a volume that crashed is what a mount would show after recovery.
-/// A volume that is mounted meanwhile keeps changing: reads that meet a reused block fail with
-/// <see cref="FsError.Stale"/>, and <see cref="ReloadAsync"/> fetches the new roots.</para>
-/// <para>Devices stay the caller's. One caller at a time.</para>
+/// <para>Shows the state of the last commit. After a crash, that is what a mount would show after recovery. If the
+/// volume is mounted elsewhere, it keeps changing: a read of a reused block fails with <see cref="FsError.Stale"/>, and
+/// <see cref="ReloadAsync"/> fetches the new roots.</para>
+/// <para>The caller retains ownership of the devices. Not thread-safe.</para>
 /// </remarks>
 public sealed class OfflineVolume : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed class OfflineVolume : IDisposable
     /// <summary>The metadata device.</summary>
     public IBlockDevice Meta { get; }
 
-    /// <summary>The data device, or null when only metadata is looked at.</summary>
+    /// <summary>The data device, or null if only metadata is read.</summary>
     public IBlockDevice? DataDevice { get; }
 
     /// <summary>The metadata device's super block of the last load.</summary>
@@ -60,10 +60,10 @@ public sealed class OfflineVolume : IDisposable
 
     /// <summary>Opens a volume.</summary>
     /// <param name="meta">Metadata device.</param>
-    /// <param name="data">Data device, or null to look at metadata only.</param>
-    /// <param name="cacheBytes">Budget of the block cache, at least 2 MiB; raised if the forest needs more.</param>
-    /// <param name="cancellationToken">Stops between reads.</param>
-    /// <exception cref="VolumeException">It is no volume, the devices do not match, or it is damaged.</exception>
+    /// <param name="data">Data device, or null to read only metadata.</param>
+    /// <param name="cacheBytes">Size of the block cache, at least 2 MiB. Increased if the forest needs more.</param>
+    /// <param name="cancellationToken">Checked between reads.</param>
+    /// <exception cref="VolumeException">There is no volume, the devices do not match, or it is corrupt.</exception>
     public static async ValueTask<OfflineVolume> OpenAsync(
         IBlockDevice meta, IBlockDevice? data, long cacheBytes, CancellationToken cancellationToken)
     {
@@ -103,13 +103,13 @@ public sealed class OfflineVolume : IDisposable
         }
     }
 
-    /// <summary>Reads the super blocks of both devices, and checks that they belong together (engine §11.3).</summary>
+    /// <summary>Reads the super blocks of both devices and checks that they belong to the same volume.</summary>
     /// <param name="meta">Metadata device.</param>
-    /// <param name="data">Data device, or null to look at metadata only.</param>
+    /// <param name="data">Data device, or null to read only metadata.</param>
     /// <param name="buffer">At least 4096 aligned bytes.</param>
-    /// <param name="cancellationToken">Honoured before each transfer.</param>
-    /// <returns>That of the metadata device.</returns>
-    /// <exception cref="VolumeException">It is no volume, or the devices do not match.</exception>
+    /// <param name="cancellationToken">Checked before each read.</param>
+    /// <returns>The metadata device's super block.</returns>
+    /// <exception cref="VolumeException">There is no volume, or the devices do not match.</exception>
     public static async ValueTask<SuperBlock> ReadSupersAsync(
         IBlockDevice meta, IBlockDevice? data, Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -122,10 +122,10 @@ public sealed class OfflineVolume : IDisposable
 
     /// <summary>Reads and checks one device's super block (format §3, §4, §19).</summary>
     /// <param name="device">The device.</param>
-    /// <param name="isMeta">Which of the two it is meant to be.</param>
+    /// <param name="isMeta">Whether the device is expected to be the metadata device.</param>
     /// <param name="buffer">At least 4096 aligned bytes.</param>
-    /// <param name="cancellationToken">Honoured before the transfer.</param>
-    /// <exception cref="VolumeException">It cannot be read, is no super block, or another device's.</exception>
+    /// <param name="cancellationToken">Checked before the read.</param>
+    /// <exception cref="VolumeException">The block is unreadable, invalid, or for the other device role.</exception>
     public static async ValueTask<SuperBlock> ReadSuperAsync(
         IBlockDevice device, bool isMeta, Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -172,7 +172,7 @@ public sealed class OfflineVolume : IDisposable
             throw new VolumeException(
                 FsError.Unsupported,
                 $"The volume on {device.Name} has format version {super.FormatVersion}; this program knows versions "
-                + $"{FormatConstants.MinFormatVersion} to {FormatConstants.MaxFormatVersion}. Use a newer program.");
+                + $"{FormatConstants.MinFormatVersion} to {FormatConstants.MaxFormatVersion}. Use a newer release.");
         }
 
         bool saysMeta = (super.Flags & SuperBlock.FlagMeta) != 0;
@@ -187,7 +187,7 @@ public sealed class OfflineVolume : IDisposable
         return super;
     }
 
-    /// <summary>The volume may be mounted, or needs recovery (format §5).</summary>
+    /// <summary>Returns true if the volume may be mounted or needs recovery (format §5).</summary>
     /// <exception cref="VolumeException">A quorum block cannot be read.</exception>
     public static async ValueTask<bool> IsInUseAsync(
         IBlockDevice meta, SuperBlock super, Memory<byte> buffer, CancellationToken cancellationToken)
@@ -207,7 +207,7 @@ public sealed class OfflineVolume : IDisposable
                     error, $"Cannot read quorum block {slot} of {meta.Name}: {FsErrorTable.TextOf(error)}.");
             }
 
-            // A bad quorum block cannot prove that its owner has left.
+            // A corrupt quorum block cannot prove that its owner has unmounted.
             if (SmallBlocks.Verify(buffer.Span, BlockMagic.Quorum, blkno, super.Header.Fsid).IsFound)
                 return true;
             blocks.Add(Disk.Ref<QuorumBlock>(buffer.Span));
@@ -224,7 +224,7 @@ public sealed class OfflineVolume : IDisposable
         return new Guid(bytes, bigEndian: true).ToString("D");
     }
 
-    /// <summary>Turns an engine error of this volume into the exception that tells the user.</summary>
+    /// <summary>Converts an error on this volume into an exception with a message for the user.</summary>
     public VolumeException Failure(FsError error, in Corruption fault, string doing)
     {
         string detail = fault.IsFound ? fault.Describe() : FsErrorTable.TextOf(error);
@@ -282,7 +282,7 @@ public sealed class OfflineVolume : IDisposable
                 throw Failure(error, fault, "read the list of log trees");
             Roots = roots;
 
-            // Every tree of a scan holds a leaf, and needs another to move on.
+            // During a scan, each tree holds one leaf and needs a second block to advance.
             int needed = (2 * roots.Sources.Count) + 16;
             if (needed <= blocks)
                 return;

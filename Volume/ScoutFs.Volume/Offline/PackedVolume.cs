@@ -16,7 +16,7 @@ namespace ScoutFs.Volume.Offline;
 /// <param name="DataBytes">Size of the data device, a positive multiple of 4096.</param>
 public readonly record struct PackedVolumeSizes(long MetaBytes, long DataBytes);
 
-/// <summary>Both devices of a volume in one compressed file, blocks of zeros left out.</summary>
+/// <summary>Stores both devices of a volume in one compressed file, omitting zero blocks.</summary>
 /// <remarks>
 /// <para>Layout, integers little-endian:</para>
 /// <code>
@@ -26,15 +26,15 @@ public readonly record struct PackedVolumeSizes(long MetaBytes, long DataBytes);
 /// device  := (block:u64 count:u32 byte[count * 4096])* zero:u64 zero:u32        count 1..16, unit 4096 bytes
 /// sha256  := of header and compressed body
 /// </code>
-/// <para>Extents ascend and do not overlap, so that the work of unpacking is bounded by the sizes in the header; memory
-/// is one block of 64 KiB, two small buffers and Brotli's window (16 MiB). The digest is known to be right only at the
-/// end: until <see cref="UnpackAsync"/> returns, what is on the devices is not to be trusted.</para>
-/// <para>Failures of the streams themselves come through as <see cref="IOException"/>, cancellation as
+/// <para>Extents are ascending and disjoint, so the sizes in the header bound the work of unpacking. Memory use is one
+/// 64 KiB block, two small buffers and Brotli's window (16 MiB). The digest is verified only at the end, so the
+/// devices' contents must not be trusted until <see cref="UnpackAsync"/> returns.</para>
+/// <para>Stream errors propagate as <see cref="IOException"/>, and cancellation as
 /// <see cref="OperationCanceledException"/>.</para>
 /// </remarks>
 public static class PackedVolume
 {
-    /// <summary>Bytes of the header, which <see cref="ReadHeaderAsync"/> takes from the stream.</summary>
+    /// <summary>Size of the header that <see cref="ReadHeaderAsync"/> consumes.</summary>
     public const int HeaderBytes = 32;
 
     private const ulong Magic = 0x4b415054_554f4353; // "SCOUTPAK"
@@ -49,8 +49,8 @@ public static class PackedVolume
     /// <param name="meta">Metadata device; holes are skipped if it is an <see cref="IAllocatedRanges"/>.</param>
     /// <param name="data">Data device; likewise.</param>
     /// <param name="to">Where to write; need not be seekable.</param>
-    /// <param name="progress">Told the bytes of both devices that are done, about every 64 MiB.</param>
-    /// <param name="cancellationToken">Stops between transfers.</param>
+    /// <param name="progress">Receives the bytes processed on both devices, about every 64 MiB.</param>
+    /// <param name="cancellationToken">Checked between I/O requests.</param>
     /// <exception cref="VolumeException">A device cannot be read.</exception>
     public static async ValueTask PackAsync(
         IBlockDevice meta, IBlockDevice data, Stream to, IProgress<long>? progress, CancellationToken cancellationToken)
@@ -77,10 +77,11 @@ public static class PackedVolume
         }
     }
 
-    /// <summary>Reads the header, from which the caller learns the sizes of the devices to unpack to.</summary>
-    /// <param name="from">A packed volume, at its beginning; is left behind the header.</param>
-    /// <param name="cancellationToken">Stops the read.</param>
-    /// <exception cref="VolumeException">It is no packed volume, or one of a later version.</exception>
+    /// <summary>Reads the header, which gives the sizes of the devices to unpack to.</summary>
+    /// <param name="from">A packed volume, positioned at its start. On return it is positioned after the
+    /// header.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
+    /// <exception cref="VolumeException">The stream is not a packed volume, or has a later version.</exception>
     public static async ValueTask<PackedVolumeSizes> ReadHeaderAsync(Stream from, CancellationToken cancellationToken)
     {
         var header = new byte[HeaderBytes];
@@ -89,13 +90,13 @@ public static class PackedVolume
     }
 
     /// <summary>Writes the blocks of a packed volume to two devices and flushes them.</summary>
-    /// <param name="from">The packed volume, behind its header; is read to its end.</param>
+    /// <param name="from">The packed volume, positioned after its header. It is read to the end.</param>
     /// <param name="sizes">What <see cref="ReadHeaderAsync"/> returned.</param>
     /// <param name="meta">Receives the metadata device. Must read as zeros: blocks of zeros are not written.</param>
     /// <param name="data">Receives the data device; likewise.</param>
-    /// <param name="progress">Told the bytes of both devices that are done, about every 64 MiB.</param>
-    /// <param name="cancellationToken">Stops between transfers.</param>
-    /// <exception cref="VolumeException">The file is damaged, a device too small or cannot be written.</exception>
+    /// <param name="progress">Receives the bytes processed on both devices, about every 64 MiB.</param>
+    /// <param name="cancellationToken">Checked between I/O requests.</param>
+    /// <exception cref="VolumeException">The file is corrupt, or a device is too small or unwritable.</exception>
     public static async ValueTask UnpackAsync(
         Stream from,
         PackedVolumeSizes sizes,
@@ -129,7 +130,7 @@ public static class PackedVolume
         if (header.Length < sizeof(ulong) || Disk.Ref<Le64>(header) != Magic)
         {
             throw new VolumeException(
-                FsError.Invalid, "This is no packed volume: it does not begin with SCOUTPAK. Check the path.");
+                FsError.Invalid, "This is not a packed volume: it does not begin with SCOUTPAK. Check the path.");
         }
 
         if (header.Length < HeaderBytes)
@@ -140,17 +141,17 @@ public static class PackedVolume
             throw new VolumeException(
                 FsError.Unsupported,
                 $"The packed volume has version {version}; this program knows version {Version}. "
-                + "Use a newer program.");
+                + "Use a newer release.");
         }
 
         ulong metaBytes = Disk.Ref<Le64>(header, 16);
         ulong dataBytes = Disk.Ref<Le64>(header, 24);
         if (Disk.Ref<Le32>(header, 12) != 0 || !IsSize(metaBytes) || !IsSize(dataBytes))
-            throw Damaged("its header makes no sense");
+            throw Damaged("its header is invalid");
         return new PackedVolumeSizes((long)metaBytes, (long)dataBytes);
     }
 
-    // Below 2^62, the sum of both stays in range.
+    // Sizes below 2^62 keep the sum of both from overflowing.
     private static bool IsSize(ulong bytes) => bytes is > 0 and < 1UL << 62 && bytes % UnitBytes == 0;
 
     private static byte[] FormatHeader(PackedVolumeSizes sizes)
@@ -188,7 +189,7 @@ public static class PackedVolume
     }
 
     private static VolumeException Truncated() =>
-        new(FsError.Corrupt, "The packed volume is cut off. Copy it again from its source.");
+        new(FsError.Corrupt, "The packed volume is truncated. Copy it again from its source.");
 
     private static VolumeException Damaged(string how) =>
         new(FsError.Corrupt, $"The packed volume is damaged: {how}. Copy it again from its source.");
@@ -198,7 +199,7 @@ public static class PackedVolume
     {
         private long _nextBytes = ProgressBytes;
 
-        /// <summary>Bytes of the devices that are finished as a whole.</summary>
+        /// <summary>Total size of the devices that are completely processed.</summary>
         public long FinishedBytes { get; private set; }
 
         public void At(long deviceBytes)
@@ -218,10 +219,10 @@ public static class PackedVolume
         }
     }
 
-    /// <summary>The writing side: compresses, hashes what comes out, writes it.</summary>
+    /// <summary>Compresses the data, then hashes and writes the output.</summary>
     private sealed class Packer(Stream to, IProgress<long>? progress, CancellationToken cancellationToken) : IDisposable
     {
-        // Quality 11 gains 3 to 23 % for a twentieth of the speed. Window 24 is the greatest of standard Brotli.
+        // Quality 11 compresses 3 to 23% better but is 20 times slower. 24 is the largest standard Brotli window.
         private const int Quality = 9;
         private const int WindowBits = 24;
 
@@ -319,7 +320,7 @@ public static class PackedVolume
         }
     }
 
-    /// <summary>The reading side; trusts nothing it reads.</summary>
+    /// <summary>Reads a packed volume, treating it as untrusted input.</summary>
     private sealed class Unpacker : IDisposable
     {
         private readonly Stream _from;
@@ -362,7 +363,7 @@ public static class PackedVolume
                 if (unit == 0 && count == 0)
                     break;
                 if (count is 0 or > MaxExtentUnits || unit < nextUnit || unit >= sizeUnits || count > sizeUnits - unit)
-                    throw Damaged($"an extent of {count} blocks at block {unit} is out of place");
+                    throw Damaged($"an extent of {count} blocks at block {unit} is out of order or out of range");
                 nextUnit = unit + count;
                 var bytes = block[..((int)count * UnitBytes)];
                 await DecodeAsync(bytes);
@@ -375,12 +376,12 @@ public static class PackedVolume
             _meter.Finish(sizeBytes);
         }
 
-        /// <summary>Checks that nothing is left but the right digest.</summary>
+        /// <summary>Checks that only the digest remains and that it matches.</summary>
         public async ValueTask FinishAsync()
         {
             var extra = new byte[1];
             if (!_isDone && await DecodeSomeAsync(extra) > 0)
-                throw Damaged("there is more in it than two devices");
+                throw Damaged("it has extra data after the two devices");
             var digest = new byte[SHA256.HashSizeInBytes];
             var rest = _pending[..Math.Min(_pending.Length, digest.Length)];
             rest.CopyTo(digest);
@@ -392,7 +393,7 @@ public static class PackedVolume
             if (!CryptographicOperations.FixedTimeEquals(digest, _hash.GetHashAndReset()))
                 throw Damaged("its SHA-256 digest is wrong");
             if (_pending.Length > rest.Length || await _from.ReadAsync(extra, _cancellationToken) > 0)
-                throw Damaged("something follows its end");
+                throw Damaged("it has trailing data");
         }
 
         private async ValueTask DecodeAsync(Memory<byte> into)
@@ -426,7 +427,7 @@ public static class PackedVolume
 
         private async ValueTask FillAsync()
         {
-            // The decoder keeps what it cannot use yet, so that nothing is pending when it asks for more.
+            // The decoder buffers partial input itself, so nothing is pending when it requests more.
             Invariant.Require(_pending.IsEmpty);
             int got = await _from.ReadAsync(_input, _cancellationToken);
             if (got == 0)

@@ -9,27 +9,27 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline;
 
-/// <summary>Why something cannot be done with a volume.</summary>
-/// <param name="Error">The code.</param>
-/// <param name="Sentence">For the user.</param>
+/// <summary>A reason why an operation on a volume is refused.</summary>
+/// <param name="Error">The error code.</param>
+/// <param name="Sentence">The error message.</param>
 public readonly record struct VolumeProblem(FsError Error, string Sentence);
 
-/// <summary>Changes of a volume that touch nothing but super blocks (format §5, §15, §16).</summary>
+/// <summary>Offline changes that modify only super blocks (format §5, §15, §16).</summary>
 /// <remarks>
-/// <para>All of them refuse a volume that is in use or needs recovery: a mounted server would overwrite the metadata
-/// device's super block with its own idea of it.</para>
-/// <para>A super block is rewritten as a whole 4096 byte block, which is the unit that devices write atomically: a
-/// crash leaves the old or the new one. Bytes without a meaning here (tails of quorum slots, the rest of the block) are
-/// kept; the header's seq becomes 1, as offline tools have it.</para>
+/// <para>All of them refuse a volume that is in use or needs recovery, because a running server would overwrite the
+/// metadata super block with its in-memory copy.</para>
+/// <para>A super block is rewritten as one 4096-byte block, which devices write atomically, so a crash leaves either
+/// the old or the new one. Uninterpreted bytes (the tails of quorum slots and the rest of the block) are preserved. The
+/// header's seq is set to 1, as offline tools do.</para>
 /// </remarks>
 public static class VolumeEdits
 {
     private const ulong OfflineSeq = 1;
 
-    /// <summary>Replaces the quorum slots; the configuration's version grows by one.</summary>
+    /// <summary>Replaces the quorum slots and increments the configuration's version.</summary>
     /// <param name="meta">Metadata device, opened for writing.</param>
     /// <param name="slots">The new slots; a slot that does not change keeps its bytes.</param>
-    /// <param name="cancellationToken">Honoured before the write.</param>
+    /// <param name="cancellationToken">Checked before the write.</param>
     /// <returns>The super block as written.</returns>
     /// <exception cref="VolumeException">The slots are wrong, the volume is in use, or a device failed.</exception>
     public static async ValueTask<SuperBlock> ChangeQuorumConfigAsync(
@@ -59,13 +59,13 @@ public static class VolumeEdits
     /// <param name="meta">Metadata device, opened for writing.</param>
     /// <param name="data">Data device, opened for writing.</param>
     /// <param name="version">The new version.</param>
-    /// <param name="cancellationToken">Honoured before the first write.</param>
+    /// <param name="cancellationToken">Checked before the first write.</param>
     /// <returns>The metadata device's super block, and whether anything was written.</returns>
     /// <exception cref="VolumeException">The version is unknown or lower, the volume is in use, …</exception>
     /// <remarks>
-    /// The data device is written first. Mounts want equal versions, so a crash in between leaves a volume that nobody
-    /// mounts, and therefore one that nobody has used under the new version; running the command again sees the lower
-    /// of the two versions, and finishes.
+    /// The data device is written first. Mounting requires equal versions, so a crash between the two writes leaves a
+    /// volume that cannot be mounted and therefore cannot have been used with the new version. Running the command
+    /// again completes the change.
     /// </remarks>
     public static async ValueTask<(SuperBlock Super, bool IsChanged)> ChangeFormatVersionAsync(
         IBlockDevice meta, IBlockDevice data, ulong version, CancellationToken cancellationToken)
@@ -93,8 +93,8 @@ public static class VolumeEdits
             {
                 throw new VolumeException(
                     FsError.NotPermitted,
-                    $"The volume has format version {newest} and cannot go back to {version}: it may hold what the "
-                    + "older version does not know.");
+                    $"The volume has format version {newest} and cannot go back to {version}: it may contain "
+                    + "structures that the older version does not support.");
             }
 
             bool isMetaChanged = super.FormatVersion != version;
@@ -107,7 +107,7 @@ public static class VolumeEdits
             }
             else if (isMetaChanged)
             {
-                // An earlier run has written it, and maybe could not flush it.
+                // An earlier run wrote the data super block, but may have failed to flush it.
                 Require(await data.FlushAsync(CancellationToken.None), data);
             }
 
@@ -127,11 +127,11 @@ public static class VolumeEdits
         }
     }
 
-    /// <summary>Finds everything that stands against giving a volume a new, empty data device.</summary>
+    /// <summary>Finds all reasons why a volume cannot be given a new, empty data device.</summary>
     /// <param name="meta">Metadata device.</param>
-    /// <param name="data">The new data device, or null to look at the volume only.</param>
-    /// <param name="cancellationToken">Stops between reads.</param>
-    /// <returns>Problems; none: go ahead.</returns>
+    /// <param name="data">The new data device, or null to check only the volume.</param>
+    /// <param name="cancellationToken">Checked between reads.</param>
+    /// <returns>The problems. Empty if the device can be replaced.</returns>
     /// <exception cref="VolumeException">The volume cannot be read.</exception>
     public static async ValueTask<IReadOnlyList<VolumeProblem>> CheckForEmptyDataDeviceAsync(
         IBlockDevice meta, IBlockDevice? data, CancellationToken cancellationToken)
@@ -143,7 +143,7 @@ public static class VolumeEdits
         if (volume.IsInUse)
             problems.Add(InUse(meta));
 
-        // Everything that is not in a list of free extents is in use. Totals do: what they sum up is check's business.
+        // Any block that is not in a free extent tree is in use. The totals suffice; "scoutfs check" verifies them.
         UInt128 free = super.DataAlloc.TotalLen.Value;
         foreach (var log in volume.Roots.Logs)
             free += (UInt128)log.DataAvail.TotalLen.Value + log.DataFreed.TotalLen.Value;
@@ -154,7 +154,7 @@ public static class VolumeEdits
             problems.Add(new VolumeProblem(
                 FsError.Invalid,
                 $"{usable} data blocks of the volume on {meta.Name} can hold data, but only {free} of them are free. "
-                + "A new data device would lose the others: delete or release all file contents, and unmount."));
+                + "A new data device would lose the others: delete or release all file data, and unmount."));
         }
 
         ulong needed = super.TotalDataBlocks;
@@ -172,9 +172,9 @@ public static class VolumeEdits
     /// <summary>Writes the super block that makes an empty device the data device of a volume (format §4).</summary>
     /// <param name="meta">Metadata device; only read.</param>
     /// <param name="data">The new data device, opened for writing.</param>
-    /// <param name="cancellationToken">Honoured before the write.</param>
+    /// <param name="cancellationToken">Checked before the write.</param>
     /// <returns>The super block as written.</returns>
-    /// <exception cref="VolumeException">A check failed, or a device.</exception>
+    /// <exception cref="VolumeException">A check or a device failed.</exception>
     public static async ValueTask<SuperBlock> PrepareEmptyDataDeviceAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
@@ -247,7 +247,7 @@ public static class VolumeEdits
         $"The volume on {meta.Name} is mounted, or was not unmounted cleanly and needs recovery. Unmount it "
         + "everywhere; after a crash, mount and unmount it once.");
 
-    // The block holds what was read, so that all bytes outside the structure stay as they are.
+    // The buffer holds the block as it was read, so bytes outside the structure are preserved.
     private static async ValueTask<SuperBlock> RewriteAsync(IBlockDevice device, SuperBlock super, Memory<byte> block)
     {
         super.Header.Seq = OfflineSeq;

@@ -9,11 +9,11 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check;
 
 /// <summary>
-/// Checks trees of free extents and lists of blocks (format §8; I41 to I53) and accounts for what is in them.
+/// Checks free extent trees and block lists (format §8; I41 to I53) and accounts for their blocks.
 /// </summary>
 internal sealed class AllocatorCheck
 {
-    // Records of a differing pair of indexes that are named.
+    // Maximum number of differences between the two indexes that are collected.
     private const int MaxIndexDifferences = 1 << 16;
 
     private readonly CheckContext _context;
@@ -21,9 +21,9 @@ internal sealed class AllocatorCheck
     private readonly Prng _prng;
 
     /// <summary>Creates the check.</summary>
-    /// <param name="context">The pass.</param>
-    /// <param name="prng">Keys of fingerprints.</param>
-    /// <param name="onDataExtent">Takes start, count and structure of free data extents.</param>
+    /// <param name="context">State of the current pass.</param>
+    /// <param name="prng">Generates the fingerprint keys.</param>
+    /// <param name="onDataExtent">Receives the start, count and structure name of each free data extent.</param>
     public AllocatorCheck(CheckContext context, Prng prng, Action<ulong, ulong, string>? onDataExtent)
     {
         _context = context;
@@ -34,8 +34,8 @@ internal sealed class AllocatorCheck
     /// <summary>Checks one tree of free extents.</summary>
     /// <param name="root">Its root.</param>
     /// <param name="structure">Its name.</param>
-    /// <param name="isData">Extents are of the data device.</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
+    /// <param name="isData">Whether the extents are on the data device.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     public async ValueTask CheckTreeAsync(
         AllocRoot root, string structure, bool isData, CancellationToken cancellationToken)
     {
@@ -64,11 +64,12 @@ internal sealed class AllocatorCheck
         }
     }
 
-    /// <summary>Checks one list and gives its blocks and entries their place.</summary>
+    /// <summary>Checks one block list and accounts for its blocks and entries.</summary>
     /// <param name="head">Its head.</param>
     /// <param name="structure">Its name.</param>
-    /// <param name="entriesMayBeShared">Entries are blocks still referred to elsewhere (format §14.3).</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
+    /// <param name="entriesMayBeShared">Whether other structures may still reference the entries
+    /// (format §14.3).</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     public async ValueTask CheckListAsync(
         AllocListHead head, string structure, bool entriesMayBeShared, CancellationToken cancellationToken)
     {
@@ -87,8 +88,8 @@ internal sealed class AllocatorCheck
         {
             if (IsInside(blockRef.Blkno))
             {
-                // A block that is also free somewhere is the accounting's finding (I60), and read all the same; only a
-                // second walk into it is not, which ends loops.
+                // The accounting reports a block that is also free (I60), but the block is still read. It is never
+                // entered twice, which breaks cycles.
                 _ = _context.Accounting.Claim(blockRef.Blkno, structure);
                 if (!_context.Accounting.TryEnter(blockRef.Blkno))
                 {
@@ -96,7 +97,7 @@ internal sealed class AllocatorCheck
                         "I51",
                         structure,
                         CheckContext.At(blockRef),
-                        "The list comes to a block that it, or another structure, has used before.");
+                        "The list reaches a block that this list or another structure already uses.");
                     _context.MetaBlocksLost = true;
                     isComplete = false;
                     break;
@@ -180,7 +181,7 @@ internal sealed class AllocatorCheck
                 if (outside++ == 0)
                 {
                     _context.Findings.Report(
-                        "I53", structure, CheckContext.At(blockRef), $"Entry {blkno} lies outside of the volume.");
+                        "I53", structure, CheckContext.At(blockRef), $"Entry {blkno} is outside the volume.");
                 }
             }
             else if (entriesMayBeShared)
@@ -194,7 +195,7 @@ internal sealed class AllocatorCheck
             }
         }
 
-        // An entry that names no block leaves the one it should name without a place.
+        // An invalid entry leaves the block that it should have referenced unaccounted for.
         if (outside > 0)
             _context.MetaBlocksLost = true;
         return true;
@@ -209,7 +210,7 @@ internal sealed class AllocatorCheck
     private async ValueTask NameIndexDifferencesAsync(
         AllocRoot root, string structure, CancellationToken cancellationToken)
     {
-        // Rare, and bounded: extents that are in one index only stay in the set.
+        // This is rare, and memory is bounded: only extents found in one index but not the other stay in the set.
         var differences = new Dictionary<FreeExtent, bool>();
         bool isPartial = false;
         using var quiet = _context.Quietly();
@@ -234,7 +235,7 @@ internal sealed class AllocatorCheck
                 "I42",
                 structure,
                 string.Empty,
-                "The indexes differ in too many extents to name them.");
+                "The indexes differ in too many extents to list them all.");
 
         void Collect(CheckedTreeWalk at)
         {
@@ -289,7 +290,7 @@ internal sealed class AllocatorCheck
                 : key.Type != 0 || key.Fourth != 0;
             if (!isByLocation && key.Zone != KeyZone.FreeBySize)
             {
-                Report("I41", walk, $"Key {key} is of no free extent.");
+                Report("I41", walk, $"Key {key} is not a free extent key.");
                 return;
             }
 
@@ -363,7 +364,7 @@ internal sealed class AllocatorCheck
             }
         }
 
-        // Which blocks the extent should have been is not known: what is in no place may be there.
+        // The correct range of the extent is unknown, so unaccounted blocks may belong to it.
         private void Lose()
         {
             if (_isData)

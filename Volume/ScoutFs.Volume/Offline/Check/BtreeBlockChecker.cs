@@ -6,14 +6,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Checks everything that can be said about one btree block (format §7, I20 to I35).</summary>
+/// <summary>Checks all invariants of a single btree block (format §7, I20 to I35).</summary>
 /// <remarks>
-/// <para>Unlike <see cref="BtreeShape"/> it goes on as long as items can be told: a block whose links are broken still
-/// has its items in the array, and one whose item count is wrong still has links that count them. The leaf hash is the
-/// witness for keys: where keys are out of order or range, an item that is not found through it is the wrong one and is
-/// left out; when all are found, something else is wrong and all items are used.</para>
-/// <para>One cause is reported once. What follows from broken links, from keys out of order or range, or from misplaced
-/// values is not reported again. Reused block after block, not thread safe, allocates for findings only.</para>
+/// <para>Unlike <see cref="BtreeShape"/>, it continues as long as items can be identified: a block with broken links
+/// still has its item array, and a wrong item count can be recovered from the links. The leaf hash validates keys. If
+/// keys are out of order or out of range, an item that the hash does not find is corrupt and is skipped. If the hash
+/// finds every item, the corruption is elsewhere and all items are used.</para>
+/// <para>Each cause is reported once: consequences of broken links, of keys out of order or range, and of misplaced
+/// values are suppressed. An instance is reused for many blocks, is not thread-safe, and allocates only for
+/// findings.</para>
 /// </remarks>
 internal sealed class BtreeBlockChecker
 {
@@ -26,32 +27,32 @@ internal sealed class BtreeBlockChecker
     private ulong _blkno;
 
     /// <summary>Creates a checker.</summary>
-    /// <param name="findings">Where findings go.</param>
+    /// <param name="findings">Receives the findings.</param>
     public BtreeBlockChecker(IFindingSink findings) => _findings = findings;
 
-    /// <summary>Where a block stands in its tree.</summary>
+    /// <summary>The position of a block in its tree.</summary>
     /// <param name="Structure">Name of the tree.</param>
-    /// <param name="Level">Level it must have.</param>
-    /// <param name="Start">Least key it may hold.</param>
-    /// <param name="End">Greatest key it may hold.</param>
-    /// <param name="IsRightSpine">Its last item, in a parent, must be all ones.</param>
+    /// <param name="Level">Expected level.</param>
+    /// <param name="Start">Smallest key it may hold.</param>
+    /// <param name="End">Largest key it may hold.</param>
+    /// <param name="IsRightSpine">If it is a parent, its last key must be all ones.</param>
     /// <param name="IsRoot">It is the tree's root.</param>
     public readonly record struct Place(
         string Structure, int Level, ItemKey Start, ItemKey End, bool IsRightSpine, bool IsRoot);
 
-    /// <summary>What a block is good for.</summary>
+    /// <summary>How much of a block is usable.</summary>
     /// <param name="ItemCount">Usable items.</param>
-    /// <param name="IsComplete">No item of the block had to be left out.</param>
-    /// <param name="HasGoodOrder">Keys ascend: in a parent they tell the children's ranges.</param>
-    /// <param name="HasGoodRange">Keys lie inside the range that the place gives.</param>
+    /// <param name="IsComplete">No item was skipped.</param>
+    /// <param name="HasGoodOrder">Keys are ascending, so a parent's keys define its children's ranges.</param>
+    /// <param name="HasGoodRange">All keys are within the range of the block's position.</param>
     public readonly record struct Verdict(int ItemCount, bool IsComplete, bool HasGoodOrder, bool HasGoodRange);
 
-    /// <summary>Checks a block with a good header.</summary>
+    /// <summary>Checks a block whose header has been verified.</summary>
     /// <param name="block">65536 bytes.</param>
-    /// <param name="place">Where it stands.</param>
-    /// <param name="order">Receives the byte offsets of the usable items: in a leaf, and in a parent with
-    /// <see cref="Verdict.HasGoodOrder"/>, in ascending key order. Room for <see cref="BtreeShape.MaxParentItems"/>.
-    /// </param>
+    /// <param name="place">Its position in the tree.</param>
+    /// <param name="order">Receives the byte offsets of the usable items: in ascending key order for a leaf, and for a
+    /// parent with <see cref="Verdict.HasGoodOrder"/>. Must hold <see cref="BtreeShape.MaxParentItems"/>
+    /// elements.</param>
     public Verdict Check(ReadOnlySpan<byte> block, in Place place, Span<ushort> order)
     {
         ref readonly var header = ref Disk.Ref<BtreeBlockHeader>(block);
@@ -59,7 +60,7 @@ internal sealed class BtreeBlockChecker
         _blkno = header.Header.Blkno;
         if (header.Level != place.Level)
         {
-            Report("I20", $"The block has level {header.Level}, its place in the tree asks for {place.Level}.");
+            Report("I20", $"The block has level {header.Level}, expected {place.Level} at this position in the tree.");
             return default;
         }
 
@@ -87,7 +88,7 @@ internal sealed class BtreeBlockChecker
         if (!isLeaf && place.IsRightSpine && hasGoodKeys && nrItems > 0)
             CheckRightSpine(block, order);
 
-        // Nothing of the volume's is lost with an empty root leaf, all of it with an empty parent.
+        // An empty root leaf loses no items. An empty parent loses its whole subtree.
         bool isComplete = nrItems > 0 || (isLeaf && hasGoodLinks);
         int kept = KeepUsable(order, ref isComplete);
         if (isLeaf && !hasGoodOrder)
@@ -114,7 +115,7 @@ internal sealed class BtreeBlockChecker
             Report("I35", "A leaf that is not the root has no items.", FindingSeverity.Warning);
     }
 
-    // Returns the number of items, or -1 when it cannot be told.
+    // Returns the number of items, or -1 if it cannot be determined.
     private int CheckLinks(
         ReadOnlySpan<byte> block, in BtreeBlockHeader header, Span<ushort> order, out bool hasGoodLinks)
     {
@@ -126,7 +127,7 @@ internal sealed class BtreeBlockChecker
         if (hasGoodLinks)
             return nrItems;
 
-        // Links and total_item_bytes, which both count the items too, against nr_items.
+        // Cross-check nr_items against the links and total_item_bytes, which also imply the item count.
         int linked = WalkLinks(block, header.ItemRoot, maxItems, order, out var other);
         if (!other.IsFound && linked != nrItems && IsWholeArray(block, order[..linked], header.TotalItemBytes))
         {
@@ -139,18 +140,18 @@ internal sealed class BtreeBlockChecker
 
         if (nrItems > maxItems)
         {
-            Report("I21", $"The block says it has {nrItems} items, {maxItems} fit.");
+            Report("I21", $"nr_items is {nrItems}, but at most {maxItems} items fit in the block.");
             return -1;
         }
 
         Report("I22", fault.IsFound
-            ? $"The AVL node {fault.Node} is no item, was reached before, or has another parent than {fault.Parent}."
+            ? $"The AVL node {fault.Node} is not an item, was already reached, or its parent is not {fault.Parent}."
             : $"The AVL tree reaches fewer than the block's {nrItems} items.");
         return nrItems;
     }
 
-    // Follows the links in key order; the number of items reached before something was wrong, if anything was.
-    // Bounded by the number of items: what is on the stack and what has been left never exceed it.
+    // Follows the links in key order and returns the number of items reached before the first bad link, if any. The
+    // nodes on the stack plus those already visited never exceed the item count.
     private int WalkLinks(
         ReadOnlySpan<byte> block, int root, int nrItems, Span<ushort> order, out LinkFault fault)
     {
@@ -184,7 +185,7 @@ internal sealed class BtreeBlockChecker
         return visited;
     }
 
-    // True when the items are the first ones of the array, without a gap, and their sizes add up.
+    // True if the items occupy the start of the array without gaps and their sizes add up to the total.
     private static bool IsWholeArray(ReadOnlySpan<byte> block, ReadOnlySpan<ushort> offsets, int totalItemBytes)
     {
         int last = -1;
@@ -212,7 +213,7 @@ internal sealed class BtreeBlockChecker
         return true;
     }
 
-    // Without usable links the items are still in the array.
+    // If the links are unusable, the items can still be read from the array.
     private static void SortByKey(ReadOnlySpan<byte> block, Span<ushort> order)
     {
         for (int i = 0; i < order.Length; i++)
@@ -220,7 +221,7 @@ internal sealed class BtreeBlockChecker
         SortOffsetsByKey(block, order);
     }
 
-    // Insertion sort: the number of items a block can hold bounds it, and only damaged blocks come here.
+    // Insertion sort is enough: the item count is bounded by the block size, and only corrupt blocks get here.
     private static void SortOffsetsByKey(ReadOnlySpan<byte> block, Span<ushort> order)
     {
         for (int i = 1; i < order.Length; i++)
@@ -262,7 +263,7 @@ internal sealed class BtreeBlockChecker
             Report("I32", $"The last key of the tree's right edge is {last}, not all ones.");
     }
 
-    // A linked tree of at most 1169 nodes: children have smaller subtrees, so heights fit a byte unless it is a chain.
+    // The tree has valid links and at most 1169 nodes, so heights fit in a byte unless it degenerates into a chain.
     private void CheckHeights(ReadOnlySpan<byte> block, in BtreeBlockHeader header, ReadOnlySpan<ushort> order)
     {
         int wrongHeights = 0;
@@ -280,8 +281,8 @@ internal sealed class BtreeBlockChecker
 
     private int MeasureHeights(ReadOnlySpan<byte> block, int root, ref int wrongHeights, ref int unbalanced)
     {
-        // Post order without recursion, since chains are as long as the block has items: the stack holds the path, and
-        // a node is measured when it is left for its parent.
+        // Iterative post-order traversal, because a chain can be as deep as the item count. The stack holds the path,
+        // and a node's height is computed when the traversal returns to its parent.
         int depth = 0;
         int node = root;
         int cameFrom = 0;
@@ -312,7 +313,7 @@ internal sealed class BtreeBlockChecker
         }
     }
 
-    // Returns false when values cannot be trusted; items without a usable value are marked.
+    // Marks items without a usable value. Returns false if there are any.
     private bool CheckItems(ReadOnlySpan<byte> block, int nrItems, int level, out bool hasKeyPad)
     {
         hasKeyPad = false;
@@ -374,7 +375,7 @@ internal sealed class BtreeBlockChecker
         return isPlaced;
     }
 
-    // False when another value took one of the bytes before.
+    // Returns false if the value overlaps an earlier one.
     private bool TakeValue(in BtreeItem item)
     {
         for (int unit = item.ValOff / 8; unit < (item.ValOff + item.ValLen + 7) / 8; unit++)
@@ -388,7 +389,7 @@ internal sealed class BtreeBlockChecker
         return true;
     }
 
-    // Which of two overlapping values is the wrong one cannot be told: neither is used.
+    // Either of two overlapping values may be the corrupt one, so neither is used.
     private void MarkOverlapping(ReadOnlySpan<BtreeItem> items, int index)
     {
         ref readonly var item = ref items[index];
@@ -425,7 +426,7 @@ internal sealed class BtreeBlockChecker
         }
     }
 
-    // Marks items whose key the hash does not confirm. Returns false when keys are wrong.
+    // Marks items that the leaf hash does not find. Returns false if there are any.
     private bool CheckHash(ReadOnlySpan<byte> block, ReadOnlySpan<ushort> order, bool isReported, bool hasKeyPad)
     {
         var buckets = Disk.Slice<Le16>(
@@ -439,7 +440,7 @@ internal sealed class BtreeBlockChecker
             if (BtreeShape.IsNode(BtreeBlock.ToNode(offset), order.Length))
                 continue;
             if (isReported)
-                Report("I33", $"A bucket of the leaf hash holds {offset}, which is no item.");
+                Report("I33", $"A bucket of the leaf hash holds {offset}, which is not the offset of an item.");
             return true;
         }
 
@@ -454,7 +455,7 @@ internal sealed class BtreeBlockChecker
         var view = new BtreeBlock(block);
         foreach (ushort offset in order)
         {
-            // The hash covers the padding of keys, which I26 is about.
+            // The hash includes the key's padding, and bad padding is reported as I26.
             ref readonly var key = ref KeyAt(block, offset);
             if (view.FindInLeaf(key) == offset || (hasKeyPad && !key.HasZeroPad))
                 continue;

@@ -8,16 +8,16 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>What all structural checks of one pass share: the volume, the findings, the accounting.</summary>
-/// <remarks>One pass at a time, one caller. A pass that only names owners or collects items has a silent
-/// sink.</remarks>
+/// <summary>State shared by the structural checks of one pass: the volume, the findings and the accounting.</summary>
+/// <remarks>Not thread-safe. A pass that only identifies owners or collects items uses a sink that discards
+/// findings.</remarks>
 internal sealed class CheckContext : IDisposable
 {
     private readonly IProgress<CheckProgress>? _progress;
     private string _phase = string.Empty;
     private long _nextProgressBlocks;
 
-    /// <summary>Creates a pass over a volume; <paramref name="sources"/> trees are merged in it.</summary>
+    /// <summary>Creates the context for a pass that merges <paramref name="sources"/> trees.</summary>
     public CheckContext(
         IBlockDevice meta,
         SuperBlock super,
@@ -46,13 +46,13 @@ internal sealed class CheckContext : IDisposable
     /// <summary>The metadata device's super block.</summary>
     public SuperBlock Super { get; }
 
-    /// <summary>Where findings go.</summary>
+    /// <summary>Receives the findings.</summary>
     public IFindingSink Findings { get; }
 
     /// <summary>Which metadata blocks have been seen in use or free.</summary>
     public MetaAccounting Accounting { get; }
 
-    /// <summary>Cache without shape verification: the checks look at shapes themselves.</summary>
+    /// <summary>A block cache that does not validate block structure, because the checks do that.</summary>
     public BlockCache Cache { get; }
 
     /// <summary>Items of an item tree could not be read.</summary>
@@ -61,20 +61,20 @@ internal sealed class CheckContext : IDisposable
     /// <summary>Srch entries could not be read.</summary>
     public bool SrchEntriesLost { get; set; }
 
-    /// <summary>Blocks below something unreadable are not known: what is in no place may be there.</summary>
+    /// <summary>Part of a structure was unreadable, so unaccounted metadata blocks may belong to it.</summary>
     public bool MetaBlocksLost { get; set; }
 
     /// <summary>Free or used data extents could not be read.</summary>
     public bool DataBlocksLost { get; set; }
 
-    /// <summary>A block did not match its reference; if the volume changed meanwhile, that is why.</summary>
+    /// <summary>A block did not match its reference, possibly because the volume changed during the check.</summary>
     public bool SawMismatch { get; private set; }
 
     /// <summary>Items seen, for progress.</summary>
     public long Items { get; set; }
 
     /// <summary>
-    /// A context for looking at something again: reports nothing, accounts elsewhere, has its own small cache.
+    /// Returns a context for a repeat pass. It reports nothing and has its own accounting and a small cache.
     /// </summary>
     public CheckContext Quietly() => new(
         Meta,
@@ -85,14 +85,14 @@ internal sealed class CheckContext : IDisposable
         sources: 1,
         progress: null);
 
-    /// <summary>Names what is being done.</summary>
+    /// <summary>Starts a named phase and reports progress.</summary>
     public void Enter(string phase)
     {
         _phase = phase;
         ReportProgress();
     }
 
-    /// <summary>Reports progress now and then; called for each block.</summary>
+    /// <summary>Checks for cancellation and periodically reports progress. Called for each block.</summary>
     public void Tick(CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
@@ -100,7 +100,7 @@ internal sealed class CheckContext : IDisposable
             ReportProgress();
     }
 
-    /// <summary>Leases a referenced block that is good in itself, or reports I10 to I12.</summary>
+    /// <summary>Leases a referenced block if its header is valid; otherwise reports I10, I11 or I12.</summary>
     /// <returns>A default lease when the block is not usable.</returns>
     public async ValueTask<BlockLease> ReadAsync(
         BlockRef blockRef, BlockMagic magic, string structure, CancellationToken cancellationToken)
@@ -127,7 +127,7 @@ internal sealed class CheckContext : IDisposable
         if (result.Error == FsError.NoBuffers)
         {
             throw new VolumeException(
-                FsError.NoBuffers, "The block cache is too small to check this volume; give it a greater budget.");
+                FsError.NoBuffers, "The block cache is too small to check this volume. Increase the cache size.");
         }
 
         SawMismatch = true;
@@ -141,10 +141,10 @@ internal sealed class CheckContext : IDisposable
         string what = fault.Site switch
         {
             CorruptionSite.BlockOutsideDevice =>
-                $"The reference leads to block {fault.Actual}, outside of the volume's {fault.Expected} blocks.",
+                $"The block reference points to block {fault.Actual}, outside of the volume's {fault.Expected} blocks.",
             CorruptionSite.BlockUnreadable => "The device cannot read the block.",
             CorruptionSite.BlockCrc =>
-                $"The checksum is {Hex(fault.Actual, 8)}, computed from the contents {Hex(fault.Expected, 8)}.",
+                $"The stored checksum is {Hex(fault.Actual, 8)}, but the computed one is {Hex(fault.Expected, 8)}.",
             CorruptionSite.BlockMagic =>
                 $"The magic is {Hex(fault.Actual, 8)}, expected {Hex(fault.Expected, 8)} "
                 + $"({(BlockMagic)fault.Expected}).",
@@ -152,12 +152,12 @@ internal sealed class CheckContext : IDisposable
                 $"The block belongs to another volume: fsid {Hex(fault.Actual, 16)}, expected "
                 + $"{Hex(fault.Expected, 16)}.",
             CorruptionSite.BlockBlkno => $"The header says block {fault.Actual}, it was read at {fault.Expected}.",
-            _ => $"The header's seq is {Hex(fault.Actual, 16)}, the reference's {Hex(fault.Expected, 16)}.",
+            _ => $"The header's seq is {Hex(fault.Actual, 16)}, expected {Hex(fault.Expected, 16)}.",
         };
         Findings.Report(invariant, structure, At(blockRef), what);
     }
 
-    /// <summary>"block 17", for the place of a finding.</summary>
+    /// <summary>Formats the location of a finding, such as "block 17".</summary>
     public static string At(in BlockRef blockRef) =>
         string.Create(CultureInfo.InvariantCulture, $"block {blockRef.Blkno.Value}");
 
@@ -174,7 +174,7 @@ internal sealed class CheckContext : IDisposable
         _progress?.Report(new CheckProgress(_phase, Cache.BlocksRead, EstimateBlocks(), Items, findings));
     }
 
-    // Everything that is not free in the two trees of metadata extents.
+    // Counts all blocks that are not in the two metadata extent trees or the server's avail lists.
     private long EstimateBlocks()
     {
         ulong free = Super.MetaAlloc[0].TotalLen + Super.MetaAlloc[1].TotalLen
@@ -183,7 +183,7 @@ internal sealed class CheckContext : IDisposable
     }
 }
 
-/// <summary>Swallows findings: for passes that repeat what has been reported.</summary>
+/// <summary>Discards findings. Used by repeat passes, whose findings have already been reported.</summary>
 internal sealed class SilentFindings : IFindingSink
 {
     /// <summary>The one instance; it has no state.</summary>

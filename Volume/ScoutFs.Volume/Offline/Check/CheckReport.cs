@@ -2,36 +2,36 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Verdict of a check; the number is the program's exit code.</summary>
+/// <summary>The result of a check. The value is the process exit code.</summary>
 public enum CheckResult
 {
-    /// <summary>Nothing wrong; warnings may have been found.</summary>
+    /// <summary>No errors were found. There may be warnings.</summary>
     Clean = 0,
 
-    /// <summary>The volume breaks the format.</summary>
+    /// <summary>The volume violates the format.</summary>
     Findings = 1,
 
-    /// <summary>No verdict: the volume changed meanwhile, or could not be read as one.</summary>
+    /// <summary>No result: the volume changed during the check, or the devices could not be read as a volume.</summary>
     CouldNotCheck = 2,
 }
 
-/// <summary>How a check is run.</summary>
+/// <summary>Options of a check.</summary>
 public sealed record CheckOptions
 {
-    /// <summary>Budget of the block cache in bytes, at least 4 MiB.</summary>
+    /// <summary>Size of the block cache in bytes, at least 4 MiB.</summary>
     public long CacheBytes { get; init; } = OfflineVolume.DefaultCacheBytes;
 
-    /// <summary>Findings kept with their text for each invariant; all are counted.</summary>
+    /// <summary>Maximum number of findings kept per invariant. Further findings are only counted.</summary>
     public int MaxFindingsPerInvariant { get; init; } = 100;
 
-    /// <summary>Key of the fingerprints; random for each run, fixed in tests.</summary>
+    /// <summary>Seed of the fingerprint keys: random for each run, fixed in tests.</summary>
     public ulong Seed { get; init; } = 1;
 }
 
-/// <summary>How far a check is.</summary>
-/// <param name="Phase">What is being done, for people.</param>
+/// <summary>Progress of a check.</summary>
+/// <param name="Phase">Human-readable name of the current phase.</param>
 /// <param name="BlocksDone">Metadata blocks verified so far.</param>
-/// <param name="BlocksTotal">Metadata blocks that are in use, as far as known; 0: not known.</param>
+/// <param name="BlocksTotal">Estimated number of metadata blocks in use, or 0 if unknown.</param>
 /// <param name="Items">Items seen so far.</param>
 /// <param name="Findings">Findings so far, warnings included.</param>
 public readonly record struct CheckProgress(string Phase, long BlocksDone, long BlocksTotal, long Items, long Findings);
@@ -59,13 +59,13 @@ public sealed class CheckReport : IFindingSink
     /// <summary>Warnings found, by invariant.</summary>
     public IReadOnlyDictionary<string, long> Warnings => _warnings;
 
-    /// <summary>What could not be checked, and why; sentences.</summary>
+    /// <summary>Messages that state what could not be checked and why.</summary>
     public IReadOnlyList<string> NotChecked => _notChecked;
 
-    /// <summary>Circumstances worth knowing that are no findings; sentences.</summary>
+    /// <summary>Informational messages that are not findings.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
-    /// <summary>Numbers: blocks, items by kind, inodes.</summary>
+    /// <summary>Counts of blocks, items by kind, and inodes.</summary>
     public IReadOnlyDictionary<string, long> Statistics => _statistics;
 
     /// <summary>Number of errors.</summary>
@@ -74,10 +74,10 @@ public sealed class CheckReport : IFindingSink
     /// <summary>Number of warnings.</summary>
     public long WarningCount { get; private set; }
 
-    /// <summary>The volume changed while it was checked, so that nothing found counts.</summary>
+    /// <summary>The volume changed during the check, so the findings are unreliable.</summary>
     public bool VolumeChanged { get; internal set; }
 
-    /// <summary>The verdict.</summary>
+    /// <summary>The overall result.</summary>
     public CheckResult Result => VolumeChanged
         ? CheckResult.CouldNotCheck
         : ErrorCount > 0 ? CheckResult.Findings : CheckResult.Clean;
@@ -102,20 +102,20 @@ public sealed class CheckReport : IFindingSink
             invariant, severity, structure, where, what, Invariants.MeaningOf(invariant, severity)));
     }
 
-    /// <summary>Says once that something could not be checked, and why.</summary>
+    /// <summary>Records that something could not be checked and why. Ignores duplicates.</summary>
     internal void AddNotChecked(string sentence)
     {
         if (!_notChecked.Contains(sentence))
             _notChecked.Add(sentence);
     }
 
-    /// <summary>Says something worth knowing that is no finding.</summary>
+    /// <summary>Records an informational message.</summary>
     internal void AddNote(string sentence) => _notes.Add(sentence);
 
-    /// <summary>Sets a number of the statistics.</summary>
+    /// <summary>Sets a statistic.</summary>
     internal void SetStatistic(string name, long value) => _statistics[name] = value;
 
-    // I9 before I10: by number, not by text.
+    // Sorts numerically, so that I9 precedes I10.
     private sealed class InvariantOrder : IComparer<string>
     {
         public static readonly InvariantOrder Instance = new();

@@ -8,13 +8,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Walks a whole btree in key order, verifies and accounts for each block, and survives damage.</summary>
+/// <summary>Walks a btree in key order, verifying and accounting for each block. Tolerates corruption.</summary>
 /// <remarks>
-/// <para>Items that can be used are delivered in ascending key order; subtrees that cannot be read are reported and
-/// skipped, and <see cref="IsComplete"/> becomes false. Each block is entered once: a second reference to it is left to
-/// the accounting (I60), which also bounds the walk over any tangle of references.</para>
-/// <para>Holds one block a level and a few read ahead. <see cref="MoveNext"/> allocates nothing and never waits; after
-/// <see cref="BtreeStatus.NeedBlock"/> await <see cref="LoadAsync"/> and repeat it.</para>
+/// <para>Usable items are delivered in ascending key order. Unreadable subtrees are reported and skipped, and
+/// <see cref="IsComplete"/> becomes false. Each block is entered only once, so the walk terminates even if references
+/// form cycles. The accounting reports a second reference (I60).</para>
+/// <para>Holds one block per level, plus readahead. <see cref="MoveNext"/> never allocates or blocks. If it returns
+/// <see cref="BtreeStatus.NeedBlock"/>, await <see cref="LoadAsync"/> and call it again.</para>
 /// </remarks>
 internal sealed class CheckedTreeWalk : IDisposable
 {
@@ -32,7 +32,7 @@ internal sealed class CheckedTreeWalk : IDisposable
     private ItemKey _last;
     private bool _hasLast;
 
-    /// <summary>Creates a walk that stands before the first item.</summary>
+    /// <summary>Creates a walk positioned before the first item.</summary>
     public CheckedTreeWalk(CheckContext context, string structure, BtreeRoot root, Options options = default)
     {
         _context = context;
@@ -43,20 +43,20 @@ internal sealed class CheckedTreeWalk : IDisposable
         Start();
     }
 
-    /// <summary>How trees differ.</summary>
+    /// <summary>Options for special trees.</summary>
     /// <param name="IsSubtree">The root is not on the right edge of a whole tree.</param>
-    /// <param name="IsShared">Blocks that have a place already are not entered, and that is right (format
-    /// §14.3).</param>
-    /// <param name="SkipBefore">Children with a smaller key are freed already (format §13.2).</param>
+    /// <param name="IsShared">The tree may share blocks with others (format §14.3). Blocks that were already entered
+    /// are skipped without a finding.</param>
+    /// <param name="SkipBefore">Children with a smaller key have already been freed (format §13.2).</param>
     public readonly record struct Options(bool IsSubtree = false, bool IsShared = false, ItemKey SkipBefore = default);
 
-    /// <summary>Looks at a block that has been entered, before its items are delivered.</summary>
+    /// <summary>Inspects a block after it is entered and before its items are delivered.</summary>
     /// <param name="block">The block.</param>
-    /// <param name="level">The level that its place in the tree gives it.</param>
+    /// <param name="level">The level implied by its position in the tree.</param>
     /// <param name="order">Offsets of its usable items, in key order.</param>
     public delegate void BlockVisitor(ReadOnlySpan<byte> block, int level, ReadOnlySpan<ushort> order);
 
-    /// <summary>Is shown every block that is entered, parents as well.</summary>
+    /// <summary>Called for every block that is entered, including parents.</summary>
     public BlockVisitor? OnBlock { get; init; }
 
     /// <summary>Every block was entered and every item delivered.</summary>
@@ -120,7 +120,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         }
     }
 
-    /// <summary>Loads the block that is needed; one that cannot be had is reported and skipped.</summary>
+    /// <summary>Loads the pending block. An unreadable block is reported and skipped.</summary>
     public async ValueTask LoadAsync(CancellationToken cancellationToken)
     {
         _context.Tick(cancellationToken);
@@ -132,7 +132,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         _pending = default;
     }
 
-    /// <summary>Passes every item to a callback; for trees whose items are looked at one by one.</summary>
+    /// <summary>Calls a callback for every item.</summary>
     public async ValueTask ForEachAsync(Action<CheckedTreeWalk> onItem, CancellationToken cancellationToken)
     {
         while (true)
@@ -151,7 +151,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         }
     }
 
-    /// <summary>Reports a deletion in a tree that is no log tree (I36); for the current item.</summary>
+    /// <summary>Reports I36 if the current item is a deletion. Call it for trees other than log trees.</summary>
     public void ReportDeletion()
     {
         ref readonly var item = ref Item;
@@ -179,9 +179,8 @@ internal sealed class CheckedTreeWalk : IDisposable
                 "I34",
                 _structure,
                 "root",
-                $"The root has height {height} and refers to block {_root.Ref.Blkno.Value}; heights are 0 without "
-                + "and 1 to "
-                + $"{FormatConstants.MaxBtreeHeight} with a block.");
+                $"The root has height {height} and refers to block {_root.Ref.Blkno.Value}. The height must be 0 "
+                + $"without a block and 1 to {FormatConstants.MaxBtreeHeight} with one.");
             Lose();
             return;
         }
@@ -198,7 +197,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         if (isInside && _options.IsShared && accounting.IsEntered(blkno))
             return;
 
-        // A second place, a free list say, does not keep the tree from being read; a second walk through it does.
+        // A block that has a second owner, such as a free list, is still read. A block that was already walked is not.
         if (isInside)
             _ = accounting.Claim(blkno, _structure);
         if (isInside && !accounting.TryEnter(blkno))
@@ -225,7 +224,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         level.Count = verdict.ItemCount;
         level.HasGoodOrder = verdict.HasGoodOrder;
 
-        // What is outside of its range was reported where it was found first: not again below.
+        // Out-of-range keys were reported for this block. Do not report them again for its children.
         if (!verdict.HasGoodRange)
             level.Place = level.Place with { Start = ItemKey.Min, End = ItemKey.Max };
         if (!verdict.IsComplete)
@@ -239,7 +238,7 @@ internal sealed class CheckedTreeWalk : IDisposable
             _depth++;
     }
 
-    // Holds by itself in trees whose ranges are good. In others leaves may overlap, and what comes too late is lost.
+    // Keys always ascend if the ranges are valid. Otherwise leaves may overlap, and out-of-order items are dropped.
     private void KeepAscending(Level level)
     {
         if (level.Count == 0)
@@ -273,8 +272,8 @@ internal sealed class CheckedTreeWalk : IDisposable
         bool isLast = level.Index == level.Count - 1;
         bool isRightSpine = level.Place.IsRightSpine && isLast;
 
-        // Keys that are out of order, or an edge that is not all ones, are reported here: children are not judged by
-        // them.
+        // Keys that are out of order, and a right edge that is not all ones, were reported for this block. Do not use
+        // them as bounds for the children.
         var start = level.Index == 0 || !level.HasGoodOrder
             ? level.Place.Start
             : KeyAt(bytes, level.Order[level.Index - 1]).Next();

@@ -4,11 +4,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Proves in constant memory that extents cover a range exactly once (format §14.2).</summary>
+/// <summary>Verifies in constant memory that extents cover a range exactly once (format §14.2).</summary>
 /// <remarks>
-/// Extents tile a range exactly if, and only if, every boundary is as often an end as a start. So a keyed digest of the
-/// position is added for each start and subtracted for each end; all sums are zero for a tiling, and otherwise, but for
-/// a chance of about 2^-52, not. The sums that are not zero say which positions a further pass has to collect.
+/// Extents tile a range exactly if and only if every boundary occurs equally often as a start and as an end. A keyed
+/// digest of the position is therefore added for each start and subtracted for each end. All sums are zero for an exact
+/// tiling. Otherwise some sum is nonzero, except with a probability of about 2^-52. The nonzero sums identify the
+/// positions that another pass must collect.
 /// </remarks>
 internal sealed class CoverageFingerprint
 {
@@ -45,7 +46,7 @@ internal sealed class CoverageFingerprint
         Change(start + count, -1);
     }
 
-    /// <summary>True when a further pass has to collect a boundary at this position.</summary>
+    /// <summary>Returns true if another pass must collect a boundary at this position.</summary>
     public bool IsSuspect(ulong position) => _sums[BucketOf(DigestOf(position))] != 0;
 
     private static int BucketOf(ulong digest) => (int)(digest >> 52);
@@ -65,16 +66,16 @@ internal sealed class CoverageFingerprint
     }
 }
 
-/// <summary>Collects the boundaries at suspect positions and tells where coverage is not one.</summary>
+/// <summary>Collects the boundaries at suspect positions to find ranges that are not covered exactly once.</summary>
 internal sealed class CoverageProfile
 {
-    /// <summary>Boundaries that are collected; a volume with more damage is reported in part.</summary>
+    /// <summary>Maximum number of boundaries collected. Beyond it, the report is incomplete.</summary>
     public const int MaxBoundaries = 1 << 20;
 
     private readonly CoverageFingerprint _fingerprint;
     private readonly Dictionary<ulong, long> _net = [];
 
-    /// <summary>Starts a further pass for a fingerprint that is not exact.</summary>
+    /// <summary>Starts another pass for a fingerprint that did not match.</summary>
     public CoverageProfile(CoverageFingerprint fingerprint)
     {
         _fingerprint = fingerprint;
@@ -92,7 +93,7 @@ internal sealed class CoverageProfile
         Change(start + count, -1);
     }
 
-    /// <summary>The ranges covered not at all (0) or more than once, ascending.</summary>
+    /// <summary>Returns the ranges that are covered 0 times or more than once, in ascending order.</summary>
     public List<(ulong Start, ulong End, long Times)> Faults()
     {
         var positions = new List<ulong>();

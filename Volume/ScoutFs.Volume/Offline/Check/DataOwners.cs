@@ -4,17 +4,17 @@ using System.Globalization;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Names who claims the ranges of the data device that are covered wrongly (I62).</summary>
+/// <summary>Identifies the owners of data device ranges that are not covered exactly once (I62).</summary>
 internal sealed class DataOwners
 {
-    // Ranges and owners that are named; the rest is counted.
+    // Limits on the ranges and owners that are listed. Further ranges are only counted.
     private const int MaxRanges = 1000;
     private const int MaxOwners = 4;
 
     private readonly List<(ulong Start, ulong End, long Times)> _faults;
     private readonly List<string>[] _owners;
 
-    /// <summary>Creates it for ranges from <see cref="CoverageProfile.Faults"/>.</summary>
+    /// <summary>Creates an instance for the ranges from <see cref="CoverageProfile.Faults"/>.</summary>
     public DataOwners(List<(ulong Start, ulong End, long Times)> faults)
     {
         _faults = faults;
@@ -23,7 +23,7 @@ internal sealed class DataOwners
             _owners[i] = [];
     }
 
-    /// <summary>Offers an extent and its owner.</summary>
+    /// <summary>Records the owner of an extent for each faulty range that the extent overlaps.</summary>
     public void Add(ulong start, ulong count, string owner)
     {
         for (int i = FirstEndingAfter(start); i < _owners.Length && _faults[i].Start < start + count; i++)
@@ -40,8 +40,8 @@ internal sealed class DataOwners
         {
             var (start, end, times) = _faults[i];
             string what = times == 0
-                ? "The blocks are in no place: neither free nor part of a file."
-                : $"The blocks are in {times} places: {string.Join(", ", _owners[i])}.";
+                ? "The blocks are unaccounted for: neither free nor part of a file."
+                : $"The blocks have {times} owners: {string.Join(", ", _owners[i])}.";
             findings.Report(
                 "I62",
                 "data device",
@@ -55,7 +55,7 @@ internal sealed class DataOwners
                 "I62",
                 "data device",
                 string.Empty,
-                $"{_faults.Count - _owners.Length} more ranges are accounted for wrongly.");
+                $"{_faults.Count - _owners.Length} more ranges are unaccounted for or have several owners.");
         }
     }
 

@@ -3,23 +3,23 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>How bad a finding is.</summary>
+/// <summary>The severity of a finding.</summary>
 public enum FindingSeverity
 {
-    /// <summary>A known deviation of Linux-written volumes, or harmless: nothing has to be done.</summary>
+    /// <summary>Harmless, or a known deviation in volumes written by Linux scoutfs. No action is needed.</summary>
     Warning,
 
-    /// <summary>The volume breaks the format: data may be lost or wrong.</summary>
+    /// <summary>The volume violates the format. Data may be lost or wrong.</summary>
     Error,
 }
 
-/// <summary>One thing the checker found.</summary>
-/// <param name="Invariant">Number of the invariant in the format document (§18), "I25".</param>
-/// <param name="Severity">How bad it is.</param>
-/// <param name="Structure">What it was found in: "fs_root", "log_trees 1f3a….2 item_root", "inode 1042".</param>
-/// <param name="Where">Where exactly: block, item, key, entry; empty when the structure says it all.</param>
-/// <param name="What">What is wrong, with what was expected and what is there; a sentence.</param>
-/// <param name="Meaning">What it means for the user and what to do; a sentence.</param>
+/// <summary>One problem that the checker found.</summary>
+/// <param name="Invariant">ID of the invariant (format §18), such as "I25".</param>
+/// <param name="Severity">Error or warning.</param>
+/// <param name="Structure">The affected structure: "fs_root", "log_trees 1f3a….2 item_root", "inode 1042".</param>
+/// <param name="Where">The block, item, key or entry. Empty if the structure is specific enough.</param>
+/// <param name="What">A message that describes the problem, with expected and actual values.</param>
+/// <param name="Meaning">A message that describes the impact and the next step.</param>
 public sealed record Finding(
     string Invariant,
     FindingSeverity Severity,
@@ -28,15 +28,15 @@ public sealed record Finding(
     string What,
     string Meaning);
 
-/// <summary>Takes findings; the report behind it counts and caps them.</summary>
+/// <summary>Receives findings. The report counts them and limits how many it keeps.</summary>
 public interface IFindingSink
 {
-    /// <summary>Reports a finding. Meaning and default severity come from the catalogue of invariants.</summary>
+    /// <summary>Reports a finding. Its meaning is looked up in the catalog of invariants.</summary>
     /// <param name="invariant">"I25".</param>
     /// <param name="structure">See <see cref="Finding.Structure"/>.</param>
     /// <param name="where">See <see cref="Finding.Where"/>.</param>
     /// <param name="what">See <see cref="Finding.What"/>.</param>
-    /// <param name="severity">Error, or Warning where the format document says W.</param>
+    /// <param name="severity">Error, or Warning for the cases marked W in format §18.</param>
     void Report(
         string invariant,
         string structure,
@@ -45,7 +45,8 @@ public interface IFindingSink
         FindingSeverity severity = FindingSeverity.Error);
 }
 
-/// <summary>Takes the items of the merged view, in ascending key order, deletions left out, totals added up.</summary>
+/// <summary>Receives the items of the merged view in ascending key order, with deletions omitted and totals
+/// summed.</summary>
 public interface IItemSink
 {
     /// <summary>One live item. The spans are valid during the call only.</summary>

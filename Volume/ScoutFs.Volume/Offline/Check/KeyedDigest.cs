@@ -5,11 +5,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>64 bit digests of small records under a random key, for sums and sets of digests.</summary>
+/// <summary>Computes randomly keyed 64-bit digests of small records, for use in sums and sets.</summary>
 /// <remarks>
-/// Not for secrets: the key keeps whoever wrote the volume from preparing records whose digests cancel out, and makes
-/// two different records equal with a probability of about 2^-64. Built on the folded product of two 64 bit numbers,
-/// one multiplication for 16 bytes. Contract: pure, any thread, no allocation.
+/// Not cryptographic. The key prevents the author of a volume from crafting records whose digests cancel out. Two
+/// different records collide with a probability of about 2^-64. Based on the folded product of two 64-bit numbers, with
+/// one multiplication per 16 bytes. Thread-safe; does not allocate.
 /// </remarks>
 internal readonly struct KeyedDigest
 {
@@ -18,10 +18,10 @@ internal readonly struct KeyedDigest
     private readonly ulong _key2;
     private readonly ulong _key3;
 
-    /// <summary>Draws a key.</summary>
+    /// <summary>Generates a random key.</summary>
     public KeyedDigest(Prng prng)
     {
-        // Odd keys are never zero, and so is not every product.
+        // Odd keys are never zero, which would make every product zero.
         _key0 = prng.NextUInt64() | 1;
         _key1 = prng.NextUInt64() | 1;
         _key2 = prng.NextUInt64() | 1;
@@ -44,7 +44,7 @@ internal readonly struct KeyedDigest
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public ulong Of(ulong a, ulong b, ulong c, ulong d) => Of(Of(a, b), Of(c, d));
 
-    /// <summary>Digest of bytes of any number, and of a number that says what they belong to.</summary>
+    /// <summary>Digest of a byte sequence of any length and of a seed that identifies its owner.</summary>
     public ulong Of(ulong seed, ReadOnlySpan<byte> bytes)
     {
         ulong length = (ulong)bytes.Length;
@@ -73,7 +73,7 @@ internal readonly struct KeyedDigest
         return Fold(Fold(low ^ _key2, high ^ hash) ^ low, seed ^ _key3);
     }
 
-    /// <summary>Upper half of the product added (xor) to the lower half.</summary>
+    /// <summary>XORs the upper half of the 128-bit product with the lower half.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static ulong Fold(ulong a, ulong b)
     {

@@ -7,13 +7,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Reports metadata blocks without a place (format §14.4; I60, I63).</summary>
+/// <summary>Reports metadata blocks that are neither free nor in use (format §14.4; I60, I63).</summary>
 internal static class LeakCheck
 {
-    // Blocks that are read to tell known leaks of Linux from others; beyond it leaks are reported unread.
+    // Maximum number of blocks read to recognize known Linux scoutfs leaks. Further leaks are reported unread.
     private const int MaxReads = 65536;
 
-    /// <summary>Looks at every block without a place.</summary>
+    /// <summary>Classifies and reports every unaccounted block.</summary>
     public static async ValueTask RunAsync(CheckContext context, CancellationToken cancellationToken)
     {
         using var pool = new BlockPool(1);
@@ -53,7 +53,7 @@ internal static class LeakCheck
             "I60",
             "metadata device",
             string.Create(CultureInfo.InvariantCulture, $"blocks {start}..{end - 1}"),
-            "The blocks are in no place: neither free nor in use.");
+            "The blocks are unaccounted for: neither free nor in use.");
     }
 
     private static async ValueTask<bool> IsKnownLeakAsync(

@@ -9,7 +9,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check;
 
 /// <summary>
-/// Checks the state of a log merge and what its items own (format §13.2; I81 to I83), and mounted clients (I80).
+/// Checks the state of a log merge and the blocks that its items own (format §13.2; I81 to I83). Also checks the
+/// mounted clients (I80).
 /// </summary>
 internal sealed class LogMergeCheck
 {
@@ -20,11 +21,11 @@ internal sealed class LogMergeCheck
     private LogMergeStatus? _status;
     private ulong _ranges;
 
-    /// <summary>Creates the check of one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public LogMergeCheck(CheckContext context) => _context = context;
 
-    /// <summary>Seq of the merge that runs, 0 for none; for <see cref="LogTrees.IsInputOf"/>. Of one that has lost its
-    /// status, all finalized trees are taken for inputs, as nearly always.</summary>
+    /// <summary>The seq of the running merge for <see cref="LogTrees.IsInputOf"/>, or 0 if there is none. If the status
+    /// item is missing, all finalized trees count as inputs, which is nearly always correct.</summary>
     public ulong Seq => _status is { } status ? status.Seq : HasItems ? ulong.MaxValue : 0;
 
     private bool HasItems => _requests.Count + _completions.Count > 0 || _ranges > 0;
@@ -56,7 +57,7 @@ internal sealed class LogMergeCheck
         await walk.ForEachAsync(OnItem, cancellationToken);
         if (!walk.IsComplete)
         {
-            // Which log trees are inputs, and so what totals add up to, is not known without the status.
+            // Without the status item, the input log trees are unknown, so totals cannot be computed.
             _context.ItemsLost = true;
             return;
         }
@@ -93,7 +94,8 @@ internal sealed class LogMergeCheck
         }
     }
 
-    /// <summary>Accounts for what requests, completions and freeing items own; after fs_root was walked.</summary>
+    /// <summary>Accounts for the blocks of requests, completions and freeing items. Call after walking
+    /// fs_root.</summary>
     public async ValueTask CheckOwnedAsync(AllocatorCheck allocators, CancellationToken cancellationToken)
     {
         foreach (var request in _requests)

@@ -15,7 +15,7 @@ internal sealed class LogTreesCheck
     private readonly CheckContext _context;
     private readonly List<LogTrees> _logs = [];
 
-    /// <summary>Creates the check of one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public LogTreesCheck(CheckContext context) => _context = context;
 
     /// <summary>Every readable log trees item, in key order.</summary>
@@ -45,11 +45,11 @@ internal sealed class LogTreesCheck
                     "I85",
                     NameOf(_logs[i]),
                     "flags",
-                    "The tree is open, but not its mount's last.");
+                    "The tree is not finalized, but its mount has a newer one.");
         }
     }
 
-    /// <summary>Checks the bloom block of a log tree and gives it its place.</summary>
+    /// <summary>Checks the bloom block of a log tree and accounts for it.</summary>
     public async ValueTask CheckBloomAsync(LogTrees log, CancellationToken cancellationToken)
     {
         if (log.BloomRef.IsNone)

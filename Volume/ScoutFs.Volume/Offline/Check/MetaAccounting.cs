@@ -4,14 +4,15 @@ using System.Numerics;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Which large blocks have a place (format §14.1), two bits each: 32 MiB for 8 TiB of metadata.</summary>
+/// <summary>Tracks which large blocks have an owner (format §14.1). Uses two bits per block: 32 MiB for 8 TiB of
+/// metadata.</summary>
 /// <remarks>
-/// A block with a second place is remembered, up to <see cref="MaxDoubles"/> of them. A further pass over the same
-/// structures with <see cref="Watch"/> then names all places of these blocks. Not thread safe.
+/// Up to <see cref="MaxDoubles"/> blocks with a second owner are recorded. Another pass over the same structures, using
+/// <see cref="Watch"/>, then identifies all owners of these blocks. Not thread-safe.
 /// </remarks>
 internal sealed class MetaAccounting
 {
-    /// <summary>Blocks with more than one place that are remembered.</summary>
+    /// <summary>Maximum number of blocks with multiple owners that are recorded.</summary>
     public const int MaxDoubles = 4096;
 
     private readonly ulong[] _claimed;
@@ -20,7 +21,7 @@ internal sealed class MetaAccounting
     private readonly HashSet<ulong> _shared = [];
     private Dictionary<ulong, List<string>>? _watched;
 
-    /// <summary>Starts with no block in any place.</summary>
+    /// <summary>Creates an accounting in which no block has an owner.</summary>
     public MetaAccounting(ulong totalBlocks)
     {
         TotalBlocks = totalBlocks;
@@ -31,13 +32,13 @@ internal sealed class MetaAccounting
     /// <summary>Blocks of the volume.</summary>
     public ulong TotalBlocks { get; }
 
-    /// <summary>Blocks that have a second place, as far as remembered, unless they may be shared.</summary>
+    /// <summary>The recorded blocks with multiple owners, excluding those that may be shared.</summary>
     public IReadOnlyCollection<ulong> Doubles => _doubles;
 
-    /// <summary>Blocks with a second place that were no longer remembered.</summary>
+    /// <summary>Number of blocks with multiple owners beyond the recorded ones.</summary>
     public ulong DoublesNotKept { get; private set; }
 
-    /// <summary>Starts to note the places of some blocks, for a further pass.</summary>
+    /// <summary>Creates an accounting for another pass that records the owners of the given blocks.</summary>
     public static MetaAccounting Watch(ulong totalBlocks, IEnumerable<ulong> blocks)
     {
         var accounting = new MetaAccounting(totalBlocks) { _watched = [] };
@@ -46,11 +47,11 @@ internal sealed class MetaAccounting
         return accounting;
     }
 
-    /// <summary>The places of the watched blocks.</summary>
+    /// <summary>The owners of the watched blocks.</summary>
     public IReadOnlyDictionary<ulong, List<string>> Places => _watched ?? [];
 
-    /// <summary>Gives a block a place.</summary>
-    /// <returns>False when it has one already (or lies outside the volume): its contents were seen before.</returns>
+    /// <summary>Records an owner of a block.</summary>
+    /// <returns>False if the block already has an owner or is outside the volume.</returns>
     public bool Claim(ulong blkno, string place)
     {
         if (blkno >= TotalBlocks)
@@ -70,9 +71,9 @@ internal sealed class MetaAccounting
     }
 
     /// <summary>
-    /// Notes that a walk enters a block; no walk enters one twice, which bounds any tangle of references.
+    /// Marks a block as entered. No block is entered twice, so walks terminate even if references form cycles.
     /// </summary>
-    /// <returns>False when it was entered already, or lies outside the volume.</returns>
+    /// <returns>False if the block was already entered or is outside the volume.</returns>
     public bool TryEnter(ulong blkno)
     {
         if (blkno >= TotalBlocks || IsEntered(blkno))
@@ -85,7 +86,7 @@ internal sealed class MetaAccounting
     public bool IsEntered(ulong blkno) =>
         blkno < TotalBlocks && (_entered[blkno / 64] & (1UL << (int)(blkno % 64))) != 0;
 
-    /// <summary>Gives a run of blocks a place; the part outside the volume is left out.</summary>
+    /// <summary>Records an owner of a range of blocks, ignoring any part outside the volume.</summary>
     public void ClaimRange(ulong start, ulong count, string place)
     {
         ulong end = Math.Min(TotalBlocks, start + count < start ? ulong.MaxValue : start + count);
@@ -104,7 +105,7 @@ internal sealed class MetaAccounting
         }
     }
 
-    /// <summary>A block that may have two places (format §14.3), given before or after its places.</summary>
+    /// <summary>Allows a block to have two owners (format §14.3). May be called before or after the claims.</summary>
     public void AllowShared(ulong blkno)
     {
         if (_shared.Count < MaxDoubles * 64)
@@ -112,11 +113,11 @@ internal sealed class MetaAccounting
         _ = _doubles.Remove(blkno);
     }
 
-    /// <summary>True when a block has a place.</summary>
+    /// <summary>Returns true if a block has an owner.</summary>
     public bool IsClaimed(ulong blkno) =>
         blkno < TotalBlocks && (_claimed[blkno / 64] & (1UL << (int)(blkno % 64))) != 0;
 
-    /// <summary>The next run of blocks without a place, at or after a block; Count 0: none.</summary>
+    /// <summary>Returns the next range of unowned blocks at or after a block. Count is 0 if there is none.</summary>
     public (ulong Start, ulong Count) NextUnclaimed(ulong from)
     {
         ulong start = Find(from, isClaimed: false);

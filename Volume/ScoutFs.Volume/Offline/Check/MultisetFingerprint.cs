@@ -3,15 +3,15 @@ using System.Runtime.CompilerServices;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Tells whether two multisets are equal, and roughly where not, in 32 KiB whatever their sizes.</summary>
+/// <summary>Compares two multisets of any size in 32 KiB, and narrows down where they differ.</summary>
 /// <remarks>
-/// <para>Each member adds its keyed digest (<see cref="KeyedDigest"/>) to one of 4096 sums, each member of the other
-/// multiset subtracts its own. Equal multisets leave all sums zero in whatever order their members come. Different ones
-/// leave, but for a chance of about 2^-52, a sum that is not zero in every bucket that holds a difference, and only
-/// members of such buckets have to be looked at one by one. The same sums can be used with exclusive or: then members
-/// that occur twice cancel out.</para>
-/// <para>Members that belong to one object should share a bucket: choose it by the object, not by the member. Not
-/// thread safe; no allocation after construction.</para>
+/// <para>Each member of one multiset adds its keyed digest (<see cref="KeyedDigest"/>) to one of 4096 sums, and each
+/// member of the other subtracts its digest. Equal multisets leave all sums zero, regardless of order. Otherwise every
+/// bucket that contains a difference has a nonzero sum, except with a probability of about 2^-52, and only the members
+/// of those buckets need to be compared individually. The sums can also be used with XOR, so that duplicate members
+/// cancel out.</para>
+/// <para>Choose the bucket by object rather than by member, so that the members of one object share a bucket. Not
+/// thread-safe. Does not allocate after construction.</para>
 /// </remarks>
 public sealed class MultisetFingerprint
 {
@@ -25,7 +25,7 @@ public sealed class MultisetFingerprint
     /// <summary>Members added, subtracted and toggled so far.</summary>
     public ulong Members { get; private set; }
 
-    /// <summary>True while both multisets are equal, as far as their digests tell.</summary>
+    /// <summary>True if the digests of both multisets match.</summary>
     public bool IsZero => !_sums.AsSpan().ContainsAnyExcept(0UL);
 
     /// <summary>Buckets in which the multisets differ.</summary>

@@ -5,10 +5,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Block numbers as text, runs of ascending ones shortened: <c>4-1027,2000</c>.</summary>
+/// <summary>Formats block numbers, collapsing consecutive ones into ranges: <c>4-1027,2000</c>.</summary>
 internal static class RangesText
 {
-    /// <summary>The numbers in the order they are in.</summary>
+    /// <summary>Formats the numbers in the given order.</summary>
     public static string Of(ReadOnlySpan<Le64> numbers)
     {
         var text = new StringBuilder();

@@ -9,18 +9,18 @@ using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Checks srch files, compactions and the root they hang on (format §12; I70 to I78).</summary>
+/// <summary>Checks the srch root with its files and compactions (format §12; I70 to I78).</summary>
 internal sealed class SrchFileCheck
 {
     private readonly CheckContext _context;
     private readonly AllocatorCheck _allocators;
     private readonly ISrchEntrySink _sink;
 
-    // Root blkno of every srch file item; a file has at least one block, so this is bounded by them and small: files
-    // are compacted four to one.
+    // The root blkno of every srch file item. Each file has at least one block, which bounds the set. In practice it is
+    // small, because files are compacted four to one.
     private readonly HashSet<ulong> _files = [];
 
-    /// <summary>Creates the check of one pass; entries go to the sink.</summary>
+    /// <summary>Creates an instance for one pass that delivers entries to the sink.</summary>
     public SrchFileCheck(CheckContext context, AllocatorCheck allocators, ISrchEntrySink sink)
     {
         _context = context;
@@ -52,12 +52,12 @@ internal sealed class SrchFileCheck
             await CheckCompactionAsync(compaction, isBusy, cancellationToken);
     }
 
-    /// <summary>Checks one srch file and passes its entries on.</summary>
+    /// <summary>Checks one srch file and delivers its entries.</summary>
     /// <param name="file">The file.</param>
     /// <param name="structure">Its name.</param>
-    /// <param name="isSorted">Its entries ascend over the whole file.</param>
-    /// <param name="hasEntries">Its entries count as entries of the volume.</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
+    /// <param name="isSorted">Whether the entries must be ascending across the whole file.</param>
+    /// <param name="hasEntries">Whether the entries count as entries of the volume.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     public async ValueTask CheckFileAsync(
         SrchFile file, string structure, bool isSorted, bool hasEntries, CancellationToken cancellationToken)
     {
@@ -157,7 +157,7 @@ internal sealed class SrchFileCheck
                 "I77",
                 structure,
                 string.Empty,
-                $"nr {compaction.Nr} or flags 0x{compaction.Flags:x} are not possible.");
+                $"nr {compaction.Nr} or flags 0x{compaction.Flags:x} is invalid.");
             LoseBlocks(hasEntries: false);
             return;
         }
@@ -176,7 +176,7 @@ internal sealed class SrchFileCheck
                     string.Empty,
                     isDelete
                         ? "It is being deleted, but is still a file of the srch root."
-                        : "It is no file of the srch root.");
+                        : "It is not a file of the srch root.");
             }
 
             if (isDelete && !isFile)
@@ -190,7 +190,7 @@ internal sealed class SrchFileCheck
         }
     }
 
-    // What is left of an input whose blocks are being freed (format §12.2).
+    // Checks the remainder of an input file whose blocks are being freed (format §12.2).
     private async ValueTask CheckDeletedAsync(
         SrchCompactInput input, string structure, CancellationToken cancellationToken)
     {
@@ -232,8 +232,8 @@ internal sealed class SrchFileCheck
                 "I70",
                 structure,
                 "file",
-                $"Height {file.Height}, {file.Blocks.Value} blocks and root block {file.Ref.Blkno.Value} do not go "
-                + "together.");
+                $"Height {file.Height}, {file.Blocks.Value} blocks and root block {file.Ref.Blkno.Value} are "
+                + "inconsistent.");
         }
 
         return isGood;
@@ -246,7 +246,7 @@ internal sealed class SrchFileCheck
             _context.SrchEntriesLost = true;
     }
 
-    // Returns the number of leaves that were read. Recursion is as deep as the file is high, at most 7.
+    // Returns the number of leaves read. The recursion depth is the file's height, at most 7.
     private async ValueTask<ulong> WalkAsync(
         SrchFile file,
         string structure,
@@ -323,7 +323,8 @@ internal sealed class SrchFileCheck
     private static BlockRef[] ReadReferences(ReadOnlySpan<byte> block) =>
         Disk.Slice<BlockRef>(block, Disk.SizeOf<BlockHeader>(), FormatConstants.SrchParentRefs).ToArray();
 
-    // How far deletion has come: level counts from 1 for the parents of leaves (format §12.2). Default: nothing freed.
+    // Progress of a deletion (format §12.2). Levels count from 1 for the parents of leaves. The default value means
+    // that nothing has been freed.
     private readonly record struct Freed(int Pos, ulong Blk)
     {
         public bool IsFreed(int level, ulong firstBlock) =>
@@ -354,7 +355,7 @@ internal sealed class SrchFileCheck
             _isSorted = isSorted;
         }
 
-        /// <summary>Totals cannot be judged.</summary>
+        /// <summary>Whether corruption prevents checking the file's totals.</summary>
         public bool IsDamaged { get; set; }
 
         public void OnLeaf(ReadOnlySpan<byte> block, ulong logicalBlock)

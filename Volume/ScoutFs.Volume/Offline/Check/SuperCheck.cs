@@ -16,8 +16,8 @@ internal static class SuperCheck
     private const string DataName = "data super block";
 
     /// <summary>Reads and checks the metadata device's super block.</summary>
-    /// <returns>The super block, or null when nothing can be found through it.</returns>
-    /// <exception cref="VolumeException">The device cannot be read or is no volume at all.</exception>
+    /// <returns>The super block, or null if it is unusable.</returns>
+    /// <exception cref="VolumeException">The device cannot be read or does not contain a volume.</exception>
     public static async ValueTask<SuperBlock?> CheckMetaAsync(
         IBlockDevice meta, Memory<byte> buffer, IFindingSink findings, CancellationToken cancellationToken)
     {
@@ -54,8 +54,8 @@ internal static class SuperCheck
         if (good.FormatVersion != meta.FormatVersion)
             Differ("format version", good.FormatVersion.ToString(), meta.FormatVersion.ToString());
 
-        // The copy keeps the sizes of mkfs while the volume grows. What fits in neither is reported once, and of
-        // another volume's device nothing more is said.
+        // The data super block keeps the sizes from mkfs when the volume grows. Check its sizes only if they exceed the
+        // metadata super block's, to avoid duplicate findings, and only if it belongs to this volume.
         if (good.Header.Fsid == meta.Header.Fsid && good.TotalMetaBlocks > meta.TotalMetaBlocks)
             CheckMetaSize(good, metaDevice, DataName, findings);
         if (good.Header.Fsid == meta.Header.Fsid && good.TotalDataBlocks > meta.TotalDataBlocks)
@@ -118,7 +118,7 @@ internal static class SuperCheck
         var fault = SmallBlocks.Verify(block, BlockMagic.Super, FormatConstants.SuperBlkno, 0);
         if (fault.IsFound)
         {
-            // A device of something else, named by mistake, is not a damaged volume: nothing of a super block is there.
+            // A device with no trace of a super block was probably named by mistake. Do not report it as corrupt.
             ref readonly var claimed = ref Disk.Ref<SuperBlock>(block);
             bool looksLikeSuper = fault.Site != CorruptionSite.SmallBlockMagic
                 || claimed.Header.Blkno == FormatConstants.SuperBlkno;

@@ -10,15 +10,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check;
 
-/// <summary>Checks a whole volume against the invariants of the format document (§18), reading only.</summary>
+/// <summary>Checks a whole volume against the invariants of format §18. Never writes.</summary>
 /// <remarks>
-/// <para>One pass reads every metadata block once: first the small trees, then fs_root and all log trees merged, then
-/// what allocators and srch files hold. Only when something does not add up do further passes collect what to
-/// name.</para>
-/// <para>Memory: the block cache, one bit a metadata block, about 1 MiB of fingerprints, and 400 KiB a log tree; it
-/// does not depend on the number of inodes or items.</para>
-/// <para>What cannot be judged because something else is unreadable is said in <see cref="CheckReport.NotChecked"/>
-/// and not reported as damage of its own. One use an instance; one caller.</para>
+/// <para>One pass reads every metadata block once: first the small trees, then fs_root merged with all log trees, then
+/// the allocators and srch files. Additional passes run only to identify the cause of a mismatch.</para>
+/// <para>Memory use is the block cache, two bits per metadata block, about 1 MiB of fingerprints, and 400 KiB per log
+/// tree. It does not depend on the number of inodes or items.</para>
+/// <para>Checks that depend on something unreadable are listed in <see cref="CheckReport.NotChecked"/> instead of being
+/// reported as findings. An instance runs only once. Not thread-safe.</para>
 /// </remarks>
 public sealed class VolumeChecker : ICheckPasses
 {
@@ -45,13 +44,13 @@ public sealed class VolumeChecker : ICheckPasses
 
     /// <summary>Checks a volume.</summary>
     /// <param name="meta">Metadata device.</param>
-    /// <param name="data">Data device; null leaves out what is on it (I1 to I4 of its super block).</param>
-    /// <param name="options">How.</param>
-    /// <param name="progress">Hears now and then how far it is, on the caller's context.</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
-    /// <returns>The report; its result is CouldNotCheck when the volume changed meanwhile.</returns>
-    /// <exception cref="VolumeException">A device cannot be read, or is no volume at all.</exception>
-    /// <exception cref="OperationCanceledException">Cancelled.</exception>
+    /// <param name="data">Data device, or null to skip the checks of its super block (I1 to I4).</param>
+    /// <param name="options">Options of the check.</param>
+    /// <param name="progress">Receives periodic progress reports on the caller's context.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>The report. Its result is CouldNotCheck if the volume changed during the check.</returns>
+    /// <exception cref="VolumeException">A device cannot be read or does not contain a volume.</exception>
+    /// <exception cref="OperationCanceledException">The check was canceled.</exception>
     public static async ValueTask<CheckReport> CheckAsync(
         IBlockDevice meta,
         IBlockDevice? data,
@@ -68,7 +67,7 @@ public sealed class VolumeChecker : ICheckPasses
     async ValueTask ICheckPasses.PassItemsAsync(IItemSink sink, CancellationToken cancellationToken)
     {
         using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
-        context.Enter("naming differences between items");
+        context.Enter("identifying differences between items");
         using var pass = new ItemPass(context, _logs, _mergeSeq, sink);
         _ = await pass.RunAsync(cancellationToken);
     }
@@ -77,7 +76,7 @@ public sealed class VolumeChecker : ICheckPasses
     async ValueTask ICheckPasses.PassSrchEntriesAsync(ISrchEntrySink sink, CancellationToken cancellationToken)
     {
         using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
-        context.Enter("naming differences between srch entries");
+        context.Enter("identifying differences between srch entries");
         await CheckSrchAsync(context, new AllocatorCheck(context, _prng.Fork("srch"), null), sink, cancellationToken);
     }
 
@@ -104,7 +103,7 @@ public sealed class VolumeChecker : ICheckPasses
         var super = await SuperCheck.CheckMetaAsync(_meta, buffer, _report, cancellationToken);
         if (super is not { } good)
         {
-            _report.AddNotChecked("Everything behind the metadata super block: it is damaged and has no copy.");
+            _report.AddNotChecked("Everything that the metadata super block refers to: it is damaged and has no copy.");
             return false;
         }
 
@@ -126,7 +125,7 @@ public sealed class VolumeChecker : ICheckPasses
 
     private async ValueTask CheckStructuresAsync(CancellationToken cancellationToken)
     {
-        // Totals beyond the device are reported (I4); what is checked are blocks that can exist.
+        // A total that exceeds the device was reported as I4. Check only the blocks that exist.
         ulong totalMeta = Math.Min(
             _super.TotalMetaBlocks, (ulong)(_meta.SizeBytes / FormatConstants.LargeBlockBytes));
         _super.TotalMetaBlocks = totalMeta;
@@ -153,7 +152,7 @@ public sealed class VolumeChecker : ICheckPasses
         _report.SetStatistic("log trees", _logs.Count);
     }
 
-    // Everything that has blocks, in an order that is the same in every pass.
+    // Walks every structure that owns blocks, in the same order in every pass.
     private async ValueTask WalkAllAsync(
         CheckContext context,
         IItemSink items,
@@ -251,7 +250,7 @@ public sealed class VolumeChecker : ICheckPasses
                     "I60",
                     "metadata device",
                     string.Create(CultureInfo.InvariantCulture, $"block {blkno}"),
-                    $"The block has more than one place: {string.Join(", ", watch.Places[blkno])}.");
+                    $"The block has more than one owner: {string.Join(", ", watch.Places[blkno])}.");
             }
         }
 
@@ -261,7 +260,7 @@ public sealed class VolumeChecker : ICheckPasses
                 "I60",
                 "metadata device",
                 string.Empty,
-                $"{accounting.DoublesNotKept} more blocks have more than one place.");
+                $"{accounting.DoublesNotKept} more blocks have more than one owner.");
         }
 
         if (!context.MetaBlocksLost)
@@ -280,7 +279,7 @@ public sealed class VolumeChecker : ICheckPasses
         await NameDataAsync(owners, cancellationToken);
         owners.Report(_report);
         if (profile.IsPartial)
-            _report.AddNotChecked("Part of the data device's accounting: more is wrong than can be listed at once.");
+            _report.AddNotChecked("Part of the data device's accounting: there are too many errors to list.");
     }
 
     private async ValueTask CollectDataAsync(Action<ulong, ulong> add, CancellationToken cancellationToken)
@@ -298,13 +297,13 @@ public sealed class VolumeChecker : ICheckPasses
     private async ValueTask PassDataAsync(Action<ulong, ulong, string> onExtent, CancellationToken cancellationToken)
     {
         using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
-        context.Enter("naming data blocks");
+        context.Enter("identifying owners of data blocks");
         var files = new FsItemsCheck(
             _super, SilentFindings.Instance, new NamedExtentSink(onExtent), _prng.Fork("naming"));
         await WalkAllAsync(context, files, IgnoreItems.Instance, onExtent, isFirst: false, cancellationToken);
     }
 
-    // A mounted volume goes on changing: blocks that were reused meanwhile look like damage.
+    // A mounted volume keeps changing, and blocks that were reused during the check look corrupt.
     private async ValueTask NoteChangeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         if (_report.ErrorCount == 0)
@@ -314,7 +313,7 @@ public sealed class VolumeChecker : ICheckPasses
             return;
         _report.VolumeChanged = true;
         _report.AddNote(
-            "The volume changed while it was checked, so that findings do not count. Unmount it everywhere.");
+            "The volume changed while it was checked, so the findings are unreliable. Unmount it on all nodes.");
     }
 
     private void NoteLosses(CheckContext context)
@@ -329,9 +328,9 @@ public sealed class VolumeChecker : ICheckPasses
             _report.AddNotChecked("Whether srch entries agree with attributes: some entries could not be read.");
         if (context.MetaBlocksLost)
             _report.AddNotChecked(
-                "Whether metadata blocks are lost: not every place that could hold them was readable.");
+                "Whether metadata blocks are lost: some structures that could own them were unreadable.");
         if (context.DataBlocksLost)
-            _report.AddNotChecked("Whether each data block is in one place: not every place was readable.");
+            _report.AddNotChecked("Whether each data block has exactly one owner: some structures were unreadable.");
     }
 
     private void CountKinds(long[] counts)

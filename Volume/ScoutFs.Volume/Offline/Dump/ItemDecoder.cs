@@ -5,8 +5,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Dump;
 
-/// <summary>Adds an item's value to a record, by the structure its key asks for (format §6.2).</summary>
-/// <remarks>A value of another length is shown as bytes. Not thread safe.</remarks>
+/// <summary>Decodes an item's value into a record, as the structure that its key implies (format §6.2).</summary>
+/// <remarks>A value of unexpected length is shown as bytes. Not thread-safe.</remarks>
 internal sealed class ItemDecoder
 {
     private readonly StructPlan _inode = StructPlan.Of<InodeItem>();
@@ -25,7 +25,7 @@ internal sealed class ItemDecoder
     private readonly StructPlan _complete = StructPlan.Of<LogMergeComplete>();
     private readonly StructPlan _freeing = StructPlan.Of<LogMergeFreeing>();
 
-    /// <summary>Adds what the parts of a key mean, where the value does not say it.</summary>
+    /// <summary>Adds the decoded key fields that the value does not repeat.</summary>
     public static void DecodeKey(in ItemKey key, DumpRecord record)
     {
         switch (key.Zone)

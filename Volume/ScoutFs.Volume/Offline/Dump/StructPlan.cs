@@ -10,11 +10,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Dump;
 
-/// <summary>The fields of an on-disk structure with their names and places, to print any structure.</summary>
+/// <summary>The names and offsets of the fields of an on-disk structure, used to print it.</summary>
 /// <remarks>
-/// Taken from the declarations, so that a field that is added there is printed, too. Names are those of the format
-/// document: <c>meta_alloc[0].total_len</c>. Ids and hashes are hexadecimal texts. Padding is left out. Made once a
-/// type; reading fields is plain.
+/// Built by reflection, so new fields are printed automatically. Names match docs/internals/format.md, such as
+/// <c>meta_alloc[0].total_len</c>. IDs and hashes are hexadecimal strings, and padding is omitted. A plan is built once
+/// per type, and reading fields needs no reflection.
 /// </remarks>
 internal sealed class StructPlan
 {
@@ -39,13 +39,13 @@ internal sealed class StructPlan
         Address,
     }
 
-    /// <summary>Makes the plan of a structure.</summary>
+    /// <summary>Builds the plan for a structure.</summary>
     public static StructPlan Of<T>()
         where T : unmanaged => new(typeof(T));
 
     /// <summary>Adds all fields of a structure to a record.</summary>
-    /// <param name="bytes">The structure; may be shorter, as an inode of version 1 is: then fields are left
-    /// out.</param>
+    /// <param name="bytes">The structure. If it is short, like a version 1 inode, the missing fields are
+    /// omitted.</param>
     /// <param name="record">Receives the fields.</param>
     public void Read(ReadOnlySpan<byte> bytes, DumpRecord record)
     {
@@ -112,7 +112,7 @@ internal sealed class StructPlan
             : type == typeof(Le32) ? 4
             : type == typeof(Le64) || type == typeof(LeI64) ? 8
             : ArrayOf(type) is var (element, length) ? SizeOf(element) * length
-            : throw new InvariantException($"Invariant broken: {type.Name} is no type of the format"));
+            : throw new InvariantException($"Invariant broken: {type.Name} is not an on-disk type"));
 
     private static (Type Element, int Length) ArrayOf(Type type)
     {

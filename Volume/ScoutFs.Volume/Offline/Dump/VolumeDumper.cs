@@ -12,13 +12,14 @@ using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Volume.Offline.Dump;
 
-/// <summary>What of a volume is dumped.</summary>
+/// <summary>Selects the parts of a volume to dump.</summary>
 public sealed record DumpOptions
 {
-    /// <summary>Leave out what is large: items of fs_root and of log trees, list entries, srch entries.</summary>
+    /// <summary>Omits bulk data: items of fs_root and of log trees, list entries and srch entries.</summary>
     public bool SkipsLarge { get; init; }
 
-    /// <summary>Also show where items and values lie in their blocks, how they are linked, and leaf hashes.</summary>
+    /// <summary>Also shows the offsets of items and values in their blocks, the AVL links and the leaf
+    /// hashes.</summary>
     public bool ShowsLayout { get; init; }
 
     /// <summary>Only structures whose name starts with this, or null for all.</summary>
@@ -30,15 +31,15 @@ public sealed record DumpOptions
     /// <summary>Only items that belong to this inode, or null for all.</summary>
     public ulong? Ino { get; init; }
 
-    /// <summary>Only items are asked for, not the structures that hold them.</summary>
+    /// <summary>Whether only items are requested, without the structures that contain them.</summary>
     internal bool SelectsItems => Zone is not null || Ino is not null;
 }
 
-/// <summary>Passes every structure of a volume's metadata on as records, as it is on the device.</summary>
+/// <summary>Emits every metadata structure of a volume as records, exactly as stored.</summary>
 /// <remarks>
-/// Trees are walked one by one, not merged: each version of an item is shown where it is. What is damaged is passed on
-/// as a record of kind "problem", and the dump goes on with what can be read. Streams; memory does not depend on the
-/// volume.
+/// Trees are walked separately rather than merged, so each version of an item appears in its own tree. Corruption
+/// produces a record of kind "problem", and the dump continues with whatever is readable. Records are streamed, so
+/// memory use does not depend on the volume's contents.
 /// </remarks>
 public sealed class VolumeDumper : IFindingSink, IDisposable
 {
@@ -74,10 +75,11 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
     /// <param name="meta">Metadata device.</param>
     /// <param name="options">What to dump.</param>
     /// <param name="onRecord">
-    /// Takes each record; valid during the call only. Must not throw, as blocks are held: cancel instead.
+    /// Receives each record, which is valid only during the call. Must not throw, because blocks are leased; cancel the
+    /// token instead.
     /// </param>
-    /// <param name="progress">Told now and then how far it is.</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
+    /// <param name="progress">Receives periodic progress reports.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <exception cref="VolumeException">There is no super block.</exception>
     public static async ValueTask DumpAsync(
         IBlockDevice meta,
@@ -120,12 +122,12 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         {
             var super = await DumpSuperAsync(buffer.Memory, cancellationToken);
 
-            // A data device's super block leads nowhere.
+            // The roots in a data device's super block are not used.
             if ((super.Flags & SuperBlock.FlagMeta) == 0)
                 return;
             await DumpQuorumAsync(super.Header.Fsid, buffer.Memory, cancellationToken);
 
-            // Whatever the super block says: no block lies past the end of the device, and memory goes by this number.
+            // Clamp the total to the device size: no block can exist beyond it, and it determines memory use.
             super.TotalMetaBlocks = Math.Min(
                 super.TotalMetaBlocks, (ulong)(_meta.SizeBytes / FormatConstants.LargeBlockBytes));
             _context = new CheckContext(
@@ -139,7 +141,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         }
     }
 
-    // What looks like a super block is shown and followed, whatever else is wrong with it.
+    // Anything with a super block magic is shown and followed, even if it is otherwise invalid.
     private async ValueTask<SuperBlock> DumpSuperAsync(Memory<byte> buffer, CancellationToken cancellationToken)
     {
         string? problem = null;
@@ -209,7 +211,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
             await DumpTreeAsync(name + " data_freed", log.DataFreed.Root, isLarge: true, cancellationToken);
         }
 
-        // What these trees share with fs_root has been shown there.
+        // Blocks that these trees share with fs_root have already been shown.
         foreach (var (name, root, options) in _mergeTrees)
             await DumpTreeAsync(name, root, isLarge: true, cancellationToken, options);
         foreach (var (name, head) in _lists)
@@ -238,7 +240,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         CancellationToken cancellationToken,
         CheckedTreeWalk.Options options = default)
     {
-        // The small trees name what else there is, so they are read even when they are not shown.
+        // The small trees refer to further structures, so they are read even when they are not shown.
         bool isShown = Wants(name);
         if (isShown && !_options.SelectsItems)
         {
@@ -258,7 +260,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         await walk.ForEachAsync(static _ => { }, cancellationToken);
     }
 
-    // Only the small trees may name further structures: a damaged large one could name them without end.
+    // Follow references only from the small trees. A corrupt large tree could add structures indefinitely.
     private void OnBlock(
         string name,
         ReadOnlySpan<byte> block,
@@ -335,7 +337,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         _record.Add("val_len", item.ValLen);
     }
 
-    // Used buckets as bucket:offset.
+    // Formats the used buckets as bucket:offset.
     private static string LeafHashText(ReadOnlySpan<byte> block)
     {
         var text = new StringBuilder();
@@ -364,7 +366,7 @@ public sealed class VolumeDumper : IFindingSink, IDisposable
         _ => false,
     };
 
-    // Items that own further structures.
+    // Queues the structures that an item owns for dumping.
     private void Remember(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if (key.Zone == KeyZone.LogTrees && value.Length == Disk.SizeOf<LogTrees>())

@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Mkfs;
 
-/// <summary>What a user asks for when creating a volume; nothing in it has been checked.</summary>
+/// <summary>The unvalidated parameters for creating a volume.</summary>
 public sealed record FormatRequest
 {
     /// <summary>Quorum members, at least one.</summary>
@@ -30,22 +30,22 @@ public sealed record FormatRequest
     /// <summary>Accept devices below 64 GiB.</summary>
     public bool AllowSmall { get; init; }
 
-    /// <summary>User and group that own the root directory; Linux mkfs leaves both 0.</summary>
+    /// <summary>Owner and group of the root directory. The Linux scoutfs mkfs uses 0 for both.</summary>
     public (uint Uid, uint Gid) RootOwner { get; init; }
 
-    /// <summary>Who may do what with the root directory: 0755, as Linux mkfs has it.</summary>
+    /// <summary>Permissions of the root directory. The default is 0755, as in the Linux scoutfs mkfs.</summary>
     public uint RootPermissions { get; init; } = 0x1ed;
 
     /// <summary>Xattrs of the root directory, without tags, each small enough for one item.</summary>
     public IReadOnlyList<NewXattr> RootXattrs { get; init; } = [];
 }
 
-/// <summary>Something the user should know about a plan.</summary>
-/// <param name="IsDiagnostic">True for standard error, false for standard output (archive §12.3).</param>
-/// <param name="Text">A line.</param>
+/// <summary>A message for the user about a plan.</summary>
+/// <param name="IsDiagnostic">True for standard error, false for standard output.</param>
+/// <param name="Text">One line of text.</param>
 public readonly record struct FormatNote(bool IsDiagnostic, string Text);
 
-/// <summary>Everything that mkfs writes, checked: same plan, same bytes (format §15).</summary>
+/// <summary>The validated input of mkfs. Equal plans produce identical bytes (format §15).</summary>
 public sealed record FormatPlan
 {
     /// <summary>Smallest device without <see cref="FormatRequest.AllowSmall"/>: 64 GiB.</summary>
@@ -57,7 +57,7 @@ public sealed record FormatPlan
     /// <summary>Data blocks of the smallest volume: 64 reserved ones and a free one.</summary>
     public const ulong MinDataBlocks = 65;
 
-    /// <summary>Least value of data_alloc_zone_blocks: 4 GiB (format §4).</summary>
+    /// <summary>Minimum value of data_alloc_zone_blocks: 4 GiB (format §4).</summary>
     public const ulong MinZoneBlocks = 1048576;
 
     private FormatPlan()
@@ -79,7 +79,7 @@ public sealed record FormatPlan
     /// <summary>Format version, 1 or 2.</summary>
     public required ulong FormatVersion { get; init; }
 
-    /// <summary>Id of the volume in every block.</summary>
+    /// <summary>The volume ID that is stored in every block header.</summary>
     public required ulong Fsid { get; init; }
 
     /// <summary>The volume's uuid.</summary>
@@ -91,22 +91,22 @@ public sealed record FormatPlan
     /// <summary>User and group that own the root directory.</summary>
     public (uint Uid, uint Gid) RootOwner { get; private init; }
 
-    /// <summary>Who may do what with the root directory.</summary>
+    /// <summary>Permissions of the root directory.</summary>
     public uint RootPermissions { get; private init; }
 
     /// <summary>Xattrs of the root directory.</summary>
     public IReadOnlyList<NewXattr> RootXattrs { get; private init; } = [];
 
-    /// <summary>What the user should know, in the order to be printed.</summary>
+    /// <summary>Messages for the user, in the order to print them.</summary>
     public IReadOnlyList<FormatNote> Notes { get; private init; } = [];
 
-    /// <summary>Checks a request against two devices and fixes everything that is left open.</summary>
-    /// <param name="request">What the user asked for.</param>
+    /// <summary>Validates a request against the two devices and chooses all remaining values.</summary>
+    /// <param name="request">The user's parameters.</param>
     /// <param name="metaBytes">Size of the metadata device.</param>
     /// <param name="dataBytes">Size of the data device.</param>
     /// <param name="random">Source of fsid and uuid.</param>
     /// <param name="now">Time stamps of the root directory.</param>
-    /// <exception cref="VolumeException">The request cannot be met.</exception>
+    /// <exception cref="VolumeException">The request is invalid or a device is too small.</exception>
     public static FormatPlan Create(
         FormatRequest request, ulong metaBytes, ulong dataBytes, Prng random, DateTimeOffset now)
     {
@@ -195,7 +195,7 @@ public sealed record FormatPlan
         if (!request.AllowSmall)
         {
             throw new VolumeException(
-                FsError.TooSmall, $"{text}. Give a device of at least 64 GiB, or -A to allow a small one for a trial.");
+                FsError.TooSmall, $"{text}. Use a device of at least 64 GiB, or -A to allow a small one for testing.");
         }
 
         notes.Add(new FormatNote(true, $"{text}, allowing with -A"));
@@ -216,7 +216,7 @@ public sealed record FormatPlan
 
     private static ulong RandomFsid(Prng random)
     {
-        // 0 would be no id.
+        // An fsid of 0 means "none".
         ulong fsid = random.NextUInt64();
         return fsid == 0 ? 1 : fsid;
     }

@@ -12,11 +12,11 @@ namespace ScoutFs.Volume.Offline.Mkfs;
 
 /// <summary>Writes an empty volume: mkfs (format §15).</summary>
 /// <remarks>
-/// <para>Order of writes: 1. an old super block of the metadata device is zeroed and flushed; 2. all metadata blocks
-/// and quorum blocks, flushed; 3. the data device's super block, flushed; 4. the metadata device's super block,
-/// flushed. A volume is recognised by the metadata device's super block alone, so a crash leaves no volume or a whole
-/// one, and never an old super block over new blocks.</para>
-/// <para>Nothing else is written: free blocks, and whatever lies in the first 64 KiB, stay as they are.</para>
+/// <para>Each of these steps ends with a flush: 1. zero the metadata device's old super block; 2. write all metadata
+/// blocks and quorum blocks; 3. write the data device's super block; 4. write the metadata device's super block. Only
+/// the metadata super block identifies a volume, so a crash leaves either no volume or a complete one, and never an old
+/// super block that refers to new blocks.</para>
+/// <para>Nothing else is written. Free blocks and the first 64 KiB are left unchanged.</para>
 /// </remarks>
 public static class Formatter
 {
@@ -34,8 +34,8 @@ public static class Formatter
     /// <param name="meta">Metadata device, at least as large as planned, opened for writing.</param>
     /// <param name="data">Data device, likewise.</param>
     /// <param name="plan">What to write.</param>
-    /// <param name="cancellationToken">Honoured before the first write; a volume that was begun is finished.</param>
-    /// <exception cref="VolumeException">A device failed; there is no volume on the devices then.</exception>
+    /// <param name="cancellationToken">Checked only before the first write. Once started, formatting completes.</param>
+    /// <exception cref="VolumeException">A device failed, leaving no volume on the devices.</exception>
     public static async ValueTask FormatAsync(
         IBlockDevice meta, IBlockDevice data, FormatPlan plan, CancellationToken cancellationToken)
     {
@@ -59,7 +59,7 @@ public static class Formatter
         }
     }
 
-    // Also where there seems to be none: what an earlier run could not flush may still be lost.
+    // Do this even if there seems to be no super block: an earlier run's unflushed zeroing could still be lost.
     private static async ValueTask RemoveOldSuperAsync(IBlockDevice meta, Memory<byte> block)
     {
         var small = block[..FormatConstants.SmallBlockBytes];
@@ -202,7 +202,7 @@ public static class Formatter
     private static (ulong Start, ulong Count) DataExtent(FormatPlan plan) =>
         (FormatConstants.FirstDataBlkno, plan.TotalDataBlocks - FormatConstants.FirstDataBlkno);
 
-    // Free metadata is split in halves, the first takes the odd block.
+    // Free metadata is split in halves. The first half gets the extra block if the count is odd.
     private static (ulong Start, ulong Count) MetaExtent(FormatPlan plan, int index)
     {
         ulong free = plan.TotalMetaBlocks - FirstFreeBlkno;

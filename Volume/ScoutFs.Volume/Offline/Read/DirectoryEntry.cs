@@ -5,14 +5,14 @@ namespace ScoutFs.Volume.Offline.Read;
 
 /// <summary>One entry of a directory as stored (format §10.2).</summary>
 /// <param name="Pos">Position in the directory, unique and never reused.</param>
-/// <param name="Ino">Inode the name leads to.</param>
-/// <param name="Type">Kind of that inode according to the entry.</param>
+/// <param name="Ino">The inode that the entry refers to.</param>
+/// <param name="Type">The inode's type, as recorded in the entry.</param>
 /// <param name="Name">1..255 bytes of no particular encoding.</param>
 public readonly record struct DirectoryEntry(ulong Pos, ulong Ino, DirentType Type, byte[] Name)
 {
     /// <summary>
-    /// False for names that no system call can create ("." and "..", or with a slash or NUL inside). A damaged or
-    /// hostile volume may hold such; they must never become part of a path.
+    /// False for names that no system call can create: ".", "..", and names that contain a slash or NUL. A corrupt or
+    /// malicious volume may contain such names, and they must never become part of a path.
     /// </summary>
     public bool IsUsableName => IsUsable(Name);
 
@@ -23,7 +23,7 @@ public readonly record struct DirectoryEntry(ulong Pos, ulong Ino, DirentType Ty
         && !name.SequenceEqual("."u8) && !name.SequenceEqual(".."u8);
 }
 
-/// <summary>One link to an inode, read from the inode's side (format §10.2).</summary>
+/// <summary>A back reference from an inode to one of its directory entries (format §10.2).</summary>
 /// <param name="Dir">Directory that holds the entry.</param>
 /// <param name="Pos">Position of the entry there.</param>
 /// <param name="Name">Name of the entry.</param>

@@ -8,12 +8,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Contents of one regular file, read front to back in large pieces.</summary>
+/// <summary>Reads the data of one regular file sequentially in large chunks ("pieces").</summary>
 /// <remarks>
-/// <para>Two steps, so that several reads can be under way: <see cref="LocateAsync"/> looks into the metadata and says
-/// where the next stored bytes lie, skipping holes of any size; <see cref="ReadPieceAsync"/> fetches them. Locating
-/// follows the rules of the <see cref="VolumeReader"/> (one caller at a time); reading pieces does not touch it and any
-/// number may run at once.</para>
+/// <para>Reading has two steps, so that several reads can be in flight. <see cref="LocateAsync"/> finds the next stored
+/// bytes in the metadata, skipping holes of any size, and <see cref="ReadPieceAsync"/> reads them. Locating uses the
+/// <see cref="VolumeReader"/> and is not thread-safe. Reading pieces does not use it, so any number of reads may run
+/// concurrently.</para>
 /// <para>Sparse and unwritten ranges are zeros. Extents past the end of the file are preallocation and ignored.</para>
 /// </remarks>
 public sealed class FileContents
@@ -25,7 +25,7 @@ public sealed class FileContents
     private readonly IBlockDevice _device;
     private readonly ulong _ino;
 
-    // Extents from some block on; _index is the first that ends after _block, the last block asked for.
+    // A page of extents. _index is the first extent that ends after _block, the block most recently requested.
     private readonly List<FileExtent> _page = [];
     private bool _hasMore = true;
     private int _index;
@@ -53,10 +53,10 @@ public sealed class FileContents
     /// <summary>Finds the first bytes at or after an offset that are stored or offline.</summary>
     /// <param name="piece">Receives what was found.</param>
     /// <param name="offsetBytes">A multiple of 4096.</param>
-    /// <param name="maxBytes">Longest piece wanted, a multiple of 4096; offline pieces may be longer.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <returns>False when there is nothing but zeros up to the end of the file.</returns>
-    /// <exception cref="VolumeException">The extents are damaged or cannot be read.</exception>
+    /// <param name="maxBytes">Maximum length of the piece, a multiple of 4096. Offline pieces may be longer.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>False if the rest of the file reads as zeros.</returns>
+    /// <exception cref="VolumeException">The extents are corrupt or unreadable.</exception>
     public async ValueTask<bool> LocateAsync(
         FilePiece piece, ulong offsetBytes, int maxBytes, CancellationToken cancellationToken)
     {
@@ -99,12 +99,12 @@ public sealed class FileContents
 
     /// <summary>Finds the next range that is not a hole, however many extents it is made of.</summary>
     /// <param name="offsetBytes">A multiple of 4096.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>
-    /// Start and end in bytes, the end not past the file's; offline and unwritten ranges count. Null when only a hole
-    /// is left.
+    /// The start and end in bytes, with the end clamped to EOF, or null if only a hole remains. Offline and unwritten
+    /// ranges are not holes.
     /// </returns>
-    /// <exception cref="VolumeException">The extents are damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The extents are corrupt or unreadable.</exception>
     public async ValueTask<(ulong StartBytes, ulong EndBytes)?> NextSegmentAsync(
         ulong offsetBytes, CancellationToken cancellationToken)
     {
@@ -123,13 +123,13 @@ public sealed class FileContents
         return (first * BlockBytes, (first * BlockBytes) + LengthOf(first, end));
     }
 
-    /// <summary>Fetches a piece.</summary>
-    /// <param name="piece">Located before, not offline.</param>
+    /// <summary>Reads a piece.</summary>
+    /// <param name="piece">A located piece that is not offline.</param>
     /// <param name="buffer">
     /// At least <see cref="FilePiece.BufferBytes"/>, from <see cref="AlignedBuffer"/> or aligned otherwise. Receives
     /// the bytes of the piece and zeros up to a whole block.
     /// </param>
-    /// <param name="cancellationToken">Honoured before transfers start.</param>
+    /// <param name="cancellationToken">Checked before the reads start.</param>
     /// <exception cref="VolumeException">It is offline, or the device cannot read it.</exception>
     public async ValueTask ReadPieceAsync(FilePiece piece, Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -152,9 +152,9 @@ public sealed class FileContents
     /// <summary>Reads any range, holes as zeros.</summary>
     /// <param name="offsetBytes">A multiple of 4096.</param>
     /// <param name="buffer">Aligned, a multiple of 4096 long; filled up to a whole block.</param>
-    /// <param name="cancellationToken">Honoured between transfers.</param>
+    /// <param name="cancellationToken">Checked between reads.</param>
     /// <returns>Bytes of the file that were read; less than the buffer's length at the end of the file.</returns>
-    /// <exception cref="VolumeException">Part of the range is offline, damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">Part of the range is offline, corrupt or unreadable.</exception>
     public async ValueTask<int> ReadAsync(
         ulong offsetBytes, Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -190,14 +190,14 @@ public sealed class FileContents
         return wanted;
     }
 
-    // Bytes from a block to the end of another, or of the file.
+    // Returns the bytes from firstBlock to endBlock, clamped to EOF.
     private ulong LengthOf(ulong firstBlock, ulong endBlock) =>
         endBlock == EndBlock ? SizeBytes - (firstBlock * BlockBytes) : (endBlock - firstBlock) * BlockBytes;
 
     private ValueTask<FileExtent?> NextStoredAsync(ulong block, CancellationToken cancellationToken) =>
         NextExtentAsync(block, withUnwritten: false, cancellationToken);
 
-    // The first extent that ends after a block and is not all past the end of the file.
+    // Returns the first extent that ends after the block and starts before EOF.
     private async ValueTask<FileExtent?> NextExtentAsync(
         ulong block, bool withUnwritten, CancellationToken cancellationToken)
     {
@@ -235,8 +235,8 @@ public sealed class FileContents
     private async ValueTask ReadRunsAsync(
         IReadOnlyList<FileRun> runs, Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        // All at once: a fragmented file is read as fast as the device answers. A piece has at most as many runs as
-        // blocks.
+        // Issue all reads concurrently, so that a fragmented file is read at device speed. A piece has at most one run
+        // per block.
         var reads = new Task<FsError>[runs.Count];
         for (int i = 0; i < reads.Length; i++)
             reads[i] = ReadRunAsync(runs[i], buffer, cancellationToken).AsTask();

@@ -2,14 +2,14 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Where some blocks of a piece lie.</summary>
-/// <param name="BufferOffsetBytes">Place in the piece, a multiple of 4096.</param>
-/// <param name="DeviceOffsetBytes">Place on the data device, a multiple of 4096.</param>
-/// <param name="LengthBytes">A multiple of 4096; may pass the end of the file by less than a block.</param>
+/// <summary>A physically contiguous part of a piece.</summary>
+/// <param name="BufferOffsetBytes">Offset in the piece, a multiple of 4096.</param>
+/// <param name="DeviceOffsetBytes">Offset on the data device, a multiple of 4096.</param>
+/// <param name="LengthBytes">A multiple of 4096. May extend past EOF by less than a block.</param>
 public readonly record struct FileRun(int BufferOffsetBytes, long DeviceOffsetBytes, int LengthBytes);
 
-/// <summary>A range of a file that starts with something stored, and where that lies. Reused between calls.</summary>
-/// <remarks>What no run covers reads as zeros. Filled by <see cref="FileContents.LocateAsync"/>.</remarks>
+/// <summary>A range of a file that starts with stored data, with its device mapping. Reused between calls.</summary>
+/// <remarks>Gaps between runs read as zeros. Filled by <see cref="FileContents.LocateAsync"/>.</remarks>
 public sealed class FilePiece
 {
     private readonly List<FileRun> _runs = [];
@@ -18,12 +18,12 @@ public sealed class FilePiece
     public ulong OffsetBytes { get; private set; }
 
     /// <summary>
-    /// Bytes of the file in the piece. Ends with the last run, or with the file where that comes first. Offline pieces
-    /// are as long as the offline range, others at most as long as was asked for.
+    /// Length of the piece. It ends at the end of the last run or at EOF, whichever comes first. An offline piece
+    /// covers the whole offline range. Other pieces do not exceed the requested length.
     /// </summary>
     public ulong LengthBytes { get; private set; }
 
-    /// <summary>The whole piece is archived elsewhere: there is nothing to read.</summary>
+    /// <summary>Whether the whole piece is offline, so that there is nothing to read.</summary>
     public bool IsOffline { get; private set; }
 
     /// <summary>Stored parts in ascending order; none when offline.</summary>
@@ -32,7 +32,7 @@ public sealed class FilePiece
     /// <summary>First byte after the piece.</summary>
     public ulong EndBytes => OffsetBytes + LengthBytes;
 
-    /// <summary>Bytes of a buffer that can take the piece: the length rounded up to blocks.</summary>
+    /// <summary>The buffer size that the piece needs: its length rounded up to whole blocks.</summary>
     public int BufferBytes => _runs.Count == 0 ? 0 : _runs[^1].BufferOffsetBytes + _runs[^1].LengthBytes;
 
     /// <summary>Starts an empty piece.</summary>
@@ -44,7 +44,7 @@ public sealed class FilePiece
         IsOffline = isOffline;
     }
 
-    /// <summary>Adds stored blocks behind those it has, joined with them where they adjoin on the device.</summary>
+    /// <summary>Appends a run, merging it with the previous one if they are contiguous.</summary>
     internal void Add(in FileRun run, ulong lengthBytes)
     {
         LengthBytes = lengthBytes;

@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Reads files piece by piece, with the next pieces already under way while one is worked on.</summary>
-/// <remarks>Owns its buffers and is used for one file after the other. One caller at a time.</remarks>
+/// <summary>Reads files piece by piece, with readahead.</summary>
+/// <remarks>Owns its buffers and is reused for one file after another. Not thread-safe.</remarks>
 public sealed class FilePieceReader
 {
     private readonly int _pieceBytes;
@@ -22,8 +22,8 @@ public sealed class FilePieceReader
     private ulong _endBytes;
 
     /// <summary>Creates a reader and its buffers.</summary>
-    /// <param name="pieceBytes">Longest piece, a multiple of 4096.</param>
-    /// <param name="countPieces">Buffers, at least 1: one is worked on, the others are read ahead.</param>
+    /// <param name="pieceBytes">Maximum length of a piece, a multiple of 4096.</param>
+    /// <param name="countPieces">Number of buffers, at least 1. All but one are used for readahead.</param>
     public FilePieceReader(int pieceBytes, int countPieces)
     {
         Invariant.Require(countPieces >= 1);
@@ -33,13 +33,13 @@ public sealed class FilePieceReader
             _free.Enqueue(_slots[i] = new Slot(AlignedBuffer.Create(pieceBytes)));
     }
 
-    /// <summary>The piece last returned: where it is; valid until the next call.</summary>
+    /// <summary>The current piece. Valid until the next call.</summary>
     public FilePiece Piece => _current!.Piece;
 
-    /// <summary>Its bytes, none when it is offline; valid until the next call.</summary>
+    /// <summary>The current piece's bytes, empty if it is offline. Valid until the next call.</summary>
     public ReadOnlyMemory<byte> Bytes => Piece.IsOffline ? default : _current!.Buffer[..(int)Piece.LengthBytes];
 
-    /// <summary>Turns to a range of a file, after reads of the last one have ended.</summary>
+    /// <summary>Waits for the previous file's reads, then starts reading a range of a file.</summary>
     /// <param name="contents">The file.</param>
     /// <param name="startBytes">A multiple of 4096.</param>
     /// <param name="endBytes">A multiple of 4096, or the end of the file.</param>
@@ -51,9 +51,9 @@ public sealed class FilePieceReader
         _endBytes = endBytes;
     }
 
-    /// <summary>Moves to the next stored or offline piece; what lies between pieces is zeros.</summary>
+    /// <summary>Moves to the next stored or offline piece. Gaps between pieces read as zeros.</summary>
     /// <returns>False when there are no more.</returns>
-    /// <exception cref="VolumeException">The file is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The file is corrupt or unreadable.</exception>
     public async ValueTask<bool> MoveNextAsync(CancellationToken cancellationToken)
     {
         if (_current is not null)
@@ -71,7 +71,7 @@ public sealed class FilePieceReader
 
             if (slot.Piece.EndBytes > _endBytes && !slot.Piece.IsOffline)
             {
-                // It starts behind a hole, so that less is wanted than was asked for.
+                // The piece starts after a hole and extends past the range, so locate a shorter one.
                 wanted = WholeBlocks(_endBytes - slot.Piece.OffsetBytes);
                 _ = await _contents.LocateAsync(slot.Piece, slot.Piece.OffsetBytes, wanted, cancellationToken);
             }
@@ -90,7 +90,7 @@ public sealed class FilePieceReader
         return true;
     }
 
-    /// <summary>Waits for reads under way and forgets them, however they end.</summary>
+    /// <summary>Waits for the reads in flight and discards their results and errors.</summary>
     public async ValueTask DrainAsync()
     {
         if (_current is not null)

@@ -7,11 +7,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Writes one JSON object a line, in plain ASCII, as Python's <c>json.dumps</c> spells it.</summary>
+/// <summary>Writes one JSON object per line in plain ASCII, formatted like Python's <c>json.dumps</c>.</summary>
 /// <remarks>
-/// Names that are not UTF-8 keep their bytes (as <see cref="NameText"/> maps them), which the JSON writer of .NET
-/// cannot do: it refuses lone surrogates. The spelling is fixed, so that two manifests can be compared as text.
-/// Not thread safe.
+/// Preserves the bytes of names that are not UTF-8, as mapped by <see cref="NameText"/>. The .NET JSON writer cannot do
+/// that, because it rejects lone surrogates. The formatting is fixed, so that two manifests can be compared as text.
+/// Not thread-safe.
 /// </remarks>
 public sealed class JsonLine
 {
@@ -24,11 +24,11 @@ public sealed class JsonLine
     /// <summary>Bytes written since <see cref="Clear"/>.</summary>
     public int WrittenBytes => _bytes.WrittenCount;
 
-    /// <summary>Forgets what was written; the place inside objects and arrays is kept.</summary>
+    /// <summary>Clears the buffer, but keeps the position within objects and arrays.</summary>
     public void Clear() => _bytes.ResetWrittenCount();
 
-    /// <summary>Takes back what was written after a place where a line began.</summary>
-    /// <param name="lengthBytes">What <see cref="WrittenBytes"/> was there.</param>
+    /// <summary>Truncates the buffer to the start of a line.</summary>
+    /// <param name="lengthBytes">The value of <see cref="WrittenBytes"/> at the start of that line.</param>
     public void CutTo(int lengthBytes)
     {
         byte[] kept = _bytes.WrittenSpan[..lengthBytes].ToArray();
@@ -65,7 +65,7 @@ public sealed class JsonLine
         _needsComma = false;
     }
 
-    /// <summary>Writes the name of a member that is a name of the volume.</summary>
+    /// <summary>Writes a member name from raw bytes stored on the volume.</summary>
     public void Name(ReadOnlySpan<byte> name) => Name(NameText.Decode(name));
 
     /// <summary>Writes a string.</summary>

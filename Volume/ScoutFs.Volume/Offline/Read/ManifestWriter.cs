@@ -11,16 +11,17 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>How far a long operation is.</summary>
+/// <summary>Progress of a directory walk.</summary>
 /// <param name="Paths">Paths visited.</param>
-/// <param name="Bytes">Bytes of file contents read.</param>
+/// <param name="Bytes">Bytes of file data read.</param>
 public readonly record struct WalkProgress(long Paths, long Bytes);
 
-/// <summary>Describes a subtree, one JSON line a path, sorted bytewise by path.</summary>
+/// <summary>Writes the manifest of a subtree: one JSON line per path, sorted bytewise by path.</summary>
 /// <remarks>
-/// <para>The fields and their spelling are those of the manifests that are taken from mounted volumes (docs/internals/testing.md), so
-/// that both can be compared as text: attributes, times in nanoseconds, xattrs, and hashes of contents.</para>
-/// <para>Memory does not grow with the volume. Not thread safe; rules of the <see cref="VolumeReader"/>.</para>
+/// <para>Each line has the attributes, times in nanoseconds, xattrs and a hash of the file data. Fields and formatting
+/// match the manifests taken from mounted volumes (docs/internals/testing.md), so that the two can be compared as
+/// text.</para>
+/// <para>Memory use does not grow with the volume. Not thread-safe, like the <see cref="VolumeReader"/>.</para>
 /// </remarks>
 public sealed class ManifestWriter
 {
@@ -57,10 +58,10 @@ public sealed class ManifestWriter
     }
 
     /// <summary>Writes the manifest of a subtree.</summary>
-    /// <param name="start">Its top.</param>
-    /// <param name="onProblem">Told about paths that are left out because they are damaged or unreadable.</param>
-    /// <param name="progress">Told about every path, or null.</param>
-    /// <param name="cancellationToken">Honoured between reads.</param>
+    /// <param name="start">The root of the subtree.</param>
+    /// <param name="onProblem">Called for each path that is omitted because it is corrupt or unreadable.</param>
+    /// <param name="progress">Notified after every path. May be null.</param>
+    /// <param name="cancellationToken">Checked between reads.</param>
     public async ValueTask WriteAsync(
         ResolvedPath start,
         Action<VolumeException> onProblem,
@@ -108,7 +109,7 @@ public sealed class ManifestWriter
     private async ValueTask WriteEntryAsync(
         VolumeWalk walk, Action<VolumeException> onProblem, CancellationToken cancellationToken)
     {
-        // A line is not begun with bytes in the buffer that a problem would take away with it.
+        // Flush only between lines where possible, so that a failed line can still be discarded.
         if (_line.WrittenBytes >= FlushBytes)
             await FlushAsync(cancellationToken);
         int lineStart = _line.WrittenBytes;
@@ -170,7 +171,7 @@ public sealed class ManifestWriter
         _line.EndLine();
     }
 
-    // What only the volume's own calls tell about files and directories.
+    // Writes the scoutfs-specific attributes of files and directories, which stat(2) does not return.
     private void WriteMore(in InodeItem inode, List<XattrEntry> xattrs)
     {
         _line.Name("stat_more");
@@ -225,7 +226,7 @@ public sealed class ManifestWriter
             _line.Number(end);
             _line.EndArray();
 
-            // A file in a million pieces makes a long line; it need not be held.
+            // A heavily fragmented file produces a very long line. Flush it in parts to bound memory.
             if (_line.WrittenBytes >= 16 * FlushBytes)
                 await FlushAsync(cancellationToken);
             if (end >= contents.SizeBytes)
@@ -259,7 +260,7 @@ public sealed class ManifestWriter
             if (_pieces.Piece.IsOffline)
             {
                 throw new VolumeException(
-                    FsError.Corrupt, "Some contents are offline, though the inode counts no offline blocks.");
+                    FsError.Corrupt, "Some file data is offline, but the inode counts no offline blocks.");
             }
 
             _hash.AppendData(_pieces.Bytes.Span);

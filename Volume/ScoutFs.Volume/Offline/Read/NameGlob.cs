@@ -3,10 +3,10 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>A pattern for names as shells have it: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[!a-z]</c>, <c>\</c>.</summary>
+/// <summary>A shell-style name pattern: <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[!a-z]</c>, <c>\</c>.</summary>
 /// <remarks>
-/// <c>?</c> and brackets stand for one character, or for one byte where the name is not UTF-8. A bracket that is not
-/// closed stands for itself. Time is bounded by the product of both lengths. Immutable.
+/// <c>?</c> and brackets match one character, or one byte where the name is not UTF-8. An unclosed bracket is a
+/// literal. Matching time is bounded by the product of the two lengths. Immutable.
 /// </remarks>
 public sealed class NameGlob
 {
@@ -22,7 +22,7 @@ public sealed class NameGlob
         int at = 0;
         int pattern = 0;
 
-        // Where to go on when a character does not match: after the last star, which then takes one more.
+        // The backtracking point: after a mismatch, the last star consumes one more character.
         int starPattern = -1;
         int starAt = 0;
         while (at < text.Length)
@@ -80,7 +80,7 @@ public sealed class NameGlob
         return ScalarAt(_pattern, pattern + escape) == scalar;
     }
 
-    // A set in brackets; false when it is not closed.
+    // Matches a bracket expression. Returns false if the bracket is not closed.
     private bool TryMatchSet(int scalar, int start, out int patternUnits, out bool isMatch)
     {
         patternUnits = 0;

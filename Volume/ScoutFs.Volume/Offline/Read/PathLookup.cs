@@ -8,14 +8,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>What a path led to.</summary>
+/// <summary>The result of resolving a path.</summary>
 /// <param name="Ino">Inode number.</param>
 /// <param name="Inode">The inode.</param>
-/// <param name="Path">The path in canonical form: absolute in the volume, without links, dots, doubled slashes.</param>
+/// <param name="Path">The canonical path: absolute in the volume, without symlinks, dots or double slashes.</param>
 public readonly record struct ResolvedPath(ulong Ino, InodeItem Inode, byte[] Path);
 
-/// <summary>What paths lead through: directories and symbolic links, of a volume opened or mounted.</summary>
-/// <remarks>Failures are <see cref="VolumeException"/>.</remarks>
+/// <summary>Provides the directories and symlinks for path resolution, on a mounted or unmounted volume.</summary>
+/// <remarks>Methods throw <see cref="VolumeException"/> on failure.</remarks>
 public interface IPathNodes
 {
     /// <summary>Reads the root inode.</summary>
@@ -29,15 +29,15 @@ public interface IPathNodes
     ValueTask<byte[]> ReadSymlinkAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken);
 }
 
-/// <summary>Follows paths.</summary>
+/// <summary>Resolves paths.</summary>
 /// <remarks>
 /// Paths are bytes separated by slashes and always start at the volume's root, whether or not they begin with a slash.
-/// Symbolic links inside a path are followed while they are relative: an absolute target names a place in the tree of
-/// the machine that made it, and where the volume was mounted there is not known.
+/// Relative symlinks are followed. Absolute symlinks are rejected, because their targets refer to the namespace of the
+/// host that created them, where the volume's mount point is unknown.
 /// </remarks>
 public sealed class PathLookup
 {
-    /// <summary>Symbolic links followed in one path, the limit of Linux.</summary>
+    /// <summary>Maximum number of symlinks followed in one path, as on Linux.</summary>
     private const int MaxLinks = 40;
 
     private readonly IPathNodes _nodes;
@@ -45,11 +45,11 @@ public sealed class PathLookup
     /// <summary>Creates a lookup.</summary>
     public PathLookup(IPathNodes nodes) => _nodes = nodes;
 
-    /// <summary>Finds what a path leads to.</summary>
+    /// <summary>Resolves a path to an inode.</summary>
     /// <param name="path">Names separated by slashes; empty and "/" are the root.</param>
-    /// <param name="followsLast">Whether a symbolic link at the very end is followed, too.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <exception cref="VolumeException">Something on the way is missing, no directory, or damaged.</exception>
+    /// <param name="followsLast">Whether to follow a symlink in the last component.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <exception cref="VolumeException">A component is missing, not a directory, or corrupt.</exception>
     public async ValueTask<ResolvedPath> ResolveAsync(
         ReadOnlyMemory<byte> path, bool followsLast, CancellationToken cancellationToken)
     {
@@ -94,8 +94,8 @@ public sealed class PathLookup
             {
                 throw new VolumeException(
                     FsError.NotFound,
-                    $"{link} is a symbolic link to the absolute path {NameText.Printable(target)}, which says "
-                    + "nothing about this volume unless it is mounted. Name the path inside the volume instead.");
+                    $"{link} is a symbolic link to the absolute path {NameText.Printable(target)}, which cannot be "
+                    + "resolved without the volume's mount point. Name the path inside the volume instead.");
             }
 
             pendingBytes += Push(names, target);
@@ -120,7 +120,7 @@ public sealed class PathLookup
             if (name.Length > 0)
                 names.Push(name);
 
-            // A slash at the end asks for a directory: the dot below it can only be found in one.
+            // A trailing slash requires a directory. Appending "." enforces that.
             else if (names.Count == 0 && slash > 0)
                 names.Push("."u8.ToArray());
             if (slash < 0)

@@ -7,10 +7,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Paths to inodes and back.</summary>
+/// <summary>Maps paths to inodes and inodes to paths.</summary>
 public sealed class PathResolver
 {
-    /// <summary>Directories on the way from the root to an inode; more are taken for damage.</summary>
+    /// <summary>Maximum directory depth. A greater depth is treated as corruption.</summary>
     public const int MaxDepth = 65536;
 
     private readonly VolumeReader _reader;
@@ -23,18 +23,18 @@ public sealed class PathResolver
         _lookup = new PathLookup(reader);
     }
 
-    /// <summary>Finds what a path leads to; see <see cref="PathLookup.ResolveAsync"/>.</summary>
-    /// <exception cref="VolumeException">Something on the way is missing, no directory, or damaged.</exception>
+    /// <summary>Resolves a path to an inode; see <see cref="PathLookup.ResolveAsync"/>.</summary>
+    /// <exception cref="VolumeException">A component is missing, not a directory, or corrupt.</exception>
     public ValueTask<ResolvedPath> ResolveAsync(
         ReadOnlyMemory<byte> path, bool followsLast, CancellationToken cancellationToken) =>
         _lookup.ResolveAsync(path, followsLast, cancellationToken);
 
     /// <summary>Finds paths of an inode through its back references.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="maxPaths">Paths wanted at most; an inode may have two thousand million.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="maxPaths">Maximum number of paths to return. An inode may have two billion.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>Paths in the order of the back references; empty for unlinked inodes.</returns>
-    /// <exception cref="VolumeException">A directory on the way is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">An ancestor directory is corrupt or unreadable.</exception>
     public async ValueTask<List<byte[]>> FindPathsAsync(ulong ino, int maxPaths, CancellationToken cancellationToken)
     {
         var paths = new List<byte[]>();
@@ -62,7 +62,7 @@ public sealed class PathResolver
         return paths;
     }
 
-    // From one link up to the root. Directories have one link each.
+    // Walks from one link up to the root. Each directory has exactly one link.
     private async ValueTask<byte[]> FindPathAsync(LinkBackref link, CancellationToken cancellationToken)
     {
         var names = new List<byte[]> { link.Name };

@@ -9,19 +9,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>What a path must be like to be found; everything that is set must hold.</summary>
+/// <summary>Search criteria. A path matches if it meets every criterion that is set.</summary>
 public sealed record FindCriteria
 {
-    /// <summary>Pattern of the last name.</summary>
+    /// <summary>Pattern for the last path component.</summary>
     public NameGlob? Name { get; init; }
 
     /// <summary>POSIX type bits, see <see cref="FileMode"/>; 0: any.</summary>
     public uint Type { get; init; }
 
-    /// <summary>Least size in bytes.</summary>
+    /// <summary>Minimum size in bytes.</summary>
     public ulong MinSizeBytes { get; init; }
 
-    /// <summary>Greatest size in bytes.</summary>
+    /// <summary>Maximum size in bytes.</summary>
     public ulong MaxSizeBytes { get; init; } = ulong.MaxValue;
 
     /// <summary>The mtime is at or after this, in nanoseconds since 1970.</summary>
@@ -31,7 +31,7 @@ public sealed record FindCriteria
     public Int128 EndMtimeNs { get; init; } = Int128.MaxValue;
 
     /// <summary>
-    /// True: files with contents that are archived elsewhere, at least in part. False: regular files without such.
+    /// True matches files that are at least partly offline. False matches regular files that are fully online.
     /// </summary>
     public bool? IsOffline { get; init; }
 
@@ -45,7 +45,7 @@ public sealed record FindCriteria
     public bool IsPreallocated { get; init; }
 
     /// <summary>Checks everything but <see cref="Xattr"/> and <see cref="IsPreallocated"/>.</summary>
-    /// <param name="name">Last name of the path.</param>
+    /// <param name="name">The last path component.</param>
     /// <param name="ino">Inode number.</param>
     /// <param name="inode">The inode.</param>
     public bool IsMatch(ReadOnlySpan<byte> name, ulong ino, in InodeItem inode)
@@ -66,8 +66,8 @@ public sealed record FindCriteria
     }
 }
 
-/// <summary>Finds paths in a subtree that are as wanted.</summary>
-/// <remarks>Rules and bounds of the <see cref="VolumeWalk"/>.</remarks>
+/// <summary>Finds the paths in a subtree that match the criteria.</summary>
+/// <remarks>The threading rules and limits of <see cref="VolumeWalk"/> apply.</remarks>
 public sealed class VolumeFinder
 {
     private readonly VolumeReader _reader;
@@ -75,8 +75,8 @@ public sealed class VolumeFinder
 
     /// <summary>Creates a finder.</summary>
     /// <param name="reader">Where to read.</param>
-    /// <param name="criteria">What is wanted.</param>
-    /// <param name="maxDepth">Levels below the start that are looked at.</param>
+    /// <param name="criteria">The search criteria.</param>
+    /// <param name="maxDepth">Maximum number of levels to descend below the start.</param>
     public VolumeFinder(VolumeReader reader, FindCriteria criteria, int maxDepth = int.MaxValue)
     {
         _reader = reader;
@@ -84,13 +84,13 @@ public sealed class VolumeFinder
         Walk = new VolumeWalk(reader, WalkOrder.Position, maxDepth);
     }
 
-    /// <summary>The walk: where to start, and what was found.</summary>
+    /// <summary>The underlying walk. Use it to set the start and to read the current match.</summary>
     public VolumeWalk Walk { get; }
 
-    /// <summary>What is damaged or unreadable at the path; null when it was found.</summary>
+    /// <summary>The error at the current path, or null if the path is a match.</summary>
     public VolumeException? Failure { get; private set; }
 
-    /// <summary>Moves to the next path that is as wanted, or to the next problem.</summary>
+    /// <summary>Moves to the next match or error.</summary>
     /// <returns>False at the end.</returns>
     public async ValueTask<bool> MoveNextAsync(CancellationToken cancellationToken)
     {
@@ -120,7 +120,7 @@ public sealed class VolumeFinder
     }
 
     /// <summary>Checks the criteria that need the inode's xattrs or extents.</summary>
-    /// <exception cref="VolumeException">These are damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The xattrs or extents are corrupt or unreadable.</exception>
     public async ValueTask<bool> MatchesItemsAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken) =>
         await HasXattrAsync(ino, cancellationToken)
         && (!_criteria.IsPreallocated || await IsPreallocatedAsync(ino, inode, cancellationToken));

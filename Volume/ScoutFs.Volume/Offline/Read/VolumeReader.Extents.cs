@@ -14,10 +14,10 @@ public sealed partial class VolumeReader
     /// <param name="ino">Inode number.</param>
     /// <param name="firstBlock">First block wanted, unit 4 KiB; the first extent may start before it.</param>
     /// <param name="page">Receives the extents; cleared first.</param>
-    /// <param name="maxExtents">Extents wanted, at least 1.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <returns>True when the page is full: go on at the end of its last extent. False: that was the end.</returns>
-    /// <exception cref="VolumeException">An extent breaks the format or overlaps, or cannot be read.</exception>
+    /// <param name="maxExtents">Maximum number of extents to read, at least 1.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>True if the page is full; continue from the end of its last extent. False at the end.</returns>
+    /// <exception cref="VolumeException">An extent is invalid, overlaps another, or is unreadable.</exception>
     public async ValueTask<bool> ReadExtentsAsync(
         ulong ino,
         ulong firstBlock,

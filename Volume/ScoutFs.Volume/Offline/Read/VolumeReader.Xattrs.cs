@@ -12,15 +12,15 @@ namespace ScoutFs.Volume.Offline.Read;
 public sealed partial class VolumeReader
 {
     /// <summary>
-    /// Attributes of one inode that are listed. Bounds the memory of a list to some 100 MiB on a hostile volume; Linux
-    /// itself cannot list more than 64 KiB of names.
+    /// Maximum number of xattrs listed per inode. Limits a list to about 100 MiB on a malicious volume. Linux itself
+    /// cannot list more than 64 KiB of names.
     /// </summary>
     private const int MaxXattrs = 1_000_000;
 
     /// <summary>Lists all attributes of an inode, hidden ones included, in storage order (name hash, id).</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <exception cref="VolumeException">They are damaged, cannot be read, or are more than a million.</exception>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <exception cref="VolumeException">The xattrs are corrupt or unreadable, or exceed one million.</exception>
     public async ValueTask<List<XattrEntry>> ListXattrsAsync(ulong ino, CancellationToken cancellationToken)
     {
         var entries = new List<XattrEntry>();
@@ -66,9 +66,9 @@ public sealed partial class VolumeReader
     /// <summary>Finds an attribute by its full name.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="name">Name with prefix.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>Its value, or null if there is none of that name.</returns>
-    /// <exception cref="VolumeException">It is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The xattr is corrupt or unreadable.</exception>
     public async ValueTask<byte[]?> FindXattrAsync(
         ulong ino, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
     {
@@ -82,9 +82,9 @@ public sealed partial class VolumeReader
     /// <summary>Reads the value of a listed attribute.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="entry">The attribute.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <returns>Its value, or null if it has gone (see <see cref="Generation"/>).</returns>
-    /// <exception cref="VolumeException">It is damaged or cannot be read.</exception>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>Its value, or null if it has since been removed (see <see cref="Generation"/>).</returns>
+    /// <exception cref="VolumeException">The xattr is corrupt or unreadable.</exception>
     public ValueTask<byte[]?> ReadXattrAsync(ulong ino, XattrEntry entry, CancellationToken cancellationToken) =>
         ReadXattrAsync(
             ino,
@@ -150,7 +150,7 @@ public sealed partial class VolumeReader
         new Corruption(CorruptionSite.XattrShape, blkno, (ulong)parts.ExpectedBytes, actualBytes),
         $"read an extended attribute of inode {ino}");
 
-    /// <summary>Follows the parts of attributes one item at a time and checks that they belong together.</summary>
+    /// <summary>Validates the sequence of xattr parts, one item at a time.</summary>
     private struct XattrParts
     {
         private ulong _hash;
@@ -164,7 +164,7 @@ public sealed partial class VolumeReader
         /// <summary>Length of the current attribute's value.</summary>
         public int ValueBytes { get; private set; }
 
-        /// <summary>Length that the next part must have; for a first part the least it can have.</summary>
+        /// <summary>The required length of the next part, or the minimum length if it is a first part.</summary>
         public readonly int ExpectedBytes => IsComplete
             ? Disk.SizeOf<XattrHeader>() + 1
             : Math.Min(_missingBytes, FormatConstants.MaxValueBytes);
@@ -172,7 +172,7 @@ public sealed partial class VolumeReader
         /// <summary>The next part starts another attribute.</summary>
         public readonly bool IsComplete => _missingBytes == 0;
 
-        /// <summary>Takes the next part; false when it is not the one that has to come.</summary>
+        /// <summary>Consumes the next part. Returns false if it is not the expected one.</summary>
         public bool Take(in ItemKey key, ReadOnlySpan<byte> value)
         {
             if (!IsComplete)

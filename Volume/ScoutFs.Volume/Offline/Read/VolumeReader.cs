@@ -9,28 +9,30 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>The file system of a volume, read without mounting it: inodes, names, attributes, extents.</summary>
+/// <summary>Reads the filesystem of a volume without mounting it: inodes, entries, xattrs and extents.</summary>
 /// <remarks>
-/// <para>Invariants: 1. every answer comes from one committed state; different calls may see different states only
-/// when <see cref="Generation"/> changed in between; 2. every call is bounded in time and memory by what it was asked
-/// for, whatever the volume holds: what may be long is read in pages; 3. nothing is ever written.</para>
-/// <para>A volume that others change meanwhile rewrites blocks under the reader. A block that does not match its
-/// reference makes the reader fetch the current roots and repeat the call; if the roots are the same as before, the
-/// block is damaged (format §3).</para>
-/// <para>Names are bytes. Thread rules: one caller at a time, together with the <see cref="OfflineVolume"/>.</para>
+/// <para>Invariants: 1. every result comes from one committed state, and two calls see different states only if
+/// <see cref="Generation"/> changed between them; 2. the time and memory of a call are bounded by its arguments,
+/// regardless of the volume's contents, because long lists are read in pages; 3. nothing is written.</para>
+/// <para>If the volume is mounted elsewhere, blocks may be rewritten during a read. When a block does not match its
+/// reference, the reader fetches the current roots and retries the call. If the roots are unchanged, the block is
+/// corrupt (format §3).</para>
+/// <para>Names are raw bytes. Not thread-safe, and must not be used concurrently with its
+/// <see cref="OfflineVolume"/>.</para>
 /// </remarks>
 public sealed partial class VolumeReader : IPathNodes, IDisposable
 {
     /// <summary>
-    /// Times one call starts over on newer roots. Each round means that the volume committed meanwhile; a call takes
-    /// milliseconds and commits come some ten times a second, so that more rounds than this are not bad luck.
+    /// Maximum number of times that one call is retried with newer roots. Each retry means that the volume committed
+    /// during the call. A call takes milliseconds and commits occur about ten times per second, so chance alone does
+    /// not reach this limit.
     /// </summary>
     private const int MaxReloads = 100;
 
     private readonly OfflineVolume _volume;
     private ForestCursor _cursor;
 
-    /// <summary>Creates a reader of a volume, which stays the caller's.</summary>
+    /// <summary>Creates a reader. The caller retains ownership of the volume.</summary>
     public VolumeReader(OfflineVolume volume)
     {
         _volume = volume;
@@ -40,14 +42,14 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
     /// <summary>The volume.</summary>
     public OfflineVolume Volume => _volume;
 
-    /// <summary>Counts the states of the volume that were read, from 0; grows when newer roots were needed.</summary>
+    /// <summary>Starts at 0 and is incremented whenever the reader reloads the roots.</summary>
     public int Generation { get; private set; }
 
     /// <summary>Reads an inode.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>The inode, or null if there is none of that number.</returns>
-    /// <exception cref="VolumeException">It is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The inode is corrupt or unreadable.</exception>
     public async ValueTask<InodeItem?> FindInodeAsync(ulong ino, CancellationToken cancellationToken)
     {
         var key = Keys.Inode(ino);
@@ -67,7 +69,7 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
     }
 
     /// <summary>Reads an inode that the user named.</summary>
-    /// <exception cref="VolumeException">There is none, it is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The inode does not exist, or is corrupt or unreadable.</exception>
     public async ValueTask<InodeItem> GetInodeAsync(ulong ino, CancellationToken cancellationToken) =>
         await FindInodeAsync(ino, cancellationToken)
         ?? throw new VolumeException(FsError.NotFound, $"There is no inode {ino} on {_volume.Meta.Name}.");
@@ -75,8 +77,8 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
     /// <summary>Reads an inode that an item of the volume refers to.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="dir">Directory that refers to it, for the message.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <exception cref="VolumeException">It is missing or damaged or cannot be read.</exception>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <exception cref="VolumeException">The inode is missing, corrupt or unreadable.</exception>
     public async ValueTask<InodeItem> RequireInodeAsync(ulong ino, ulong dir, CancellationToken cancellationToken) =>
         await FindInodeAsync(ino, cancellationToken) ?? throw _volume.Failure(
             FsError.Corrupt,
@@ -86,9 +88,9 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
     /// <summary>Finds a name in a directory (format §10.2).</summary>
     /// <param name="dir">Inode number of the directory.</param>
     /// <param name="name">Name, 1..255 bytes.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>The entry, or null if there is none of that name.</returns>
-    /// <exception cref="VolumeException">The directory is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The directory is corrupt or unreadable.</exception>
     public async ValueTask<DirectoryEntry?> FindEntryAsync(
         ulong dir, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
     {
@@ -113,14 +115,14 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
         }
     }
 
-    /// <summary>Reads entries of a directory in order of their positions, as readdir gives them.</summary>
+    /// <summary>Reads entries of a directory in readdir order, that is, by position.</summary>
     /// <param name="dir">Inode number of the directory.</param>
-    /// <param name="firstPos">Least position wanted; 0 for the start.</param>
+    /// <param name="firstPos">First position to read; 0 for the start.</param>
     /// <param name="page">Receives the entries; cleared first.</param>
-    /// <param name="maxEntries">Entries wanted, at least 1.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <returns>True when the page is full: go on after its last position. False: that was the end.</returns>
-    /// <exception cref="VolumeException">The directory is damaged or cannot be read.</exception>
+    /// <param name="maxEntries">Maximum number of entries to read, at least 1.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>True if the page is full; continue after its last position. False at the end.</returns>
+    /// <exception cref="VolumeException">The directory is corrupt or unreadable.</exception>
     public async ValueTask<bool> ReadDirectoryAsync(
         ulong dir,
         ulong firstPos,
@@ -149,13 +151,13 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
 
     /// <summary>Reads links to an inode from their back references, in order of directory and position.</summary>
     /// <param name="ino">Inode number of the target.</param>
-    /// <param name="firstDir">Least directory wanted; 0 for the start.</param>
-    /// <param name="firstPos">Least position wanted in that directory.</param>
+    /// <param name="firstDir">First directory to read; 0 for the start.</param>
+    /// <param name="firstPos">First position to read in that directory.</param>
     /// <param name="page">Receives the links; cleared first.</param>
-    /// <param name="maxLinks">Links wanted, at least 1.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
-    /// <returns>True when the page is full: go on after its last link. False: that was the end.</returns>
-    /// <exception cref="VolumeException">The links are damaged or cannot be read.</exception>
+    /// <param name="maxLinks">Maximum number of links to read, at least 1.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
+    /// <returns>True if the page is full; continue after its last link. False at the end.</returns>
+    /// <exception cref="VolumeException">The links are corrupt or unreadable.</exception>
     public async ValueTask<bool> ReadLinksAsync(
         ulong ino,
         ulong firstDir,
@@ -189,9 +191,9 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
     /// <summary>Reads the target of a symbolic link (format §10.4).</summary>
     /// <param name="ino">Inode number of the link.</param>
     /// <param name="inode">Its inode.</param>
-    /// <param name="cancellationToken">Honoured between blocks.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>1..4095 bytes, or none for the empty target.</returns>
-    /// <exception cref="VolumeException">The link is damaged or cannot be read.</exception>
+    /// <exception cref="VolumeException">The link is corrupt or unreadable.</exception>
     public async ValueTask<byte[]> ReadSymlinkAsync(
         ulong ino, InodeItem inode, CancellationToken cancellationToken)
     {
@@ -244,7 +246,8 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
 
     private ForestCursor NewCursor() => new(_volume.Cache, _volume.Roots);
 
-    // After a scan has ended with Corrupt: returns when it is worth starting over on newer roots, throws otherwise.
+    // Called after a scan fails with Corrupt. Returns if the caller should retry with newer roots, and throws
+    // otherwise.
     private async ValueTask RecoverAsync(
         int attempt, string doing, string what, ulong number, CancellationToken cancellationToken)
     {
@@ -278,7 +281,7 @@ public sealed partial class VolumeReader : IPathNodes, IDisposable
         new Corruption(CorruptionSite.SymlinkShape, blkno, expected, actual),
         $"read symbolic link inode {ino}");
 
-    // Version 1 volumes know one size; version 2 reads both (format §10.1).
+    // Format version 1 has one inode size. Version 2 accepts both sizes (format §10.1).
     private InodeItem ReadInode(ulong ino)
     {
         var value = _cursor.Value;

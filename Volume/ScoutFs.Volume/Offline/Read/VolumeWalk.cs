@@ -8,13 +8,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Read;
 
-/// <summary>Order in which a walk visits the entries of a directory and what is below them.</summary>
+/// <summary>The order in which a walk visits the entries of a directory and their subtrees.</summary>
 public enum WalkOrder
 {
-    /// <summary>As readdir gives them; a directory's entries follow it at once. The fastest.</summary>
+    /// <summary>Depth-first in readdir order. This is the fastest order.</summary>
     Position,
 
-    /// <summary>By name, bytewise; a directory's entries follow it at once.</summary>
+    /// <summary>Depth-first, sorted bytewise by name.</summary>
     Name,
 
     /// <summary>
@@ -23,34 +23,34 @@ public enum WalkOrder
     Path,
 }
 
-/// <summary>What a walk has come to.</summary>
+/// <summary>The kind of the current visit.</summary>
 public enum WalkVisit
 {
-    /// <summary>A path: the inode is there.</summary>
+    /// <summary>A path whose inode has been read.</summary>
     Entry,
 
     /// <summary>Everything below a directory has been visited.</summary>
     Leave,
 
-    /// <summary>Something is damaged or unreadable; the walk goes on beside it.</summary>
+    /// <summary>Something is corrupt or unreadable. The walk skips it and continues.</summary>
     Problem,
 }
 
 /// <summary>Visits a subtree of a volume, one path at a time.</summary>
 /// <remarks>
-/// <para>Invariants: 1. memory is bounded: <see cref="MaxSteps"/> entries (some 64 MiB) however large or deep the
-/// directories are; what does not fit is read again later; 2. a walk ends: a directory is entered only through the one
-/// entry that its back reference names, so that neither loops nor directories with many parents are walked twice;
-/// 3. names that cannot be in a path are never put into one.</para>
-/// <para>On a volume that changes meanwhile, entries that vanish between two looks are left out.</para>
-/// <para>Thread rules: those of the <see cref="VolumeReader"/>.</para>
+/// <para>Invariants: 1. memory is bounded by <see cref="MaxSteps"/> entries (about 64 MiB) regardless of directory size
+/// or depth, and entries that do not fit are read again later; 2. the walk terminates, because a directory is entered
+/// only through the entry named by its back reference, so cycles and directories with several parents are not walked
+/// twice; 3. invalid names never become part of a path.</para>
+/// <para>If the volume changes during the walk, entries that disappear between two reads are omitted.</para>
+/// <para>The threading rules of <see cref="VolumeReader"/> apply.</para>
 /// </remarks>
 public sealed class VolumeWalk
 {
-    /// <summary>Entries held at once, over all directories on the way.</summary>
+    /// <summary>Maximum number of entries in memory, across all ancestor directories.</summary>
     public const int MaxSteps = 1 << 19;
 
-    /// <summary>Longest path that is followed, in bytes. Linux cannot name a path of more than 4096 at once.</summary>
+    /// <summary>Maximum path length in bytes. Linux accepts at most 4096 bytes in one system call.</summary>
     public const int MaxPathBytes = 1 << 20;
 
     private const int PageEntries = 1024;
@@ -73,8 +73,8 @@ public sealed class VolumeWalk
     /// <param name="reader">Where to read.</param>
     /// <param name="order">Order of visits.</param>
     /// <param name="maxDepth">Levels below the start that are visited.</param>
-    /// <param name="maxSteps">Entries held at once, at least 2; tests make it small.</param>
-    /// <param name="onlyDirectories">Whether everything else is passed over (but for the start).</param>
+    /// <param name="maxSteps">Maximum number of entries in memory, at least 2. Tests use small values.</param>
+    /// <param name="onlyDirectories">Whether to skip non-directories, other than the start.</param>
     public VolumeWalk(
         VolumeReader reader,
         WalkOrder order,
@@ -90,13 +90,13 @@ public sealed class VolumeWalk
         _onlyDirectories = onlyDirectories;
     }
 
-    /// <summary>What was come to.</summary>
+    /// <summary>The kind of the current visit.</summary>
     public WalkVisit Visit { get; private set; }
 
     /// <summary>Path of the visit, absolute in the volume; valid until the next move.</summary>
     public ReadOnlyMemory<byte> Path => _pathBytes == 0 ? RootPath : _path.AsMemory(0, _pathBytes);
 
-    /// <summary>Last name of the path; empty for the root. Valid until the next move.</summary>
+    /// <summary>The last path component; empty for the root. Valid until the next move.</summary>
     public ReadOnlySpan<byte> Name
     {
         get
@@ -106,29 +106,29 @@ public sealed class VolumeWalk
         }
     }
 
-    /// <summary>Levels below the start, which has 0.</summary>
+    /// <summary>Levels below the start, which has depth 0.</summary>
     public int Depth { get; private set; }
 
-    /// <summary>Inode number; with Problem, that of what could not be read.</summary>
+    /// <summary>The inode number. For Problem, the inode that could not be read.</summary>
     public ulong Ino { get; private set; }
 
-    /// <summary>The inode, with Entry and Leave.</summary>
+    /// <summary>The inode. Valid for Entry and Leave.</summary>
     public InodeItem Inode { get; private set; }
 
     /// <summary>
-    /// Nothing comes after the entry in its directory, with Entry. May be wrong in order of positions, where what comes
-    /// after is not always read yet.
+    /// For Entry, whether this is the last entry of its directory. May be wrong in position order, where the next entry
+    /// has not always been read yet.
     /// </summary>
     public bool IsLastInDirectory => _frames.Count == 0 || _frames[^1] is { IsAtEnd: true } frame
         && frame.Index == frame.Steps.Count;
 
-    /// <summary>What is wrong, with Problem.</summary>
+    /// <summary>The error. Valid for Problem.</summary>
     public VolumeException? Failure { get; private set; }
 
     private static byte[] RootPath { get; } = "/"u8.ToArray();
 
-    /// <summary>Chooses where to begin; the first move visits it.</summary>
-    /// <param name="start">As resolved.</param>
+    /// <summary>Sets the start of the walk, which the first move visits.</summary>
+    /// <param name="start">A resolved path.</param>
     public void Start(in ResolvedPath start)
     {
         _frames.Clear();
@@ -143,7 +143,7 @@ public sealed class VolumeWalk
         _isDescending = false;
     }
 
-    /// <summary>Does not visit what is below the directory just visited, nor leave it. Not in order of paths.</summary>
+    /// <summary>Skips the current directory's subtree and its Leave visit. Not allowed in path order.</summary>
     public void SkipChildren()
     {
         Invariant.Require(_order != WalkOrder.Path);
@@ -204,7 +204,7 @@ public sealed class VolumeWalk
         return order != 0 ? order : left.Entry.Pos.CompareTo(right.Entry.Pos);
     }
 
-    // The byte of a path at some place of its last name: what is below a directory goes on with a slash.
+    // Returns the path's byte at an index of its last component. A subtree's paths continue with a slash.
     private static int SymbolAt(ReadOnlySpan<byte> name, int index, bool isSubtree)
     {
         if (index < name.Length)
@@ -253,14 +253,14 @@ public sealed class VolumeWalk
         Failure = null;
     }
 
-    // Handles one step of a directory; true when there is something to show.
+    // Processes one step of a directory. Returns true if it produced a visit.
     private async ValueTask<bool> TakeAsync(Frame frame, Step step, CancellationToken cancellationToken)
     {
         Depth = frame.Depth + 1;
         Ino = step.Entry.Ino;
         if (!step.Entry.IsUsableName)
         {
-            // The path cannot show such a name; the directory is named instead.
+            // An invalid name must not appear in a path, so report the directory's path.
             _pathBytes = frame.PathBytes;
             ShowProblem(Damage(
                 $"entry {step.Entry.Pos} has the impossible name \"{NameText.Printable(step.Entry.Name)}\"."));
@@ -300,7 +300,7 @@ public sealed class VolumeWalk
 
     private static string OctalMode(in InodeItem inode) => Convert.ToString(inode.Mode, 8);
 
-    // Goes into the directory just visited. False when there is a problem to show, after which it is left at once.
+    // Enters the current directory. Returns false if that produced a Problem visit; the next move then leaves it.
     private async ValueTask<bool> EnterAsync(CancellationToken cancellationToken)
     {
         var parent = _frames.Count > 0 ? _frames[^1] : null;
@@ -321,7 +321,7 @@ public sealed class VolumeWalk
         return false;
     }
 
-    // Why a directory must not be entered, or null.
+    // Returns the reason why the directory must not be entered, or null.
     private async ValueTask<string?> FindObstacleAsync(Frame? parent, CancellationToken cancellationToken)
     {
         if (parent is null)
@@ -334,10 +334,10 @@ public sealed class VolumeWalk
         bool isThisOne = _links.Count > 0 && _links[0].Dir == parent.Dir && _links[0].Pos == parent.LastStep.Entry.Pos;
         return isThisOne || _reader.Generation != parent.Generation
             ? null
-            : $"directory inode {Ino} does not know this entry as its own, so that it is not entered from here.";
+            : $"the back reference of directory inode {Ino} does not match this entry, so it is not entered.";
     }
 
-    // Fetches the next steps of a directory. False when there is a problem to show.
+    // Fetches the next steps of a directory. Returns false if that produced a Problem visit.
     private async ValueTask<bool> TryFillAsync(Frame frame, CancellationToken cancellationToken)
     {
         _heldSteps -= frame.Steps.Count;
@@ -364,7 +364,7 @@ public sealed class VolumeWalk
 
         _heldSteps += frame.Steps.Count;
 
-        // Directories far above are looked at again last.
+        // Evict the topmost directories first, because they are needed last.
         for (int i = 0; _heldSteps > _maxSteps && i < _frames.Count - 1; i++)
             Forget(_frames[i]);
         return true;
@@ -403,12 +403,13 @@ public sealed class VolumeWalk
                 frame.Steps.Add(new Step(entry, IsSubtree: false, IsValid: true));
         }
 
-        // Where nothing was wanted, the place to go on from must be kept all the same.
+        // Advance the resume position even if every entry was filtered out.
         if (frame.Steps.Count == 0 && hasMore)
             frame.LastStep = new Step(_entries[^1], IsSubtree: false, IsValid: true);
     }
 
-    // Collects the least steps after the last one taken; a directory with more than fit is read once for every batch.
+    // Collects the smallest steps after the last one taken. A directory that exceeds the limit is reread for each
+    // batch.
     private async ValueTask FillByNameAsync(Frame frame, CancellationToken cancellationToken)
     {
         var steps = frame.Steps;
@@ -457,7 +458,7 @@ public sealed class VolumeWalk
     /// <summary>An entry to visit, or the subtree below it.</summary>
     private readonly record struct Step(DirectoryEntry Entry, bool IsSubtree, bool IsValid);
 
-    /// <summary>A directory on the way to the current visit.</summary>
+    /// <summary>An ancestor directory of the current visit.</summary>
     private sealed class Frame(ulong dir, InodeItem inode, int pathBytes, int depth)
     {
         public ulong Dir { get; } = dir;

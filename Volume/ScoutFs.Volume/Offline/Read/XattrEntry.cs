@@ -10,6 +10,6 @@ namespace ScoutFs.Volume.Offline.Read;
 /// <param name="Tags">Tags in the name.</param>
 public readonly record struct XattrEntry(byte[] Name, uint NameHash, ulong Id, int ValueBytes, XattrTags Tags)
 {
-    /// <summary>Not listed on a mount, except to those who ask for hidden ones; can be read by name.</summary>
+    /// <summary>Whether listxattr omits it. It can still be read by name or listed with the hidden xattrs.</summary>
     public bool IsHidden => (Tags & XattrTags.Hide) != 0;
 }

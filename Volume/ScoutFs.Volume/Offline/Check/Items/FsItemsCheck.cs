@@ -7,29 +7,30 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Checks the contents of a file system: every live item of the merged view and every srch entry (format §18, I79, I86
-/// as far as inodes go, I90 to I102).
+/// Checks the filesystem items: every live item of the merged view and every srch entry (format §18: I79, I86 for
+/// inodes, and I90 to I102).
 /// </summary>
 /// <remarks>
-/// <para>Two kinds of questions. What concerns one inode is answered as its items pass by, since they are next to each
-/// other (<see cref="ItemsWalk"/>). What concerns two places far apart (entry and target, index and inode, total and
-/// xattrs) is answered by fingerprints of both sides, which are equal in a healthy volume
-/// (<see cref="MultisetFingerprint"/>). Where they are not, further passes over the items collect what is in the few
-/// buckets that differ and name it.</para>
-/// <para>Memory: 300 KiB while items pass by, whatever their number; up to 16 MiB in further passes. A further pass
-/// takes in about 12,000 objects of each family, at most <see cref="MaxRounds"/> passes are made, and 4096 objects of
-/// each family are reported; if that was not all, a finding says so.</para>
-/// <para>Causes. One fault shows in many places: an inode that is gone is also missed by its index items, its entries
-/// and the inode count. Findings that another one explains are left out: they wait as <see cref="DeferredFinding"/> until
-/// all is known. Nothing is concluded from the absence of items if some could not be read.</para>
-/// <para>Not checked: that every directory can be reached from the root. Directories that contain each other have
-/// everything an invariant asks for.</para>
-/// <para>Use: all items in ascending key order and all srch entries in any order, then one call of
-/// <see cref="FinishAsync"/>. One caller at a time; nothing is allocated until something is found.</para>
+/// <para>There are two kinds of checks. Those within one inode run as its items are visited, because the items are
+/// adjacent (<see cref="ItemsWalk"/>). Cross-references (entry and target, index and inode, total and xattrs) are
+/// checked by comparing fingerprints of both sides, which are equal in a consistent volume
+/// (<see cref="MultisetFingerprint"/>). If they differ, additional passes collect the items in the mismatched buckets
+/// and report the differences.</para>
+/// <para>The first pass uses 300 KiB of memory regardless of the number of items, and additional passes use up to 16
+/// MiB. An additional pass collects about 12,000 objects per family of cross-references. There are at most
+/// <see cref="MaxRounds"/> such passes, and 4096 objects per family are reported. A finding states when the list is
+/// incomplete.</para>
+/// <para>One defect has many symptoms: a missing inode also affects its index items, its entries and the inode count.
+/// Findings are therefore held as <see cref="DeferredFinding"/> until the end, and dropped if another finding explains
+/// them. Missing items are not reported if any items were unreadable.</para>
+/// <para>Reachability of directories from the root is not checked. A cycle of directories satisfies every
+/// invariant.</para>
+/// <para>Deliver all items in ascending key order and all srch entries in any order, then call
+/// <see cref="FinishAsync"/> once. Not thread-safe. Allocates only when it finds a problem.</para>
 /// </remarks>
 public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
 {
-    /// <summary>Further passes that are made at most.</summary>
+    /// <summary>Maximum number of additional passes.</summary>
     public const int MaxRounds = 4;
 
     private readonly ItemsFindings _findings;
@@ -39,9 +40,10 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
 
     /// <summary>Creates a check of one volume.</summary>
     /// <param name="super">The super block that the items are reached from.</param>
-    /// <param name="findings">Takes findings.</param>
-    /// <param name="extents">Takes the data extents of the first pass, for the accounting of the data device.</param>
-    /// <param name="prng">Keys of the fingerprints.</param>
+    /// <param name="findings">Receives the findings.</param>
+    /// <param name="extents">Receives the data extents of the first pass, for the accounting of the data
+    /// device.</param>
+    /// <param name="prng">Generates the fingerprint keys.</param>
     public FsItemsCheck(in SuperBlock super, IFindingSink findings, IExtentSink extents, Prng prng)
     {
         _super = super;
@@ -59,10 +61,10 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
     /// <inheritdoc/>
     public void OnSrchEntry(in SrchEntry entry) => _fingerprints.SrchEntry(entry);
 
-    /// <summary>All items and entries have passed by: compares, looks again, reports what waited.</summary>
-    /// <param name="passes">Further passes over the same items and entries.</param>
-    /// <param name="scope">Whether some were lost.</param>
-    /// <param name="cancellationToken">Honoured in further passes.</param>
+    /// <summary>Compares the fingerprints, runs additional passes if needed, and reports deferred findings.</summary>
+    /// <param name="passes">Runs additional passes over the same items and entries.</param>
+    /// <param name="scope">Whether any items or entries were unreadable.</param>
+    /// <param name="cancellationToken">Cancels the additional passes.</param>
     public async ValueTask FinishAsync(
         ICheckPasses passes, CheckScope scope, CancellationToken cancellationToken)
     {
@@ -80,7 +82,8 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
             differences.EndRound();
         }
 
-        // Entries explain link counts, link counts explain orphans, all of them explain the count of inodes.
+        // Order matters: entries explain link counts, link counts explain orphans, and all three explain the inode
+        // count.
         differences.Entries.Judge(_findings);
         differences.Inodes.Finish();
         JudgeSuspicions(differences);
@@ -136,7 +139,8 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
         if (verdict == LinksVerdict.Right)
             return;
         bool isLeak = verdict == LinksVerdict.NeverLinked;
-        _findings.Blame(suspicion.Ino, isLeak ? KnownInodeDefects.Links | KnownInodeDefects.NeverLinked : KnownInodeDefects.Links);
+        _findings.Blame(
+            suspicion.Ino, isLeak ? KnownInodeDefects.Links | KnownInodeDefects.NeverLinked : KnownInodeDefects.Links);
         var severity = isLeak ? FindingSeverity.Warning : FindingSeverity.Error;
         Report(suspicion, suspicion.Links.Describe(verdict, missing), severity);
     }

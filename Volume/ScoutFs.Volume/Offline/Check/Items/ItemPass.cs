@@ -12,10 +12,10 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Walks fs_root and all log trees together, verifying their blocks, and passes the merged view on (format §9.5).
-/// Checks on the way what concerns versions of items: I36 to I39, I86, I89.
+/// Walks fs_root and all log trees together, verifies their blocks, and delivers the merged view (format §9.5). Also
+/// checks the invariants on item versions: I36 to I39, I86 and I89.
 /// </summary>
-/// <remarks>Same merge as <see cref="ForestCursor"/>, but over walks that survive damage. One use.</remarks>
+/// <remarks>Merges like <see cref="ForestCursor"/>, but tolerates corruption. An instance runs only once.</remarks>
 internal sealed class ItemPass : IDisposable
 {
     private readonly CheckContext _context;
@@ -28,10 +28,10 @@ internal sealed class ItemPass : IDisposable
     private int _toMoveCount;
 
     /// <summary>Creates a pass.</summary>
-    /// <param name="context">What it reports to and accounts in.</param>
+    /// <param name="context">Receives findings and block accounting.</param>
     /// <param name="logs">Log trees.</param>
     /// <param name="mergeSeq">See <see cref="LogMergeCheck.Seq"/>.</param>
-    /// <param name="sink">Takes the merged items.</param>
+    /// <param name="sink">Receives the merged items.</param>
     public ItemPass(CheckContext context, IReadOnlyList<LogTrees> logs, ulong mergeSeq, IItemSink sink)
     {
         _context = context;
@@ -86,7 +86,7 @@ internal sealed class ItemPass : IDisposable
             source.Dispose();
     }
 
-    // Synchronous as long as blocks are there. Returns the source that misses one, or null at the end.
+    // Runs synchronously while blocks are cached. Returns the source that needs a block, or null at the end.
     private Source? MoveUntilBlocked()
     {
         while (true)
@@ -264,7 +264,7 @@ internal sealed class ItemPass : IDisposable
 
         public ItemKey Key { get; private set; }
 
-        // A bad bloom block is reported where blooms are checked; here it only means that bits cannot be judged.
+        // The log trees check reports a corrupt bloom block. Here it only disables the check of the bloom bits.
         public async ValueTask LoadBloomAsync(CancellationToken cancellationToken)
         {
             _hasBloom = Layer == ForestLayer.Merged || _log.BloomRef.IsNone;
@@ -326,7 +326,7 @@ internal sealed class ItemPass : IDisposable
             _ => false,
         };
 
-        // Once for each lock range of the tree: items of a range stand together.
+        // Checks each lock range of the tree once, since the items of a range are adjacent.
         private void CheckBloom(in ItemKey key)
         {
             var lockStart = Keys.LockStart(key);

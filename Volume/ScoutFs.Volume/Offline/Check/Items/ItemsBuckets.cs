@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>Buckets of fingerprints that differ, handed out in rounds that fit into memory.</summary>
+/// <summary>Divides the mismatched fingerprint buckets into rounds that fit in memory.</summary>
 internal sealed class ItemsBuckets
 {
     /// <summary>Objects that one round may collect: 2 MiB at most in each family.</summary>
@@ -12,8 +12,8 @@ internal sealed class ItemsBuckets
     private readonly bool[] _selected = new bool[MultisetFingerprint.Buckets];
     private readonly int _bucketsPerRound;
 
-    /// <summary>Creates it after the pass that took the fingerprints.</summary>
-    /// <param name="objects">Number of objects in all buckets, or more.</param>
+    /// <summary>Creates an instance from the fingerprints of the first pass.</summary>
+    /// <param name="objects">Upper bound on the number of objects in all buckets.</param>
     /// <param name="first">A fingerprint.</param>
     /// <param name="second">Another one over the same buckets, or null.</param>
     public ItemsBuckets(ulong objects, MultisetFingerprint first, MultisetFingerprint? second = null)
@@ -25,7 +25,7 @@ internal sealed class ItemsBuckets
                 Remaining++;
         }
 
-        // Keyed buckets are about equally full; a quarter is left for those that are not.
+        // The keyed hash fills buckets about evenly. Reserve a quarter of the capacity for variation.
         ulong perBucket = (objects / MultisetFingerprint.Buckets) + 1;
         _bucketsPerRound = (int)Math.Clamp(MaxObjects * 3 / 4 / perBucket, 1, MultisetFingerprint.Buckets);
     }
@@ -54,6 +54,6 @@ internal sealed class ItemsBuckets
         HasSelected = count > 0;
     }
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _selected[bucket];
 }

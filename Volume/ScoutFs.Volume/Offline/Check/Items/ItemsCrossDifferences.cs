@@ -4,20 +4,20 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Collects everything in the buckets whose fingerprints differ, exactly, in as many rounds as memory asks for.
+/// Collects the exact contents of the mismatched fingerprint buckets, in as many rounds as the memory limit requires.
 /// </summary>
 internal sealed class ItemsCrossDifferences : ItemsCrossReferences, ISrchEntrySink
 {
     private readonly ItemsBuckets[] _buckets;
     private readonly ItemsBuckets _srchBuckets;
 
-    /// <summary>Creates it.</summary>
-    /// <param name="fingerprints">What the first pass found.</param>
+    /// <summary>Creates an instance.</summary>
+    /// <param name="fingerprints">The fingerprints of the first pass.</param>
     /// <param name="isSrchComplete">False when srch entries were lost, so that they cannot be compared.</param>
     public ItemsCrossDifferences(ItemsCrossFingerprints fingerprints, bool isSrchComplete)
         : base(fingerprints)
     {
-        // Two or more members make an object, where all is well.
+        // In a consistent volume, each object contributes at least two members.
         var entries = new ItemsBuckets(
             fingerprints.Readdirs.Members / 2, fingerprints.Readdirs, fingerprints.Backrefs);
         var inodes = new ItemsBuckets(fingerprints.Index.Members / 2, fingerprints.Index, fingerprints.Orphans);
@@ -49,7 +49,7 @@ internal sealed class ItemsCrossDifferences : ItemsCrossReferences, ISrchEntrySi
     /// <summary>Srch entries.</summary>
     public ItemsSrchDifferences Srch { get; }
 
-    /// <summary>This round has to see the srch entries as well.</summary>
+    /// <summary>Whether the current round also needs the srch entries.</summary>
     public bool NeedsSrchEntries => _srchBuckets.HasSelected;
 
     /// <summary>Selects what the next round collects.</summary>
@@ -66,7 +66,7 @@ internal sealed class ItemsCrossDifferences : ItemsCrossReferences, ISrchEntrySi
         return hasSelected;
     }
 
-    /// <summary>The items of the round have passed by.</summary>
+    /// <summary>Ends a round after all of its items have been visited.</summary>
     public void EndRound()
     {
         Entries.EndRound();

@@ -7,13 +7,13 @@ namespace ScoutFs.Volume.Offline.Check.Items;
 /// <summary>Fingerprints of all cross references: eight tables of 32 KiB, whatever the size of the volume.</summary>
 internal sealed class ItemsCrossFingerprints : ItemsCrossReferences
 {
-    // Added to the digest of an item that is wrong on its own, so that its bucket is looked at even where the other
-    // items of the entry agree with it. One number a kind, so that three equal faults do not cancel out.
+    // Added to the digest of an item that is invalid by itself, so that its bucket is collected even if the entry's
+    // other items match it. Each kind has its own value, so that three identical defects do not cancel out.
     private readonly ulong _direntFault;
     private readonly ulong _readdirFault;
     private readonly ulong _backrefFault;
 
-    /// <summary>Creates it with a new random key.</summary>
+    /// <summary>Creates an instance with a new random key.</summary>
     public ItemsCrossFingerprints(Prng prng)
         : base(prng)
     {
@@ -22,34 +22,35 @@ internal sealed class ItemsCrossFingerprints : ItemsCrossReferences
         _backrefFault = prng.NextUInt64();
     }
 
-    /// <summary>Dirents against readdir items.</summary>
+    /// <summary>Compares dirents with readdir items.</summary>
     public MultisetFingerprint Readdirs { get; } = new();
 
-    /// <summary>Dirents against back references.</summary>
+    /// <summary>Compares dirents with back references.</summary>
     public MultisetFingerprint Backrefs { get; } = new();
 
-    /// <summary>The inode index against what inodes need.</summary>
+    /// <summary>Compares the inode index with the index items that inodes require.</summary>
     public MultisetFingerprint Index { get; } = new();
 
-    /// <summary>Orphan items against inodes without links.</summary>
+    /// <summary>Compares orphan items with inodes that have no links.</summary>
     public MultisetFingerprint Orphans { get; } = new();
 
-    /// <summary>The index of xattrs against xattrs tagged indx.</summary>
+    /// <summary>Compares the xattr index with the xattrs tagged indx.</summary>
     public MultisetFingerprint XattrIndex { get; } = new();
 
     /// <summary>
-    /// Totals against values of xattrs tagged totl. Both are sums, so the fingerprint is linear: a total times an odd
-    /// factor that depends on its name. Odd numbers divide no zero, so a difference of one total always shows.
+    /// Compares totals with the values of xattrs tagged totl. Both sides are sums, so the fingerprint is linear: each
+    /// total is multiplied by an odd factor derived from its name. Odd numbers are invertible modulo 2^64, so a
+    /// difference in a single total is always detected.
     /// </summary>
     public MultisetFingerprint Totals { get; } = new();
 
     /// <summary>The same for the counts of totals.</summary>
     public MultisetFingerprint TotalCounts { get; } = new();
 
-    /// <summary>Srch entries and xattrs tagged srch, by exclusive or.</summary>
+    /// <summary>Compares srch entries with the xattrs tagged srch, using XOR.</summary>
     public MultisetFingerprint Srch { get; } = new();
 
-    /// <summary>True when every item that is needed is there and no other.</summary>
+    /// <summary>True if exactly the required items exist.</summary>
     public bool IsZero => Readdirs.IsZero && Backrefs.IsZero && Index.IsZero && Orphans.IsZero && XattrIndex.IsZero
         && Totals.IsZero && TotalCounts.IsZero && Srch.IsZero;
 

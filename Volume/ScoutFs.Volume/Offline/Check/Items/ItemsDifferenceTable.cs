@@ -4,16 +4,16 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>Collects what items say about objects in selected buckets, and keeps those that do not agree.</summary>
+/// <summary>Collects the state of the objects in the selected buckets and keeps the inconsistent ones.</summary>
 /// <remarks>
-/// Bounded: a round takes the first <see cref="ItemsBuckets.MaxObjects"/> objects it meets. An object is taken with the
-/// first item about it or not at all, so everything about those taken is known.
+/// Memory is bounded: a round tracks only the first <see cref="ItemsBuckets.MaxObjects"/> objects. An object is tracked
+/// from its first item or not at all, so the state of every tracked object is complete.
 /// </remarks>
 internal sealed class ItemsDifferenceTable<TKey, TState>
     where TKey : struct, IEquatable<TKey>, IComparable<TKey>
     where TState : struct
 {
-    /// <summary>Objects that are kept to be reported one by one.</summary>
+    /// <summary>Maximum number of objects that are reported individually.</summary>
     public const int MaxKept = 4096;
 
     private readonly ItemsBuckets _buckets;
@@ -21,22 +21,22 @@ internal sealed class ItemsDifferenceTable<TKey, TState>
     private readonly List<(TKey Key, TState State)> _kept = [];
     private TState _untaken;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an empty table.</summary>
     public ItemsDifferenceTable(ItemsBuckets buckets) => _buckets = buckets;
 
-    /// <summary>Objects that do not agree, in ascending order once <see cref="Finish"/> was called.</summary>
+    /// <summary>The inconsistent objects, in ascending order after <see cref="Finish"/>.</summary>
     public IReadOnlyList<(TKey Key, TState State)> Kept => _kept;
 
     /// <summary>Objects in the current round.</summary>
     public IReadOnlyDictionary<TKey, TState> States => _states;
 
-    /// <summary>Something may not agree that is not among <see cref="Kept"/>.</summary>
+    /// <summary>There may be inconsistent objects that are not in <see cref="Kept"/>.</summary>
     public bool IsIncomplete { get; private set; }
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _buckets.IsSelected(bucket);
 
-    /// <summary>What is known about an object so far, to be added to.</summary>
+    /// <summary>Returns a reference to an object's state for the caller to update.</summary>
     public ref TState At(in TKey key)
     {
         if (_states.Count < ItemsBuckets.MaxObjects)
@@ -57,10 +57,10 @@ internal sealed class ItemsDifferenceTable<TKey, TState>
             IsIncomplete = true;
     }
 
-    /// <summary>Forgets the objects of the round.</summary>
+    /// <summary>Clears the objects of the current round.</summary>
     public void EndRound() => _states.Clear();
 
-    /// <summary>No round follows.</summary>
+    /// <summary>Sorts the results after the last round.</summary>
     public void Finish()
     {
         _kept.Sort(static (left, right) => left.Key.CompareTo(right.Key));

@@ -6,20 +6,20 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Directory entries: values (I92), unique names and types (I93), directory size, link counts and next_readdir_pos
-/// (I94). Passes the three items of each entry on to be compared (I93).
+/// Checks directory entries: values (I92), unique names and types (I93), and directory size, link counts and
+/// next_readdir_pos (I94). Forwards the three items of each entry for comparison (I93).
 /// </summary>
 /// <remarks>
-/// Sizes and counts are taken from dirents and from readdir items apart. Where they differ an item is wrong, which the
-/// comparison finds, so only what contradicts both is reported here.
+/// Sizes and counts are computed separately from dirents and from readdir items. If the two differ, the comparison
+/// reports the bad item, so this class reports only values that match neither.
 /// </remarks>
 internal sealed class ItemsDirectories
 {
     private const int HeaderBytes = 32;
 
     /// <summary>
-    /// Names with equal hashes that are compared with each other. Hashes of 64 bits do not collide this often by
-    /// themselves; a volume made to do so is checked against the first names of each hash only.
+    /// Maximum number of names with the same hash that are compared. 64-bit hashes collide this often only in a crafted
+    /// volume, where each name is compared with only the first names of its hash.
     /// </summary>
     private const int MaxEqualHashes = 64;
 
@@ -42,7 +42,7 @@ internal sealed class ItemsDirectories
     private ulong _otherTypeDir;
     private ulong _otherTypePos;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsDirectories(ItemsFindings findings, ItemsCrossReferences cross, ItemsGroup group)
     {
         _findings = findings;
@@ -50,7 +50,7 @@ internal sealed class ItemsDirectories
         _group = group;
     }
 
-    /// <summary>Starts with another inode.</summary>
+    /// <summary>Resets the state for the next inode.</summary>
     public void Begin()
     {
         _nameCount = 0;
@@ -61,7 +61,7 @@ internal sealed class ItemsDirectories
         _otherTypeBackrefs = 0;
     }
 
-    /// <summary>An entry by name hash.</summary>
+    /// <summary>Checks a dirent item.</summary>
     public void OnDirent(in ItemKey key, ReadOnlySpan<byte> value)
     {
         var defects = key.Fourth == 0 ? EntryDefects.None : EntryDefects.KeyRest;
@@ -91,7 +91,7 @@ internal sealed class ItemsDirectories
         _cross.EntryItem(EntryItemKind.Dirent, new(key.First, pos, header.Ino, key.Second), defects, value);
     }
 
-    /// <summary>An entry by position.</summary>
+    /// <summary>Checks a readdir item.</summary>
     public void OnReaddir(in ItemKey key, ReadOnlySpan<byte> value)
     {
         var defects = key.Third == 0 && key.Fourth == 0 ? EntryDefects.None : EntryDefects.KeyRest;
@@ -110,7 +110,7 @@ internal sealed class ItemsDirectories
         _cross.EntryItem(EntryItemKind.Readdir, new(key.First, pos, header.Ino), defects, value);
     }
 
-    /// <summary>A back reference to an entry.</summary>
+    /// <summary>Checks a link backref item.</summary>
     public void OnBackref(in ItemKey key, ReadOnlySpan<byte> value)
     {
         _backrefs++;
@@ -137,7 +137,7 @@ internal sealed class ItemsDirectories
         _cross.EntryItem(EntryItemKind.Backref, place, defects, value);
     }
 
-    /// <summary>All items of the inode have passed by.</summary>
+    /// <summary>Runs the checks that need all items of the inode.</summary>
     /// <param name="hasExtents">Whether the inode has data extents.</param>
     public void End(bool hasExtents)
     {
@@ -197,7 +197,7 @@ internal sealed class ItemsDirectories
         return true;
     }
 
-    // Dirents of one directory come in the order of their hashes, so equal names are among equal hashes.
+    // A directory's dirents are sorted by hash, so duplicate names occur within one run of equal hashes.
     private void CheckUnique(in ItemKey key, ReadOnlySpan<byte> name)
     {
         if (_nameCount == 0 || key.Second != _namesHash)
@@ -302,9 +302,9 @@ internal sealed class ItemsDirectories
         "I94",
         _group.Structure,
         "next_readdir_pos",
-        $"The next position to hand out is {_group.Inode.NextReaddirPos}, but positions up to {maxPos} are in use.");
+        $"next_readdir_pos is {_group.Inode.NextReaddirPos}, but positions up to {maxPos} are in use.");
 
-    /// <summary>What one kind of items says about a directory.</summary>
+    /// <summary>A directory's totals, computed from one kind of item.</summary>
     private struct EntryCount
     {
         public ulong Items;

@@ -8,20 +8,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>A position of a directory.</summary>
+/// <summary>A position in a directory.</summary>
 internal readonly record struct EntryId(ulong Dir, ulong Pos) : IComparable<EntryId>
 {
-    /// <summary>Hash with a seed of the process, so that no volume can be made to collide.</summary>
+    /// <summary>Uses a per-process seed, so that a crafted volume cannot cause collisions.</summary>
     public override int GetHashCode() => HashCode.Combine(Dir, Pos);
 
     /// <inheritdoc/>
     public int CompareTo(EntryId other) => Dir != other.Dir ? Dir.CompareTo(other.Dir) : Pos.CompareTo(other.Pos);
 }
 
-/// <summary>Directory entries whose three items do not agree (I93), and what that explains elsewhere.</summary>
+/// <summary>Finds directory entries whose three items differ (I93), and the other findings that they explain.</summary>
 internal sealed class ItemsEntryDifferences
 {
-    /// <summary>Bytes of values that one round keeps, to say what they differ in.</summary>
+    /// <summary>Maximum bytes of values that one round keeps in order to describe differences.</summary>
     private const int MaxValueBytes = 2 << 20;
 
     private const int HeaderBytes = 32;
@@ -34,13 +34,13 @@ internal sealed class ItemsEntryDifferences
     private byte[] _values = new byte[64 << 10];
     private int _valueBytes;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an instance.</summary>
     public ItemsEntryDifferences(ItemsBuckets buckets) => _table = new(buckets);
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _table.IsSelected(bucket);
 
-    /// <summary>An item of an entry.</summary>
+    /// <summary>Records one item of an entry.</summary>
     public void Add(
         EntryItemKind kind, in EntryPlace place, EntryDefects defects, ReadOnlySpan<byte> value, ulong digest)
     {
@@ -103,13 +103,13 @@ internal sealed class ItemsEntryDifferences
         }
     }
 
-    /// <summary>Back references that an inode should have and has not, less those it has and should not.</summary>
+    /// <summary>Returns an inode's missing back references minus its extra ones.</summary>
     public long MissingBackrefsOf(ulong ino) => _missingBackrefs.GetValueOrDefault(ino);
 
-    /// <summary>Items of entries that are in an inode's group and belong nowhere.</summary>
+    /// <summary>Returns the number of entry items keyed by this inode that belong to no entry.</summary>
     public ulong StraysOf(ulong ino) => _strays.GetValueOrDefault(ino);
 
-    /// <summary>True when an entry's back reference is what differs from the other two.</summary>
+    /// <summary>Returns true if an entry's back reference differs from its other two items.</summary>
     public bool IsBackrefWrong(ulong dir, ulong pos) => _wrongBackrefs.Contains(new EntryId(dir, pos));
 
     private static string NameOf(EntryItemKind kind) => kind switch
@@ -132,7 +132,7 @@ internal sealed class ItemsEntryDifferences
         return true;
     }
 
-    // A value too short or long was reported as such; here it agrees with everything.
+    // A value of invalid length was already reported, so treat it as equal to any other.
     private static bool AreEqual(in EntrySide left, in EntrySide right) =>
         left.Digest == right.Digest || ((left.Defects | right.Defects) & EntryDefects.ValueLength) != 0;
 
@@ -160,7 +160,7 @@ internal sealed class ItemsEntryDifferences
         return offset;
     }
 
-    // What else follows from the entry: link counts, groups of inodes that do not exist, types.
+    // Records the entry's side effects on link counts, missing inodes and file types.
     private void Explain(in EntryId id, in EntryState state)
     {
         ref readonly var dirent = ref state.Sides[(int)EntryItemKind.Dirent];
@@ -224,12 +224,12 @@ internal sealed class ItemsEntryDifferences
             return;
         }
 
-        // All agree, so what is wrong is wrong with each of them, or with a key alone.
+        // The three values match, so a defect is either common to all of them or only in a key.
         ref readonly var dirent = ref state.Sides[(int)EntryItemKind.Dirent];
         if ((dirent.Defects & EntryDefects.NameNotAllowed) != 0)
         {
             findings.Report(
-                "I92", structure, where, "No name holds a slash or a zero byte, or is \".\" or \"..\".");
+                "I92", structure, where, "The name contains a slash or a zero byte, or is \".\" or \"..\".");
         }
 
         for (var kind = EntryItemKind.Dirent; kind <= EntryItemKind.Backref && !isReported; kind++)
@@ -254,7 +254,7 @@ internal sealed class ItemsEntryDifferences
         return $"entry at position {id.Pos}";
     }
 
-    // Which of the three are there and agree; null when all do.
+    // Describes which of the three items are missing or differ. Returns null if all exist and match.
     private string? DescribePresence(in EntryId id, in EntryState state)
     {
         var present = new List<EntryItemKind>(3);
@@ -332,7 +332,7 @@ internal sealed class ItemsEntryDifferences
             : $"The key of the {item} has hash {side.KeyHash:x16}, expected {header.Hash.Value:x16} as in its value.";
     }
 
-    // What the value of one side says instead of what another's does.
+    // Describes how the value of one item differs from another's.
     private string Differences(in EntryState state, EntryItemKind evenKind, EntryItemKind oddKind)
     {
         ref readonly var even = ref state.Sides[(int)evenKind];
@@ -368,7 +368,7 @@ internal sealed class ItemsEntryDifferences
     private static void Append(StringBuilder text, string difference) =>
         _ = text.Append(text.Length == 0 ? string.Empty : ", ").Append(difference);
 
-    // The key an item has, or should have by what the others say.
+    // Returns an item's key. For a missing item, derives the key from the other items.
     private ItemKey KeyOf(in EntryId id, in EntryState state, EntryItemKind kind)
     {
         ref readonly var side = ref state.Sides[(int)kind];
@@ -397,7 +397,7 @@ internal sealed class ItemsEntryDifferences
             ? _keptValues[side.Offset]
             : default;
 
-    /// <summary>What is known about one of the three items; once kept, Offset is an index of kept values.</summary>
+    /// <summary>The state of one of the three items. After Keep, Offset is an index into the kept values.</summary>
     private struct EntrySide
     {
         public uint Count;

@@ -5,8 +5,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Data extents: valid, disjoint, in regular files only, inside the device, counts as the inode says (I96). Passes the
-/// blocks on to whoever accounts for the device.
+/// Checks that data extents are valid, disjoint, inside the device and only in regular files, and that they match the
+/// inode's block counts (I96). Forwards them to the data device accounting.
 /// </summary>
 internal sealed class ItemsExtents
 {
@@ -23,16 +23,16 @@ internal sealed class ItemsExtents
     private ulong _onlineBlocks;
     private ulong _offlineBlocks;
 
-    // The extent before: the first block after it, and what it maps to.
+    // The previous extent: its exclusive logical end, exclusive physical end, and flags.
     private bool _hasNeighbour;
     private ulong _end;
     private ulong _mappedEnd;
     private byte _flags;
 
-    /// <summary>Creates it for one pass.</summary>
-    /// <param name="super">Knows the size of the data device.</param>
-    /// <param name="findings">Takes findings.</param>
-    /// <param name="sink">Takes extents on the device, or null.</param>
+    /// <summary>Creates an instance for one pass.</summary>
+    /// <param name="super">Provides the size of the data device.</param>
+    /// <param name="findings">Receives the findings.</param>
+    /// <param name="sink">Receives the extents that have allocated blocks. May be null.</param>
     /// <param name="group">The current inode.</param>
     public ItemsExtents(in SuperBlock super, ItemsFindings findings, IExtentSink? sink, ItemsGroup group)
     {
@@ -45,7 +45,7 @@ internal sealed class ItemsExtents
     /// <summary>The inode has extents.</summary>
     public bool HasExtents => _extents > 0;
 
-    /// <summary>Starts with another inode.</summary>
+    /// <summary>Resets the state for the next inode.</summary>
     public void Begin()
     {
         _extents = 0;
@@ -55,7 +55,7 @@ internal sealed class ItemsExtents
         _offlineBlocks = 0;
     }
 
-    /// <summary>An extent.</summary>
+    /// <summary>Checks a data extent item.</summary>
     public void OnExtent(in ItemKey key, ReadOnlySpan<byte> value)
     {
         _extents++;
@@ -97,7 +97,7 @@ internal sealed class ItemsExtents
             _sink?.OnDataExtent(key.First, first, blkno, count);
     }
 
-    /// <summary>All items of the inode have passed by.</summary>
+    /// <summary>Runs the checks that need all items of the inode.</summary>
     public void End()
     {
         if (!_group.IsReadable || _findings.HasFault(_group.Ino, KnownInodeDefects.TypeUnclear))
@@ -108,7 +108,7 @@ internal sealed class ItemsExtents
             return;
         }
 
-        // The extents of an unlinked inode are freed before it is deleted, without its counts being kept.
+        // Deleting an unlinked inode frees its extents without updating its block counts.
         bool areCountsKept = _group.Inode.Nlink != 0;
         if (areCountsKept && !_isFaulty
             && (_group.Inode.OnlineBlocks != _onlineBlocks || _group.Inode.OfflineBlocks != _offlineBlocks))
@@ -117,7 +117,7 @@ internal sealed class ItemsExtents
         }
     }
 
-    // The four forms that are stored (format §10.6).
+    // The four valid combinations of blkno and flags (format §10.6).
     private static bool IsForm(ulong blkno, byte flags) => blkno == 0
         ? flags == DataExtentItem.FlagOffline
         : flags is 0 or DataExtentItem.FlagUnwritten or KnownFlags;
@@ -131,7 +131,7 @@ internal sealed class ItemsExtents
             ReportPad(key);
     }
 
-    // Extents come in the order of their last blocks.
+    // Extents are sorted by their last block.
     private void CheckNeighbour(in ItemKey key, ulong first, ulong blkno, byte flags)
     {
         if (first < _end)
@@ -165,12 +165,12 @@ internal sealed class ItemsExtents
 
     private void ReportOutside(in ItemKey key, ulong blkno, ulong count)
     {
-        // Nothing else is wrong with the extent.
+        // The extent is otherwise valid, so the block counts are still checked.
         _findings.Report(
             "I96",
             _group.Structure,
             key.ToString(),
-            $"The extent has {count} blocks from {blkno}, but file contents are in blocks "
+            $"The extent has {count} blocks from {blkno}, but file data must be in blocks "
             + $"{FormatConstants.FirstDataBlkno} to {_totalBlocks - 1} of the data device.");
     }
 

@@ -3,58 +3,58 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>What is known to be wrong with an inode, so that what follows from it is not reported once more.</summary>
+/// <summary>Known defects of an inode, recorded so that their consequences are not reported again.</summary>
 [Flags]
 internal enum KnownInodeDefects : byte
 {
     /// <summary>Nothing.</summary>
     None = 0,
 
-    /// <summary>Items belong to it, but the inode item is not there.</summary>
+    /// <summary>The inode has items, but no inode item.</summary>
     Missing = 1,
 
-    /// <summary>The inode item's value is too short to be looked into.</summary>
+    /// <summary>The inode item's value is too short to parse.</summary>
     Unreadable = 2,
 
-    /// <summary>Its type is unknown, or not the one its entries say.</summary>
+    /// <summary>Its type is unknown or differs from the type in its directory entries.</summary>
     TypeUnclear = 4,
 
     /// <summary>Its link count is wrong.</summary>
     Links = 8,
 
-    /// <summary>Its meta_seq is from the future.</summary>
+    /// <summary>Its meta_seq is greater than the super block's seq.</summary>
     MetaSeq = 16,
 
-    /// <summary>Its data_seq is from the future.</summary>
+    /// <summary>Its data_seq is greater than the super block's seq.</summary>
     DataSeq = 32,
 
-    /// <summary>The name of one of its xattrs, and so what it is tagged with, is not known.</summary>
+    /// <summary>The name of one of its xattrs is unreadable, so the tags are unknown.</summary>
     XattrUnknown = 64,
 
-    /// <summary>Linux left it behind when its create lost a race for the name.</summary>
+    /// <summary>Linux scoutfs leaked it when a create lost a race for the name.</summary>
     NeverLinked = 128,
 }
 
 /// <summary>A finding that depends on what is found later.</summary>
 internal enum DeferredFindingKind : byte
 {
-    /// <summary>Holds unless items were lost: something is not there.</summary>
+    /// <summary>Something is missing. Reported unless items were unreadable.</summary>
     Plain,
 
-    /// <summary>The link count is wrong, unless an item of an entry is missing or too many.</summary>
+    /// <summary>The link count is wrong, unless a missing or extra entry item explains it.</summary>
     Links,
 
-    /// <summary>Entry and inode are of different types, unless the entry's back reference is what is wrong.</summary>
+    /// <summary>The entry's type differs from the inode's, unless only the back reference is corrupt.</summary>
     EntryType,
 
-    /// <summary>There is no inode, unless all its items are parts of entries that do not belong there.</summary>
+    /// <summary>The inode is missing, unless all of its items are stray entry items.</summary>
     MissingInode,
 
-    /// <summary>Entries in what is no directory, unless they do not belong there.</summary>
+    /// <summary>A non-directory has entries, unless they are stray entry items.</summary>
     NotDirectory,
 }
 
-/// <summary>A suspicion with all that a later verdict needs.</summary>
+/// <summary>A possible finding, with the data needed to confirm it later.</summary>
 /// <param name="Kind">What it depends on.</param>
 /// <param name="Invariant">As for <see cref="Finding"/>.</param>
 /// <param name="Structure">As for <see cref="Finding"/>.</param>
@@ -64,8 +64,8 @@ internal enum DeferredFindingKind : byte
 /// <param name="Ino">The inode.</param>
 /// <param name="Dir">EntryType: the directory.</param>
 /// <param name="Pos">EntryType: the position in it.</param>
-/// <param name="Count">EntryType, MissingInode, NotDirectory: how many items say so.</param>
-/// <param name="Links">Links: what was counted.</param>
+/// <param name="Count">EntryType, MissingInode, NotDirectory: the number of items involved.</param>
+/// <param name="Links">Links: the counts that were observed.</param>
 internal sealed record DeferredFinding(
     DeferredFindingKind Kind,
     string Invariant,
@@ -80,45 +80,47 @@ internal sealed record DeferredFinding(
     ItemsLinks Links = default);
 
 /// <summary>
-/// Takes the findings of one pass over the items: those that hold whatever else is found go on at once, others wait for
-/// the end. Also remembers which inodes are to blame.
+/// Receives the findings of one pass over the items. Forwards unconditional findings immediately and defers the others
+/// until the end. Also records the known defects of inodes.
 /// </summary>
 /// <remarks>
-/// Bounded: beyond <see cref="MaxSuspicions"/> suspicions are only counted, beyond <see cref="MaxBlamed"/> inodes
-/// findings that follow from others are no longer recognised as such. Both take a volume with thousands of faults.
+/// Memory is bounded. Beyond <see cref="MaxSuspicions"/>, deferred findings are only counted. Beyond
+/// <see cref="MaxBlamed"/> inodes, consequences of other findings are no longer suppressed. Reaching either limit takes
+/// thousands of defects.
 /// </remarks>
 internal sealed class ItemsFindings
 {
-    /// <summary>Suspicions that are kept with their text.</summary>
+    /// <summary>Maximum number of deferred findings that are kept.</summary>
     public const int MaxSuspicions = 4096;
 
-    /// <summary>Inodes whose faults are remembered.</summary>
+    /// <summary>Maximum number of inodes whose defects are recorded.</summary>
     public const int MaxBlamed = 32768;
 
     private readonly IFindingSink? _sink;
     private readonly List<DeferredFinding> _suspicions = [];
     private readonly Dictionary<ulong, KnownInodeDefects> _blame = [];
 
-    /// <summary>Creates it.</summary>
-    /// <param name="sink">Where findings go, or null to hear nothing: a second pass finds the same again.</param>
+    /// <summary>Creates an instance.</summary>
+    /// <param name="sink">Receives the findings. Null in repeat passes, which would report duplicates.</param>
     public ItemsFindings(IFindingSink? sink) => _sink = sink;
 
-    /// <summary>Suspicions so far, in the order they came.</summary>
+    /// <summary>The deferred findings, in the order in which they were added.</summary>
     public IReadOnlyList<DeferredFinding> Suspicions => _suspicions;
 
-    /// <summary>Suspicions that were only counted.</summary>
+    /// <summary>Number of deferred findings that were only counted.</summary>
     public ulong SuspicionsNotKept { get; private set; }
 
-    /// <summary>Inodes without an inode item that suspicions or findings speak of.</summary>
+    /// <summary>Number of inodes that findings refer to but that have no inode item.</summary>
     public ulong MissingInodes { get; set; }
 
-    /// <summary>Inodes that Linux left behind without adding them to the indexes and the inode count.</summary>
+    /// <summary>Number of inodes that Linux scoutfs leaked without adding them to the indexes and inode
+    /// count.</summary>
     public ulong UncountedInodes { get; set; }
 
-    /// <summary>Xattrs whose part in a total cannot be told.</summary>
+    /// <summary>Number of xattrs whose contribution to a total is unknown.</summary>
     public ulong UnknownXattrs { get; private set; }
 
-    /// <summary>Reports what is wrong whatever else is found.</summary>
+    /// <summary>Reports a finding that does not depend on others.</summary>
     public void Report(
         string invariant,
         string structure,
@@ -127,7 +129,7 @@ internal sealed class ItemsFindings
         FindingSeverity severity = FindingSeverity.Error) =>
         _sink?.Report(invariant, structure, where, what, severity);
 
-    /// <summary>Keeps what may turn out to follow from something else.</summary>
+    /// <summary>Defers a finding that another one may explain.</summary>
     public void Suspect(DeferredFinding suspicion)
     {
         if (_sink is null)
@@ -138,7 +140,7 @@ internal sealed class ItemsFindings
             SuspicionsNotKept++;
     }
 
-    /// <summary>Keeps what holds unless items were lost.</summary>
+    /// <summary>Defers a finding that is valid only if all items were readable.</summary>
     public void Suspect(
         string invariant,
         string structure,
@@ -147,20 +149,20 @@ internal sealed class ItemsFindings
         FindingSeverity severity = FindingSeverity.Error) =>
         Suspect(new DeferredFinding(DeferredFindingKind.Plain, invariant, structure, where, what, severity));
 
-    /// <summary>Remembers a fault of an inode.</summary>
+    /// <summary>Records a defect of an inode.</summary>
     public void Blame(ulong ino, KnownInodeDefects fault)
     {
         if (_blame.TryGetValue(ino, out var faults) || _blame.Count < MaxBlamed)
             _blame[ino] = faults | fault;
     }
 
-    /// <summary>Remembers that an xattr's name or value cannot be made out.</summary>
+    /// <summary>Records that an xattr's name or value is unreadable.</summary>
     public void BlameXattr(ulong ino)
     {
         UnknownXattrs++;
         Blame(ino, KnownInodeDefects.XattrUnknown);
     }
 
-    /// <summary>True when an inode has one of the faults.</summary>
+    /// <summary>Returns true if the inode has any of the given defects.</summary>
     public bool HasFault(ulong ino, KnownInodeDefects faults) => (_blame.GetValueOrDefault(ino) & faults) != 0;
 }

@@ -2,37 +2,37 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>The inode whose items are passing by, as far as they have.</summary>
+/// <summary>The state accumulated so far for the inode whose items are being visited.</summary>
 internal sealed class ItemsGroup
 {
-    /// <summary>The inode item; what its value was too short for is zero. Valid if <see cref="IsReadable"/>.</summary>
+    /// <summary>The inode item, zero-extended if its value was short. Valid if <see cref="IsReadable"/>.</summary>
     public InodeItem Inode;
 
     /// <summary>The inode number.</summary>
     public ulong Ino { get; private set; }
 
-    /// <summary>An inode item was there.</summary>
+    /// <summary>Whether the inode item exists.</summary>
     public bool HasInode { get; set; }
 
     /// <summary>Its value was long enough for all fields.</summary>
     public bool IsReadable { get; set; }
 
-    /// <summary>Items other than the inode item.</summary>
+    /// <summary>Number of items other than the inode item.</summary>
     public ulong AttachedItems { get; set; }
 
     /// <summary>Type bits of the mode.</summary>
     public uint TypeBits => Inode.Mode & FileMode.TypeMask;
 
-    /// <summary>The mode is one of the seven types of files.</summary>
+    /// <summary>Whether the mode has one of the seven file types.</summary>
     public bool HasKnownType => TypeOf(TypeBits) <= (byte)DirentType.Socket;
 
-    /// <summary>Unlinked, and being deleted item by item.</summary>
+    /// <summary>Whether the inode is unlinked, in which case it may be partly deleted.</summary>
     public bool IsUnlinked => IsReadable && Inode.Nlink == 0;
 
     /// <summary>Name of the inode in findings.</summary>
     public string Structure => $"inode {Ino}";
 
-    /// <summary>Starts with another inode.</summary>
+    /// <summary>Resets the state for the next inode.</summary>
     public void Begin(ulong ino)
     {
         Ino = ino;
@@ -41,7 +41,7 @@ internal sealed class ItemsGroup
         AttachedItems = 0;
     }
 
-    /// <summary>The type in a directory entry that goes with type bits of a mode (format §10.2).</summary>
+    /// <summary>Maps the type bits of a mode to a directory entry type (format §10.2).</summary>
     /// <returns>One of <see cref="DirentType"/>, or 255 for no type.</returns>
     public static byte TypeOf(uint typeBits) => typeBits switch
     {
@@ -55,7 +55,7 @@ internal sealed class ItemsGroup
         _ => byte.MaxValue,
     };
 
-    /// <summary>A type of a directory entry for people.</summary>
+    /// <summary>Returns the human-readable name of a directory entry type.</summary>
     public static string NameOfType(byte type) => type switch
     {
         (byte)DirentType.Fifo => "fifo",

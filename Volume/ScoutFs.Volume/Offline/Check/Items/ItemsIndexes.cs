@@ -5,8 +5,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Items that say again what inodes and xattrs say: inode index (I97), orphans (I98), index of xattrs (I95), totals
-/// (I90). Checks their form and passes on what they claim.
+/// Checks the items derived from inodes and xattrs: inode index (I97), orphans (I98), xattr index (I95) and totals
+/// (I90). Validates their form and forwards them for cross-checking.
 /// </summary>
 internal sealed class ItemsIndexes
 {
@@ -14,7 +14,7 @@ internal sealed class ItemsIndexes
     private readonly ItemsCrossReferences _cross;
     private readonly ulong _formatVersion;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsIndexes(in SuperBlock super, ItemsFindings findings, ItemsCrossReferences cross)
     {
         _findings = findings;
@@ -22,7 +22,7 @@ internal sealed class ItemsIndexes
         _formatVersion = super.FormatVersion;
     }
 
-    /// <summary>An item of the inode index.</summary>
+    /// <summary>Checks an inode index item.</summary>
     public void OnInodeIndex(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if ((key.First | key.Fourth) != 0 || value.Length != 0)
@@ -30,7 +30,7 @@ internal sealed class ItemsIndexes
         _cross.IndexItem(key.Type, key.Second, key.Third);
     }
 
-    /// <summary>An orphan item.</summary>
+    /// <summary>Checks an orphan item.</summary>
     public void OnOrphan(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if ((key.First | key.Third | key.Fourth) != 0 || value.Length != 0)
@@ -38,7 +38,7 @@ internal sealed class ItemsIndexes
         _cross.OrphanItem(key.Second);
     }
 
-    /// <summary>An item of the index of xattrs.</summary>
+    /// <summary>Checks an xattr index item.</summary>
     public void OnXattrIndex(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if (value.Length != 0)
@@ -52,7 +52,7 @@ internal sealed class ItemsIndexes
         _cross.XattrIndexItem(major, minor, ino, id);
     }
 
-    /// <summary>A total.</summary>
+    /// <summary>Checks an xattr total item.</summary>
     public void OnTotal(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if (key.Fourth != 0 || value.Length != Disk.SizeOf<XattrTotalItem>())

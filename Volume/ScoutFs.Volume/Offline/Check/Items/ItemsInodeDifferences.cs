@@ -3,28 +3,28 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>An inode by its number.</summary>
+/// <summary>An inode number, as a table key.</summary>
 internal readonly record struct InodeId(ulong Ino) : IComparable<InodeId>
 {
-    /// <summary>Hash with a seed of the process, so that no volume can be made to collide.</summary>
+    /// <summary>Uses a per-process seed, so that a crafted volume cannot cause collisions.</summary>
     public override int GetHashCode() => HashCode.Combine(Ino);
 
     /// <inheritdoc/>
     public int CompareTo(InodeId other) => Ino.CompareTo(other.Ino);
 }
 
-/// <summary>Inodes whose index items (I97) or orphan item (I98) are not what their inode item needs.</summary>
+/// <summary>Finds inodes whose index items (I97) or orphan item (I98) do not match the inode item.</summary>
 internal sealed class ItemsInodeDifferences
 {
     private readonly ItemsDifferenceTable<InodeId, InodeState> _table;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an instance.</summary>
     public ItemsInodeDifferences(ItemsBuckets buckets) => _table = new(buckets);
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _table.IsSelected(bucket);
 
-    /// <summary>An item of the inode index.</summary>
+    /// <summary>Records an existing inode index item.</summary>
     public void AddIndexItem(byte type, ulong seq, ulong ino)
     {
         ref var state = ref _table.At(new InodeId(ino));
@@ -34,7 +34,7 @@ internal sealed class ItemsInodeDifferences
         side.Items++;
     }
 
-    /// <summary>An index item that an inode needs.</summary>
+    /// <summary>Records an index item that an inode requires.</summary>
     public void AddIndexNeed(byte type, ulong seq, ulong ino)
     {
         ref var state = ref _table.At(new InodeId(ino));
@@ -43,13 +43,13 @@ internal sealed class ItemsInodeDifferences
         side.Need = seq;
     }
 
-    /// <summary>An orphan item.</summary>
+    /// <summary>Records an existing orphan item.</summary>
     public void AddOrphanItem(ulong ino) => _table.At(new InodeId(ino)).HasOrphan = true;
 
-    /// <summary>An orphan item that an inode needs.</summary>
+    /// <summary>Records that an inode requires an orphan item.</summary>
     public void AddOrphanNeed(ulong ino) => _table.At(new InodeId(ino)).NeedsOrphan = true;
 
-    /// <summary>Keeps the inodes that do not agree.</summary>
+    /// <summary>Keeps the inconsistent inodes.</summary>
     public void EndRound()
     {
         foreach (var (id, state) in _table.States)
@@ -61,7 +61,7 @@ internal sealed class ItemsInodeDifferences
         _table.EndRound();
     }
 
-    /// <summary>No round follows: the inodes kept can be asked for and judged.</summary>
+    /// <summary>Ends the last round. The kept inodes can then be queried and reported.</summary>
     public void Finish() => _table.Finish();
 
     /// <summary>True when an inode has an orphan item although its link count is not 0.</summary>
@@ -84,7 +84,7 @@ internal sealed class ItemsInodeDifferences
         return false;
     }
 
-    /// <summary>Reports all inodes that do not agree, but for what follows from other findings.</summary>
+    /// <summary>Reports all inconsistent inodes, except where another finding is the cause.</summary>
     public void Judge(ItemsFindings findings)
     {
         foreach (var (id, state) in _table.Kept)
@@ -112,7 +112,7 @@ internal sealed class ItemsInodeDifferences
 
     private static void JudgeInode(ItemsFindings findings, ulong ino, in InodeState state)
     {
-        // Linux indexes and counts a new inode only after it has added the directory entry.
+        // Linux scoutfs indexes and counts a new inode only after it has added the directory entry.
         if (findings.HasFault(ino, KnownInodeDefects.NeverLinked) && state.Meta.Items + state.Data.Items == 0)
         {
             findings.UncountedInodes++;
@@ -124,9 +124,9 @@ internal sealed class ItemsInodeDifferences
         if (!findings.HasFault(ino, KnownInodeDefects.DataSeq | KnownInodeDefects.TypeUnclear))
             JudgeIndex(findings, ino, KeyType.DataSeq, state.Data);
 
-        // A link count that is wrong anyway says nothing about the orphan item: with the right count there would be
-        // nothing to report. So nlink changed to or from 0 is a wrong link count (I94), and I98 is left for an orphan
-        // item that is missing, or is there, while entries and link count agree.
+        // If the link count is wrong, the orphan item may well be right. An nlink that was corrupted to or from 0 is
+        // therefore reported as I94. I98 is reported only for a missing or extra orphan item when the entries and the
+        // link count agree.
         if (state.HasOrphan == state.NeedsOrphan || findings.HasFault(ino, KnownInodeDefects.Links))
             return;
         string where = Keys.Orphan(ino).ToString();
@@ -160,7 +160,7 @@ internal sealed class ItemsInodeDifferences
                 "I97",
                 structure,
                 KeyOf(type, side.FirstItem, ino),
-                $"The inode has {side.Items} items in the index by {name}, expected none as it is no regular file.");
+                $"The inode has {side.Items} items in the index by {name}, but it is not a regular file.");
             return;
         }
 
@@ -218,7 +218,7 @@ internal sealed class ItemsInodeDifferences
     private static string KeyOf(byte type, ulong seq, ulong ino) =>
         (type == KeyType.MetaSeq ? Keys.MetaSeqIndex(seq, ino) : Keys.DataSeqIndex(seq, ino)).ToString();
 
-    /// <summary>One of the two indexes for one inode.</summary>
+    /// <summary>The state of one of the two indexes for one inode.</summary>
     private struct IndexSide
     {
         public bool IsNeeded;
@@ -227,7 +227,7 @@ internal sealed class ItemsInodeDifferences
         public ulong FirstItem;
         public ulong SecondItem;
 
-        /// <summary>The items are what is needed.</summary>
+        /// <summary>Whether exactly the required items exist.</summary>
         public readonly bool IsRight => IsNeeded ? Items == 1 && FirstItem == Need : Items == 0;
     }
 

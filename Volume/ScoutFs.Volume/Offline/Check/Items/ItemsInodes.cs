@@ -5,8 +5,9 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Inode items: size and known bits of the value (I91), seqs (I86), number below next_ino, existence of the root and of
-/// every inode that items belong to (I94). Says what index and orphan items inodes need (I97, I98).
+/// Checks inode items: value size and known bits (I91), seqs (I86), inode number below next_ino, and existence of the
+/// root and of every inode that has items (I94). Records the index and orphan items that each inode requires (I97,
+/// I98).
 /// </summary>
 internal sealed class ItemsInodes
 {
@@ -24,7 +25,7 @@ internal sealed class ItemsInodes
     private ulong _firstUnissuedIno;
     private ulong _lastUnissuedIno;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsInodes(
         in SuperBlock super, ItemsFindings findings, ItemsCrossReferences cross, ItemsGroup group)
     {
@@ -39,7 +40,7 @@ internal sealed class ItemsInodes
     /// <summary>Inode items so far.</summary>
     public ulong Seen { get; private set; }
 
-    /// <summary>An inode item.</summary>
+    /// <summary>Checks an inode item.</summary>
     public void OnInode(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if ((key.Second | key.Third | key.Fourth) != 0)
@@ -75,7 +76,7 @@ internal sealed class ItemsInodes
             CountFutureSeq();
     }
 
-    /// <summary>All items of the inode have passed by.</summary>
+    /// <summary>Runs the checks that need all items of the inode.</summary>
     public void End()
     {
         if (!_group.HasInode)
@@ -96,7 +97,7 @@ internal sealed class ItemsInodes
             ReportRootType();
     }
 
-    /// <summary>The pass is over.</summary>
+    /// <summary>Reports the findings that were accumulated over the whole pass.</summary>
     public void Finish()
     {
         if (_futureSeqs > 0)
@@ -106,7 +107,7 @@ internal sealed class ItemsInodes
                 "I86",
                 "inodes",
                 _futureSeqExample,
-                $"The seq is greater than {_superSeq}, the greatest that the super block says was issued.{others}");
+                $"The seq is greater than the super block's seq {_superSeq}.{others}");
         }
 
         if (_unissuedInos > 0)
@@ -118,7 +119,7 @@ internal sealed class ItemsInodes
                 "I94",
                 "super block",
                 "next_ino",
-                $"The next inode number to hand out is {_nextIno}, but numbers from there on are in use: {inodes}.");
+                $"next_ino is {_nextIno}, but inode numbers at or above it are in use: {inodes}.");
         }
 
         if (!_hasRoot && !_findings.HasFault(FormatConstants.RootIno, KnownInodeDefects.Missing))
@@ -180,7 +181,7 @@ internal sealed class ItemsInodes
             "I91",
             _group.Structure,
             key.ToString(),
-            $"The mode 0{octal} is of no known file type, or has unknown bits.");
+            $"The mode 0{octal} has an unknown file type or unknown bits.");
     }
 
     private void ReportRootType()

@@ -1,31 +1,31 @@
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>Whether a link count is right.</summary>
+/// <summary>The result of checking a link count.</summary>
 internal enum LinksVerdict : byte
 {
-    /// <summary>It is.</summary>
+    /// <summary>The link count is correct.</summary>
     Right,
 
-    /// <summary>It is not.</summary>
+    /// <summary>The link count is wrong.</summary>
     Wrong,
 
-    /// <summary>A directory has not exactly one entry that refers to it.</summary>
+    /// <summary>The number of entries that refer to a directory is not 1 (0 for the root).</summary>
     NotOneEntry,
 
-    /// <summary>A new inode that no entry refers to, as Linux is known to leave behind.</summary>
+    /// <summary>A new inode that no entry refers to. Linux scoutfs is known to leak such inodes.</summary>
     NeverLinked,
 }
 
-/// <summary>What was counted about the links of one inode (format §10.1, nlink).</summary>
+/// <summary>The observed link counts of one inode (format §10.1, nlink).</summary>
 /// <param name="Nlink">The link count of the inode item.</param>
-/// <param name="Backrefs">Back references, so entries that refer to it.</param>
+/// <param name="Backrefs">Number of back references, that is, of entries that refer to it.</param>
 /// <param name="SubdirsByName">Dirents of type directory in it.</param>
 /// <param name="SubdirsByPos">Readdir items of type directory in it; differs only where an item is wrong.</param>
-/// <param name="IsDirectory">By its mode.</param>
-/// <param name="IsTypeUnclear">Entries or nobody agree with its mode: count it as either.</param>
+/// <param name="IsDirectory">Whether its mode is that of a directory.</param>
+/// <param name="IsTypeUnclear">Its type is unknown or contradicts its entries, so either type is accepted.</param>
 /// <param name="IsRoot">The root directory, which no entry refers to.</param>
-/// <param name="IsEmpty">No entries in it.</param>
-/// <param name="IsNew">As it was created: nothing in it, no size.</param>
+/// <param name="IsEmpty">It contains no entries.</param>
+/// <param name="IsNew">It looks newly created: no entries, no data and no size.</param>
 internal readonly record struct ItemsLinks(
     uint Nlink,
     ulong Backrefs,
@@ -37,9 +37,9 @@ internal readonly record struct ItemsLinks(
     bool IsEmpty,
     bool IsNew)
 {
-    /// <summary>Judges the link count.</summary>
-    /// <param name="missingBackrefs">Back references that should be there and are not, less those too many.</param>
-    /// <param name="hasOrphanItem">Whether an orphan item says that it has no links.</param>
+    /// <summary>Checks the link count.</summary>
+    /// <param name="missingBackrefs">Missing back references minus extra ones.</param>
+    /// <param name="hasOrphanItem">Whether the inode has an orphan item.</param>
     public LinksVerdict Judge(long missingBackrefs = 0, bool hasOrphanItem = false)
     {
         ulong links = Backrefs + (ulong)missingBackrefs;
@@ -47,15 +47,15 @@ internal readonly record struct ItemsLinks(
         if (verdict == LinksVerdict.Right || (IsTypeUnclear && IsRightAsOther(links)))
             return LinksVerdict.Right;
 
-        // Linux creates an inode before it looks whether another mount made the same entry meanwhile, and forgets the
-        // inode when that happens: link count of a new inode, nothing in it, no entry, no orphan item.
+        // Linux scoutfs creates the inode before it checks whether another mount has created the same entry, and leaks
+        // the inode if so. Such an inode is empty, has the initial link count, and has no entry or orphan item.
         bool isForgotten = IsNew && Nlink == (IsDirectory ? 2u : 1u) && links == 0 && !IsRoot && !hasOrphanItem;
         if (isForgotten)
             return LinksVerdict.NeverLinked;
         return hasOrphanItem && links == 0 && !IsRoot ? LinksVerdict.Wrong : verdict;
     }
 
-    /// <summary>What is wrong, for people.</summary>
+    /// <summary>Returns a human-readable description of the problem.</summary>
     /// <param name="verdict">The verdict, not <see cref="LinksVerdict.Right"/>.</param>
     /// <param name="missingBackrefs">As for <see cref="Judge"/>.</param>
     public string Describe(LinksVerdict verdict, long missingBackrefs = 0)
@@ -100,7 +100,7 @@ internal readonly record struct ItemsLinks(
         return links == (IsRoot ? 0u : 1u) ? LinksVerdict.Right : LinksVerdict.NotOneEntry;
     }
 
-    // A directory whose mode says otherwise, or the other way round.
+    // Checks a directory as if it were a non-directory, and vice versa.
     private bool IsRightAsOther(ulong links) =>
         (IsDirectory ? JudgeOther(links) : JudgeDirectory(links)) == LinksVerdict.Right;
 }

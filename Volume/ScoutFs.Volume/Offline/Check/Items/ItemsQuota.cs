@@ -4,7 +4,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>Quota rules: size, hash, fields, no rule twice (I99; format §10.11).</summary>
+/// <summary>Checks quota rules: size, hash, fields and duplicates (I99; format §10.11).</summary>
 internal sealed class ItemsQuota
 {
     private const byte MaxSource = 3;
@@ -16,14 +16,14 @@ internal sealed class ItemsQuota
     private ulong _lastHash;
     private QuotaRuleItem _last;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsQuota(in SuperBlock super, ItemsFindings findings)
     {
         _findings = findings;
         _formatVersion = super.FormatVersion;
     }
 
-    /// <summary>A quota rule.</summary>
+    /// <summary>Checks a quota rule item.</summary>
     public void OnRule(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if (_formatVersion < 2)
@@ -55,7 +55,7 @@ internal sealed class ItemsQuota
         _last = rule;
     }
 
-    // What no rule can be, or null.
+    // Describes why the rule is invalid, or returns null if it is valid.
     private static string? FaultOf(in QuotaRuleItem rule)
     {
         if (rule.Op > 2)

@@ -6,31 +6,32 @@ namespace ScoutFs.Volume.Offline.Check.Items;
 /// <summary>A srch entry.</summary>
 internal readonly record struct SrchId(ulong Hash, ulong Ino, ulong Id) : IComparable<SrchId>
 {
-    /// <summary>Hash with a seed of the process, so that no volume can be made to collide.</summary>
+    /// <summary>Uses a per-process seed, so that a crafted volume cannot cause collisions.</summary>
     public override int GetHashCode() => HashCode.Combine(Hash, Ino, Id);
 
     /// <inheritdoc/>
     public int CompareTo(SrchId other) => (Ino, Id, Hash).CompareTo((other.Ino, other.Id, other.Hash));
 }
 
-/// <summary>Srch entries that occur an odd number of times without an xattr tagged srch, or vice versa (I79).</summary>
+/// <summary>Finds srch entries that occur an odd number of times but have no xattr tagged srch, and vice versa
+/// (I79).</summary>
 internal sealed class ItemsSrchDifferences
 {
     private readonly ItemsDifferenceTable<SrchId, SrchState> _table;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an instance.</summary>
     public ItemsSrchDifferences(ItemsBuckets buckets) => _table = new(buckets);
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _table.IsSelected(bucket);
 
-    /// <summary>An entry.</summary>
+    /// <summary>Records an existing entry.</summary>
     public void AddEntry(in SrchId id) => _table.At(id).Entries++;
 
-    /// <summary>An xattr that needs an entry.</summary>
+    /// <summary>Records an xattr that requires an entry.</summary>
     public void AddNeed(in SrchId id) => _table.At(id).IsNeeded = true;
 
-    /// <summary>Keeps the entries that do not agree.</summary>
+    /// <summary>Keeps the inconsistent entries.</summary>
     public void EndRound()
     {
         foreach (var (id, state) in _table.States)
@@ -42,7 +43,7 @@ internal sealed class ItemsSrchDifferences
         _table.EndRound();
     }
 
-    /// <summary>Reports all entries that do not agree, but for what follows from other findings.</summary>
+    /// <summary>Reports all inconsistent entries, except where another finding is the cause.</summary>
     public void Judge(ItemsFindings findings)
     {
         _table.Finish();

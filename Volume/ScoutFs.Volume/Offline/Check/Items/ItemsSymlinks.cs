@@ -3,7 +3,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>Symlink targets: parts dense and of exact sizes, size of the inode, one NUL at the end (I100).</summary>
+/// <summary>Checks symlink targets: consecutive parts of exact sizes, inode size, one trailing NUL (I100).</summary>
 internal sealed class ItemsSymlinks
 {
     private const int PartBytes = FormatConstants.MaxValueBytes;
@@ -19,14 +19,14 @@ internal sealed class ItemsSymlinks
     private ulong _wrongPart;
     private int _wrongPartBytes;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsSymlinks(ItemsFindings findings, ItemsGroup group)
     {
         _findings = findings;
         _group = group;
     }
 
-    /// <summary>Starts with another inode.</summary>
+    /// <summary>Resets the state for the next inode.</summary>
     public void Begin()
     {
         _parts = 0;
@@ -37,7 +37,7 @@ internal sealed class ItemsSymlinks
         _wrongPart = ulong.MaxValue;
     }
 
-    /// <summary>A part of the target.</summary>
+    /// <summary>Checks one part of the target.</summary>
     public void OnPart(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if ((key.Third | key.Fourth) != 0)
@@ -56,7 +56,7 @@ internal sealed class ItemsSymlinks
         }
     }
 
-    /// <summary>All items of the inode have passed by.</summary>
+    /// <summary>Runs the checks that need all items of the inode.</summary>
     public void End()
     {
         if (!_group.IsReadable || _findings.HasFault(_group.Ino, KnownInodeDefects.TypeUnclear))

@@ -6,25 +6,25 @@ namespace ScoutFs.Volume.Offline.Check.Items;
 /// <summary>The name of a total.</summary>
 internal readonly record struct TotalId(ulong A, ulong B, ulong C) : IComparable<TotalId>
 {
-    /// <summary>Hash with a seed of the process, so that no volume can be made to collide.</summary>
+    /// <summary>Uses a per-process seed, so that a crafted volume cannot cause collisions.</summary>
     public override int GetHashCode() => HashCode.Combine(A, B, C);
 
     /// <inheritdoc/>
     public int CompareTo(TotalId other) => (A, B, C).CompareTo((other.A, other.B, other.C));
 }
 
-/// <summary>Totals that are not the sums over xattrs tagged totl (I90).</summary>
+/// <summary>Finds totals that differ from the sums of the xattrs tagged totl (I90).</summary>
 internal sealed class ItemsTotalDifferences
 {
     private readonly ItemsDifferenceTable<TotalId, TotalState> _table;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an instance.</summary>
     public ItemsTotalDifferences(ItemsBuckets buckets) => _table = new(buckets);
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _table.IsSelected(bucket);
 
-    /// <summary>A total.</summary>
+    /// <summary>Records an existing total.</summary>
     public void AddItem(in TotalId id, ulong total, ulong count)
     {
         ref var state = ref _table.At(id);
@@ -32,7 +32,7 @@ internal sealed class ItemsTotalDifferences
         state.ItemCount += count;
     }
 
-    /// <summary>An xattr that is part of a total.</summary>
+    /// <summary>Records an xattr that contributes to a total.</summary>
     public void AddNeed(in TotalId id, ulong value)
     {
         ref var state = ref _table.At(id);
@@ -40,7 +40,7 @@ internal sealed class ItemsTotalDifferences
         state.XattrCount++;
     }
 
-    /// <summary>Keeps the totals that do not agree.</summary>
+    /// <summary>Keeps the inconsistent totals.</summary>
     public void EndRound()
     {
         foreach (var (id, state) in _table.States)
@@ -52,14 +52,14 @@ internal sealed class ItemsTotalDifferences
         _table.EndRound();
     }
 
-    /// <summary>Reports all totals that do not agree, but for what follows from other findings.</summary>
+    /// <summary>Reports all inconsistent totals, except where another finding is the cause.</summary>
     public void Judge(ItemsFindings findings)
     {
         _table.Finish();
         ulong unknownXattrs = findings.UnknownXattrs;
         foreach (var (id, state) in _table.Kept)
         {
-            // An xattr that cannot be read may be what the total counts and the sum lacks.
+            // Unreadable xattrs may account for the difference.
             ulong lacking = state.ItemCount - state.XattrCount;
             if (lacking != 0 && lacking <= unknownXattrs)
             {

@@ -3,10 +3,10 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>One pass over all items: tells inodes apart and hands each item to its family.</summary>
+/// <summary>One pass over all items. Groups them by inode and dispatches each item to the check for its type.</summary>
 /// <remarks>
-/// Zone 16 orders items by inode and then by type, so everything about one inode is judged as its items pass by, in
-/// constant memory. Everything between inodes goes to <see cref="ItemsCrossReferences"/>.
+/// Zone 16 sorts items by inode and then by type, so each inode is checked in constant memory as its items are visited.
+/// References between inodes go to <see cref="ItemsCrossReferences"/>.
 /// </remarks>
 internal sealed class ItemsWalk : IItemSink
 {
@@ -20,11 +20,11 @@ internal sealed class ItemsWalk : IItemSink
     private readonly ItemsQuota _quota;
     private bool _isInGroup;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     /// <param name="super">The super block of the items.</param>
-    /// <param name="findings">Takes findings.</param>
-    /// <param name="cross">Takes cross references.</param>
-    /// <param name="extents">Takes data extents, or null.</param>
+    /// <param name="findings">Receives the findings.</param>
+    /// <param name="cross">Receives the cross-references.</param>
+    /// <param name="extents">Receives the data extents. May be null.</param>
     public ItemsWalk(
         in SuperBlock super, ItemsFindings findings, ItemsCrossReferences cross, IExtentSink? extents)
     {
@@ -49,7 +49,7 @@ internal sealed class ItemsWalk : IItemSink
             return;
         }
 
-        // Zones and types that do not belong here are for whoever checks the trees (I39).
+        // ItemPass reports unexpected zones and types (I39).
         switch (key.Zone)
         {
             case KeyZone.InodeIndex when key.Type is KeyType.MetaSeq or KeyType.DataSeq:
@@ -70,7 +70,7 @@ internal sealed class ItemsWalk : IItemSink
         }
     }
 
-    /// <summary>The pass is over.</summary>
+    /// <summary>Ends the pass.</summary>
     public void Finish()
     {
         EndGroup();
@@ -126,7 +126,7 @@ internal sealed class ItemsWalk : IItemSink
         _extents.Begin();
     }
 
-    // The inode comes first, as it may find out that the type is unclear; directories may find that, too.
+    // The inode and directory checks may mark the type as unclear, so they run before the checks that use the type.
     private void EndGroup()
     {
         if (!_isInGroup)

@@ -3,10 +3,10 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Offline.Check.Items;
 
-/// <summary>A place in the index of xattrs.</summary>
+/// <summary>The key of an xattr index item.</summary>
 internal readonly record struct XattrIndexId(ulong Ino, ulong Id, byte Major, ulong Minor) : IComparable<XattrIndexId>
 {
-    /// <summary>Hash with a seed of the process, so that no volume can be made to collide.</summary>
+    /// <summary>Uses a per-process seed, so that a crafted volume cannot cause collisions.</summary>
     public override int GetHashCode() => HashCode.Combine(Ino, Id, Major, Minor);
 
     /// <inheritdoc/>
@@ -17,24 +17,24 @@ internal readonly record struct XattrIndexId(ulong Ino, ulong Id, byte Major, ul
     }
 }
 
-/// <summary>Items of the index of xattrs that no xattr tagged indx needs, or that are missing (I95).</summary>
+/// <summary>Finds xattr index items that are missing or that have no xattr tagged indx (I95).</summary>
 internal sealed class ItemsXattrIndexDifferences
 {
     private readonly ItemsDifferenceTable<XattrIndexId, XattrIndexState> _table;
 
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates an instance.</summary>
     public ItemsXattrIndexDifferences(ItemsBuckets buckets) => _table = new(buckets);
 
-    /// <summary>True when this round collects what is in the bucket.</summary>
+    /// <summary>Returns true if the current round collects this bucket.</summary>
     public bool IsSelected(int bucket) => _table.IsSelected(bucket);
 
-    /// <summary>An item.</summary>
+    /// <summary>Records an existing index item.</summary>
     public void AddItem(in XattrIndexId id) => _table.At(id).HasItem = true;
 
-    /// <summary>An xattr that needs an item.</summary>
+    /// <summary>Records an xattr that requires an index item.</summary>
     public void AddNeed(in XattrIndexId id) => _table.At(id).IsNeeded = true;
 
-    /// <summary>Keeps the places that do not agree.</summary>
+    /// <summary>Keeps the inconsistent keys.</summary>
     public void EndRound()
     {
         foreach (var (id, state) in _table.States)
@@ -46,7 +46,7 @@ internal sealed class ItemsXattrIndexDifferences
         _table.EndRound();
     }
 
-    /// <summary>Reports all places that do not agree, but for what follows from other findings.</summary>
+    /// <summary>Reports all inconsistent keys, except where another finding is the cause.</summary>
     public void Judge(ItemsFindings findings)
     {
         _table.Finish();
@@ -68,8 +68,8 @@ internal sealed class ItemsXattrIndexDifferences
         string where = Keys.XattrIndex(id.Major, id.Minor, id.Ino, id.Id).ToString();
         if (hasItem)
         {
-            // Deleting a file, or an xattr on another mount than the one that made it, may leave the item behind;
-            // whoever reads the index of a volume that Linux wrote has to look at the xattr itself.
+            // Linux scoutfs may leave the item behind when it deletes a file, or deletes an xattr on a different mount
+            // than the one that created it. Readers of such an index must verify the xattr itself.
             findings.Report(
                 "I95",
                 "xattr index",

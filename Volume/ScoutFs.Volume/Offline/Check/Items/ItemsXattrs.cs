@@ -6,10 +6,10 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Offline.Check.Items;
 
 /// <summary>
-/// Xattrs: parts dense and of exact sizes, name hash, id (I101). Says what totals, index items and srch entries the
-/// tags in names ask for (I90, I95, I79).
+/// Checks xattrs: consecutive parts of exact sizes, name hash and ID (I101). Records the totals, index items and srch
+/// entries that the tags in their names require (I90, I95, I79).
 /// </summary>
-/// <remarks>The name and all of a value that matters here lie in the first part, so only sizes are kept.</remarks>
+/// <remarks>The first part holds the name and every value that is checked, so only sizes are kept.</remarks>
 internal sealed class ItemsXattrs
 {
     private const int PartBytes = FormatConstants.MaxValueBytes;
@@ -19,7 +19,7 @@ internal sealed class ItemsXattrs
     private readonly ItemsGroup _group;
     private readonly byte[] _lastName = new byte[byte.MaxValue];
 
-    // The xattr whose parts are passing by.
+    // The xattr whose parts are being visited.
     private bool _isOpen;
     private bool _isFaulty;
     private ulong _nameHash;
@@ -31,11 +31,11 @@ internal sealed class ItemsXattrs
     private int _lastNameBytes;
     private ulong _lastNameHash;
 
-    // Ids that the inode has not handed out yet.
+    // Xattr IDs at or above the inode's next_xattr_id.
     private ulong _unissuedIds;
     private ulong _firstUnissuedId;
 
-    /// <summary>Creates it for one pass.</summary>
+    /// <summary>Creates an instance for one pass.</summary>
     public ItemsXattrs(ItemsFindings findings, ItemsCrossReferences cross, ItemsGroup group)
     {
         _findings = findings;
@@ -45,14 +45,14 @@ internal sealed class ItemsXattrs
 
     private int PartCount => (_totalBytes + PartBytes - 1) / PartBytes;
 
-    /// <summary>Starts with another inode.</summary>
+    /// <summary>Resets the state for the next inode.</summary>
     public void Begin()
     {
         _lastNameBytes = 0;
         _unissuedIds = 0;
     }
 
-    /// <summary>A part of an xattr.</summary>
+    /// <summary>Checks one part of an xattr.</summary>
     public void OnPart(in ItemKey key, ReadOnlySpan<byte> value)
     {
         if (!_isOpen || key.Second != _nameHash || key.Third != _id)
@@ -75,7 +75,7 @@ internal sealed class ItemsXattrs
         int expected = Math.Min(PartBytes, _totalBytes - (part * PartBytes));
         if (expected <= 0)
         {
-            ReportPart(key, $"Part {part} is too many: {_totalBytes} bytes need {PartCount} parts.");
+            ReportPart(key, $"Part {part} is unexpected: {_totalBytes} bytes need {PartCount} parts.");
             return;
         }
 
@@ -91,7 +91,7 @@ internal sealed class ItemsXattrs
         _nextPart++;
     }
 
-    /// <summary>All xattrs of the inode have passed by.</summary>
+    /// <summary>Runs the checks that need all xattrs of the inode.</summary>
     public void End()
     {
         Close();
@@ -102,7 +102,7 @@ internal sealed class ItemsXattrs
             "I101",
             _group.Structure,
             "next_xattr_id",
-            $"The next xattr id to hand out is {_group.Inode.NextXattrId}, but an xattr has id {_firstUnissuedId}"
+            $"next_xattr_id is {_group.Inode.NextXattrId}, but an xattr has id {_firstUnissuedId}"
             + $"{others}.");
     }
 
@@ -128,7 +128,7 @@ internal sealed class ItemsXattrs
     }
 
     /// <summary>Reads header and name.</summary>
-    /// <returns>False when they make no sense, so that nothing is known about the other parts.</returns>
+    /// <returns>False if they are invalid, in which case the other parts cannot be checked.</returns>
     private bool OnFirstPart(in ItemKey key, ReadOnlySpan<byte> value)
     {
         int headerBytes = Disk.SizeOf<XattrHeader>();
@@ -180,7 +180,7 @@ internal sealed class ItemsXattrs
             _cross.SrchNeed(new SrchEntry(XattrName.SrchHash(name), ino, _id));
         if ((tags & XattrTags.Totl) != 0)
         {
-            // A value that short is whole in the first part, whatever the length of the name.
+            // A value this short always fits in the first part, regardless of the name's length.
             bool isShort = valueBytes <= XattrName.MaxNumberBytes;
             if (isShort && XattrName.TryParseTotal(name, out ulong a, out ulong b, out ulong c)
                 && XattrName.TryParseNumber(valueStart, out ulong number))
@@ -189,7 +189,7 @@ internal sealed class ItemsXattrs
             }
             else
             {
-                ReportTag(key, "I90", name, "is tagged totl, but name or value do not hold the numbers that takes.");
+                ReportTag(key, "I90", name, "is tagged totl, but its name or value lacks the required numbers.");
             }
         }
 
@@ -211,8 +211,8 @@ internal sealed class ItemsXattrs
         {
             _findings.BlameXattr(_group.Ino);
 
-            // An unlinked inode loses its xattrs one item a transaction, so a crash may leave later parts behind, which
-            // the next mount deletes. What the tags asked for went with the first part.
+            // The xattrs of an unlinked inode are deleted one item per transaction, so a crash may leave later parts,
+            // which the next mount deletes. The items required by the tags were deleted with the first part.
             if (_group.IsUnlinked)
                 return;
         }
