@@ -10,7 +10,7 @@ namespace ScoutFs.Volume.Data;
 /// <remarks>
 /// The count of changes alone would do, were it not for nodes that die: what they overwrote since their last commit
 /// stays on the device, and the count goes back. The data_version does not, since it grows durably before anything is
-/// overwritten (DESIGN.md, "A version first, then contents"). The kernel module does neither for a release, a
+/// overwritten (docs/internals/transactions.md). The kernel module does neither for a release, a
 /// punch-offline or an overwrite: the block counts and the lock generation cover those.
 /// </remarks>
 /// <param name="Ino">Inode number.</param>

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>Preallocation (DESIGN.md, "A refused allocation changes nothing").</content>
+/// <content>Preallocation (docs/internals/storage.md).</content>
 public sealed partial class FileSystem
 {
     private const ulong EndOfBlocks = DataExtent.MaxBlock + 1;

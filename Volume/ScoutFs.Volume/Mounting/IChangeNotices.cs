@@ -25,7 +25,7 @@ public enum NoticeKind : byte
 /// <param name="SizeBytes">New size of a file; 0 for a directory.</param>
 public readonly record struct ChangeNotice(NoticeKind Kind, ulong Ino, ulong SizeBytes = 0);
 
-/// <summary>Delivers notices to the front ends of other mounts (DESIGN.md, "Change notices"). Implemented by Cluster.
+/// <summary>Delivers notices to the front ends of other mounts (docs/internals/fuse.md). Implemented by Cluster.
 /// </summary>
 /// <remarks>Delivery is best effort: the consistency of the volume never depends on it. Thread-safe.</remarks>
 public interface IChangeNotices

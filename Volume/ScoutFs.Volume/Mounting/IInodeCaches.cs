@@ -6,8 +6,7 @@ namespace ScoutFs.Volume.Mounting;
 /// <summary>What the system above keeps of inodes in memory of its own. Port of this layer, implemented by front ends
 /// of volumes that other nodes have mounted as well.</summary>
 /// <remarks>
-/// The rule: what was learnt under a lock is gone before the lock is (DESIGN.md, "What a node keeps of a shared
-/// volume").
+/// The rule: what was learnt under a lock is gone before the lock is (docs/concepts/consistency-and-caching.md).
 /// </remarks>
 public interface IInodeCaches
 {

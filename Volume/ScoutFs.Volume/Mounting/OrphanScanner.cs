@@ -10,8 +10,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Finds inodes without links in the committed orphan items of all mounts (DESIGN.md, "Space comes back
-/// without a merge").</summary>
+/// <summary>Finds inodes without links in the committed orphan items of all mounts
+/// (docs/internals/storage.md).</summary>
 /// <remarks>It reads without cluster locks, so its results are only hints: <see cref="InodeDeletion"/> decides under
 /// the write lock. Thread-safe.</remarks>
 /// <param name="mount">The mount.</param>

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Transactions;
 namespace ScoutFs.Volume.Mounting;
 
 /// <summary>Looks for space before an operation fails with ENOSPC: in pending deletions, on other mounts, and in
-/// orphans (DESIGN.md, "Free space moves to the node that needs it").</summary>
+/// orphans (docs/internals/storage.md).</summary>
 /// <remarks>Thread-safe.</remarks>
 /// <param name="mount">The mount.</param>
 internal sealed class PendingFrees(Mount mount) : IPendingFrees
