@@ -75,6 +75,13 @@ internal sealed class ArchiverSession : IDisposable
         return life.Number;
     }
 
+    /// <summary>Prints the <see cref="PathWarnings"/> of the configuration.</summary>
+    public void WarnOfPaths()
+    {
+        foreach (string warning in PathWarnings.List(Settings))
+            Warn(warning);
+    }
+
     /// <summary>Makes <see cref="Store"/> the union of all available stores.</summary>
     public async Task CombineStoresAsync(CancellationToken cancellationToken) =>
         Store = await UnionStore.OfAvailableAsync(Stores, Warn, cancellationToken);

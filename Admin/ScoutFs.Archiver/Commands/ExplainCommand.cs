@@ -37,6 +37,7 @@ internal static class ExplainCommand
     private static async Task<int> RunAsync(string? config, string[] paths, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        session.WarnOfPaths();
         var contents = new ContentsArchive(session.Volume, session.Store, readsBack: false);
         var report = new MoverReport(TimeProvider.System, Console.Error.WriteLine);
         var archiver = new ChangeArchiver(

@@ -117,6 +117,7 @@ internal static class FileCommands
         command.SetAction(async (parse, cancellationToken) =>
         {
             using var session = await ArchiverSession.OpenAsync(parse.GetValue(config), cancellationToken);
+            session.WarnOfPaths();
             var output = new FileOutput(done, parse.GetValue(json));
             var operation = await makeOperation(session, output.Report, cancellationToken);
             var walk = new TreeWalk(session.Volume, operation, output.Add);

@@ -38,6 +38,9 @@ internal sealed class FileOutput
     /// <summary>What the progress line shows during work that finishes no files; null: the bytes moved.</summary>
     public string? Phase { get; set; }
 
+    /// <summary>Files that have failed so far.</summary>
+    public long FailedCount => CountOf(FileOutcome.Failed);
+
     /// <summary>The option for JSON.</summary>
     public static Option<bool> JsonOption() =>
         new("--json") { Description = "Print a JSON object for each file, one per line." };
@@ -61,7 +64,7 @@ internal sealed class FileOutput
                 Console.WriteLine(Summarize());
         }
 
-        return CountOf(FileOutcome.Failed) == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return FailedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     /// <summary>Takes the result of a file.</summary>

@@ -49,6 +49,11 @@ internal static class InitCommand
             Description = "Set up a store again that is empty because it was replaced. It is filled from the others.",
             HelpName = "STORE",
         };
+        var abandon = new Option<string[]>("--abandon")
+        {
+            Description = "Remove a lost store, although offline files have no copy in the remaining stores.",
+            HelpName = "STORE",
+        };
         var takeOver = new Option<bool>("--take-over")
         {
             Description = "Archive a volume that belongs to another archive. Its offline files still need that one.",
@@ -59,7 +64,7 @@ internal static class InitCommand
             "Writes a configuration and initializes an archive. Without VOLUME and ARCHIVE it sets up the stores of "
             + "the existing configuration: run it whenever you have added, removed or reordered them.")
         {
-            volume, store, endpoint, region, replace, takeOver, config,
+            volume, store, endpoint, region, replace, abandon, takeOver, config,
         };
         command.SetAction((parse, cancellationToken) => RunAsync(
             Path.GetFullPath(parse.GetValue(config) ?? ArchiverConfiguration.DefaultFile),
@@ -68,6 +73,7 @@ internal static class InitCommand
             parse.GetValue(endpoint),
             parse.GetValue(region),
             parse.GetValue(replace) ?? [],
+            parse.GetValue(abandon) ?? [],
             parse.GetValue(takeOver),
             cancellationToken));
         return command;
@@ -80,6 +86,7 @@ internal static class InitCommand
         string? endpoint,
         string? region,
         string[] replaced,
+        string[] abandoned,
         bool takesOver,
         CancellationToken cancellationToken)
     {
@@ -97,7 +104,7 @@ internal static class InitCommand
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
         {
-            return await SetUpAsync(file, replaced, takesOver, cancellationToken);
+            return await SetUpAsync(file, replaced, abandoned, takesOver, cancellationToken);
         }
         catch when (isNew)
         {
@@ -107,7 +114,7 @@ internal static class InitCommand
     }
 
     private static async Task<int> SetUpAsync(
-        string file, string[] replaced, bool takesOver, CancellationToken cancellationToken)
+        string file, string[] replaced, string[] abandoned, bool takesOver, CancellationToken cancellationToken)
     {
         var settings = ArchiverConfiguration.Read(file);
         foreach (var store in settings.Stores.Where(store => store.Bucket is null))
@@ -118,6 +125,13 @@ internal static class InitCommand
         string? owner = volume is null ? null : await ArchiveAccess.FindOwnerAsync(volume, cancellationToken);
         if (owner is not null && !takesOver)
             throw new NodeException(ArchiveAccess.DescribeOwner(owner, settings.Store.Location));
+        if (volume is not null)
+        {
+            await setup.RequireRemovableAsync(volume, abandoned, cancellationToken);
+            foreach (string warning in PathWarnings.List(settings))
+                await Console.Error.WriteLineAsync(NameText.Escape(warning));
+        }
+
         var stores = await setup.ApplyAsync(cancellationToken);
         foreach (var (location, isNew) in stores)
             Console.WriteLine($"{(isNew ? "Initialized the archive in" : "There is an archive in")} {location}.");

@@ -25,11 +25,8 @@ internal static class RebuildCommand
             Description = "FSID of the lost volume. [default: the only one that the archive has]",
             HelpName = "FSID",
         };
-        var at = new Option<DateTimeOffset?>("--at")
-        {
-            Description = "As it was at a time, as 2026-05-01T12:00Z, back to clean.keepDays. [default: the latest]",
-            HelpName = "TIME",
-        };
+        var at = TimeOption.Create(
+            "As it was at a time, as 2026-05-01T12:00Z, back to clean.keepDays. [default: the latest]");
         var command = new Command(
             "rebuild",
             "Restores all files of a lost volume into a new one, with their names and attributes. File data stays "
@@ -78,7 +75,7 @@ internal static class RebuildCommand
             await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
         });
         Console.WriteLine(Describe(rebuild!.Result));
-        return rebuild.Result.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
+        return rebuild.Result is { FaultCount: 0, OutdatedCount: 0 } ? ExitCodes.Success : ExitCodes.Failed;
     }
 
     private static ulong Choose(IReadOnlyCollection<VolumeRecord> volumes, ulong own, string? wanted)
@@ -104,5 +101,10 @@ internal static class RebuildCommand
             CultureInfo.InvariantCulture,
             $"{result.MadeCount} files and directories made ({ByteText.Of(result.Bytes)} in the archive), ")
         + string.Create(
-            CultureInfo.InvariantCulture, $"{result.ThereCount} were there, {result.FaultCount} could not be made");
+            CultureInfo.InvariantCulture, $"{result.ThereCount} were there, {result.FaultCount} could not be made")
+        + Mention(result.EmptyCount, "empty for lack of a copy")
+        + Mention(result.OutdatedCount, "missing or outdated");
+
+    private static string Mention(long count, string state) =>
+        count == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {count} {state}");
 }

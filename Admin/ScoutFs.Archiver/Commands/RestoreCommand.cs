@@ -39,11 +39,8 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
             Description = "The new path, on the volume. It must not exist. [default: PATH]",
             HelpName = "PATH",
         };
-        var at = new Option<DateTimeOffset?>("--at")
-        {
-            Description = "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]",
-            HelpName = "TIME",
-        };
+        var at = TimeOption.Create(
+            "The newest state archived up to a time, such as 2026-05-01T12:00Z. [default: the newest]");
         var version = new Option<string?>("--version")
         {
             Description = "A version as \"versions\" lists it.",
@@ -53,7 +50,9 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
         var config = ArchiverSession.ConfigOption();
         var json = FileOutput.JsonOption();
         var command = new Command(
-            "restore", "Restores deleted files and directories, or earlier versions. It never overwrites anything.")
+            "restore",
+            "Restores deleted files and directories, or earlier versions. It never overwrites anything. "
+            + "Repeat the command to resume an interrupted restore of a directory.")
         {
             paths, to, at, version, from, config, json,
         };
@@ -99,15 +98,16 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
     {
         var volume = session.Volume;
         string full = VolumePaths.FullPathOf(target);
-        RestoreMarker? interrupted = null;
-        if (await volume.FindAsync(full, cancellationToken) is { } existing)
-        {
-            if (existing.IsDirectory)
-                interrupted = RestoreMarker.Of(await volume.ListXattrsAsync(existing, cancellationToken));
-            if (interrupted?.Request != Request)
-                return $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
-        }
-
+        string exists = $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
+        var existing = await volume.FindAsync(full, cancellationToken);
+        var interrupted = existing is { IsDirectory: true }
+            ? RestoreMarker.Of(await volume.ListXattrsAsync(existing, cancellationToken))
+            : null;
+        if (interrupted is not null && interrupted.Request != Request)
+            return $"{target} is from an unfinished restore with other options. Repeat that command, or delete it.";
+        if (existing is not null && interrupted is null
+            && !(existing.IsDirectory && RestoreMarker.IsBlank(existing.Mode, existing.Uid, existing.Size)))
+            return exists;
         string above = Path.GetDirectoryName(full) ?? full;
         if (await volume.FindAsync(above, cancellationToken) is not { IsDirectory: true } parent)
             return $"{above} is not a directory of the volume. Create or restore it, or choose another path with --to.";
@@ -120,10 +120,20 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
             : history.Versions.FirstOrDefault(version => version.Id == Version)?.Record;
         if (record is null || record.Ino != (interrupted?.Ino ?? record.Ino))
             return "The archive has no such version. \"scoutfs-archiver versions\" lists those that it has.";
+        if (search.IsOwn && record.Ino == existing?.Ino)
+            return exists;
+        if (existing is null && Version is null && history.FindPartial(At ?? long.MaxValue) is { } partial)
+        {
+            output.Report.Say(partial == ArchivedVersion.IdOf(record)
+                ? $"{path}: The only version, {partial}, may be from an unfinished restore."
+                : $"{path}: Version {partial} seems to be from an unfinished restore, so an earlier one is restored.");
+        }
+
         try
         {
             var place = new TreeRestore.Place(parent.Ino, Path.GetFileName(full), target);
-            await RestoreAsync(record, history.EndOf(record.Ino), place, interrupted is not null, cancellationToken);
+            await RestoreAsync(record, history.EndOf(record.Ino), place, existing is not null, cancellationToken);
+            await ReportUnarchivedAsync(path, record, cancellationToken);
             return null;
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
@@ -146,28 +156,56 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
         };
         var type = new InodeState { Ino = record.Ino, Mode = record.Mode };
         output.Phase = "creating files";
-        ulong ino;
         if (type.IsDirectory)
         {
             // The files that were deleted with the directory come back with it.
             var tree = await CatalogueTree.FindAsync(
                 search.Catalogue, record.Ino, Math.Min(At ?? end, end), ignoredDeletions: end, cancellationToken);
-            var marker = new RestoreMarker(record.Ino, Request);
-            ino = await restore.RestoreTreeAsync(record, tree, place, marker, cancellationToken);
-            foreach (string warning in await MoverGroup.DescribeFailedAsync(
-                session.Store, search.Catalogue.Number, cancellationToken))
-                output.Report.Say(warning);
+            ulong top = await restore.RestoreTreeAsync(
+                record, tree, place, new RestoreMarker(record.Ino, Request), ArchiveAsync, cancellationToken);
+            var found = await session.Volume.DescribeAsync([top], cancellationToken);
+            if (found.Any(directory => RestoreMarker.Of(directory.Xattrs) is not null))
+                output.Report.Say($"{place.Path} is unfinished. Correct the cause, and repeat the command to resume.");
+            else
+                await archiving.RunAsync(found, (_, result) => Fail(place.Path, result.Message!), cancellationToken);
         }
         else
         {
-            ino = await restore.RestoreFileAsync(record, [place]);
+            ulong ino = await restore.RestoreFileAsync(record, [place]);
+            _ = await ArchiveAsync(ino);
+            if (!type.IsFile)
+                output.Add(new NamedFile(place.Path, ino, IsOperand: true), 0, FileResult.Done);
         }
 
-        (output.Phase, _hasArchived) = (null, true);
-        var made = new NamedFile(place.Path, ino, IsOperand: true);
-        await walk.RunAsync(made, type.IsDirectory, cancellationToken);
-        if (!type.IsFile && !type.IsDirectory)
-            output.Add(made, 0, FileResult.Done);
+        if (restoring.OfflineCount > 0)
+        {
+            output.Report.Say(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{place.Path}: For lack of space, {restoring.OfflineCount} files stay offline until they are read."));
+        }
+
+        async Task<bool> ArchiveAsync(ulong ino)
+        {
+            (output.Phase, _hasArchived) = (null, true);
+            long failed = output.FailedCount;
+            await walk.RunAsync(new NamedFile(place.Path, ino, IsOperand: true), type.IsDirectory, cancellationToken);
+            return output.FailedCount == failed;
+        }
+    }
+
+    // Only the newest state of a tree is wrong without these changes. In other cases an earlier state was asked for.
+    private async Task ReportUnarchivedAsync(string path, InodeRecord record, CancellationToken cancellationToken)
+    {
+        bool isNewestTree = At is null && Version is null && new ArchivedVersion(record, 0).Inode.IsDirectory;
+        var unarchived = await UnarchivedFiles.ReadAsync(session.Store, search.Catalogue.Number, cancellationToken);
+        var names = await session.Volume.SplitAsync(path, cancellationToken);
+        foreach (var (message, isInside) in unarchived.Describe(names ?? []))
+        {
+            if (isInside && isNewestTree)
+                Fail(path, message);
+            else
+                output.Report.Say(message);
+        }
     }
 
     private void Fail(string path, string reason) =>

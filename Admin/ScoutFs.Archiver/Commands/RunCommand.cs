@@ -1,9 +1,7 @@
 using System;
-using System.Collections.Generic;
 using System.CommandLine;
 using System.Globalization;
 using System.IO;
-using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Hosting;
@@ -88,7 +86,7 @@ internal static class RunCommand
             using var own = new Mover(session.Volume, session.Store, session.Settings, report, TimeProvider.System);
             mover = own;
             report.Inform($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
-            foreach (string warning in ListPatternWarnings(session.Settings))
+            foreach (string warning in PathWarnings.List(session.Settings))
                 report.Say(warning);
             if (isOnce)
                 await mover.RunOnceAsync(cancellationToken);
@@ -112,23 +110,6 @@ internal static class RunCommand
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return null;
-        }
-    }
-
-    // Not errors: such a pattern can match, and a user's new directory must not keep the archiver from starting.
-    private static IEnumerable<string> ListPatternWarnings(ArchiverSettings settings)
-    {
-        string root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(settings.Volume));
-        foreach (var policy in settings.Release.Policies.Where(policy => !Directory.Exists(root + policy.Path)))
-            yield return $"policies: the volume has no directory {policy.Path}. Paths begin at the volume's root.";
-        foreach (string pattern in settings.Archive.Exclude)
-        {
-            if (pattern.StartsWith(root + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-                yield return $"archive.exclude: \"{pattern}\" has the mount point. Paths begin at the volume's root.";
-            else if (Directory.Exists(Path.Join(root, pattern)))
-                yield return $"archive.exclude: \"{pattern}\" is a directory. Its files need \"{pattern}/*\".";
-            else if (pattern.Contains(", ", StringComparison.Ordinal))
-                yield return $"archive.exclude: \"{pattern}\" is one pattern. Several need a list: [\"a\", \"b\"].";
         }
     }
 

@@ -37,6 +37,7 @@ internal static class StatusCommand
     private static async Task<int> RunAsync(string? config, bool isJson, CancellationToken cancellationToken)
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
+        session.WarnOfPaths();
         var life = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
         if (life.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);

@@ -6,7 +6,9 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
 using ScoutFs.Hosting;
+using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Copies;
 
@@ -81,6 +83,26 @@ internal sealed class StoreSetup : IDisposable
         }
 
         Mark = marked.Select(store => store.Mark!).MaxBy(mark => mark.Format) ?? Mark;
+    }
+
+    /// <summary>Refuses to remove stores while an offline file has no copy in the remaining ones.</summary>
+    /// <param name="volume">The archived volume.</param>
+    /// <param name="abandoned">Names of stores that may be removed all the same.</param>
+    /// <param name="cancellationToken">Ends it.</param>
+    /// <exception cref="NodeException">There is such a file.</exception>
+    public async Task RequireRemovableAsync(
+        IArchiveVolume volume, IReadOnlyCollection<string> abandoned, CancellationToken cancellationToken)
+    {
+        var remaining = _found.Where(store => store.Mark is not null)
+            .Select(store => new SegmentedStore(store.Store, TimeProvider.System));
+        if (Removed.Except(abandoned).FirstOrDefault() is not { } name
+            || await OfflineCoverage.FindUncoveredAsync(volume, remaining, cancellationToken) is not { } ino)
+            return;
+        throw new NodeException(NameText.Escape(
+            $"{await volume.NameAsync(ino, cancellationToken)} is offline, and none of the available stores has its "
+            + $"data. Nothing was changed. Put the store \"{name}\" back into the configuration until "
+            + "\"scoutfs-archiver verify\" finds no fault. If that store is lost, run "
+            + $"\"scoutfs-archiver init --abandon {name}\"."));
     }
 
     /// <summary>Marks and labels the available stores.</summary>

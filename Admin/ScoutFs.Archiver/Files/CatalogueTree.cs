@@ -67,7 +67,11 @@ internal sealed class CatalogueTree
         {
             if (records[0].Ino != _top
                 && records.LastOrDefault(Counts) is { IsGone: false } record && record.Links.Any(IsInside))
-                yield return record with { Links = [.. record.Links.Where(IsInside)] };
+            {
+                // An unfinished restore does not take the name from the directory that it came from.
+                ulong seq = RestoreMarker.Of(record.Xattrs) is null ? record.Seq : 0;
+                yield return record with { Seq = seq, Links = [.. record.Links.Where(IsInside)] };
+            }
         }
 
         bool Counts(InodeRecord record) => record.Time <= _time && !(record.IsGone && record.Time >= _ignoredDeletions);

@@ -18,6 +18,8 @@ internal sealed class FilePinning(IArchiveVolume volume, FileRecall? recall) : I
     {
         bool isPinned = recall is not null;
         var files = inodes.Where(file => file.Inode.IsFile).ToList();
+        if (isPinned)
+            files = await RefuseOversizedAsync(files, finish, cancellationToken);
         var changed = files.Where(file => file.IsPinned != isPinned).Select(file => file.Inode.Ino).ToHashSet();
         var failures = await volume.SetPinsAsync(changed, isPinned, cancellationToken);
         foreach (var (ino, failure) in failures)
@@ -46,5 +48,29 @@ internal sealed class FilePinning(IArchiveVolume volume, FileRecall? recall) : I
             FileOutcome.Unchanged when changed.Contains(ino) => FileResult.Done,
             _ => result,
         });
+    }
+
+    // A pinned file that is partly recalled cannot be released, and would keep the volume full.
+    private async Task<List<InodeDescription>> RefuseOversizedAsync(
+        List<InodeDescription> files, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
+    {
+        if (files.TrueForAll(file => file.Inode.OfflineBlocks == 0))
+            return files;
+        await volume.SyncAsync(cancellationToken);
+        ulong room = (await volume.GetSpaceAsync(cancellationToken)).FreeBlocks;
+        var fitting = new List<InodeDescription>();
+        foreach (var file in files)
+        {
+            if (file.Inode.OfflineBlocks > room)
+            {
+                finish(file.Inode.Ino, FileResult.Failed("It does not fit on the volume. Release other files first."));
+                continue;
+            }
+
+            room -= file.Inode.OfflineBlocks;
+            fitting.Add(file);
+        }
+
+        return fitting;
     }
 }

@@ -16,17 +16,33 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
     // Files stay offline rather than fill the volume beyond this.
     private const int MaxUsedPercent = 80;
 
+    // On a volume that is fuller already, they may take this part of the free space.
+    private const int FreeDivisor = 10;
+
+    // Blocks that may still be recalled; null before the first batch.
+    private long? _room;
+
+    /// <summary>Files that were not recalled for lack of space.</summary>
+    public long OfflineCount { get; private set; }
+
     /// <inheritdoc/>
     public async Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var failed = new ConcurrentDictionary<ulong, string?>();
-        var space = await volume.GetSpaceAsync(cancellationToken);
-        long room = (long)space.FreeBlocks - (long)(space.TotalBlocks / 100 * (100 - MaxUsedPercent));
+        _room ??= RoomOf(await volume.GetSpaceAsync(cancellationToken));
         var fitting = new List<InodeDescription>();
-        foreach (var file in inodes.Where(file => (long)file.Inode.OfflineBlocks <= room))
+
+        // Small files first: only those that are online are packed into containers.
+        foreach (var file in inodes.OrderBy(file => file.Inode.OfflineBlocks))
         {
-            room -= (long)file.Inode.OfflineBlocks;
+            if ((long)file.Inode.OfflineBlocks > _room)
+            {
+                OfflineCount++;
+                continue;
+            }
+
+            _room -= (long)file.Inode.OfflineBlocks;
             fitting.Add(file);
         }
 
@@ -46,4 +62,8 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
             ? FileResult.Failed($"It was restored, but has no copy of its own yet. {result.Message}")
             : FileResult.Done);
     }
+
+    private static long RoomOf(VolumeSpace space) => Math.Max(
+        (long)space.FreeBlocks - (long)(space.TotalBlocks / 100 * (100 - MaxUsedPercent)),
+        (long)space.FreeBlocks / FreeDivisor);
 }

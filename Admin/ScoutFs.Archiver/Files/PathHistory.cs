@@ -71,11 +71,17 @@ internal sealed class PathHistory
     public InodeRecord? At(long time, ulong? ino = null)
     {
         var states = _states.FindAll(state => state.Record.Time <= time && (ino is null || state.Record.Ino == ino));
-        if (states.Exists(state => !state.Period.IsPartial))
-            _ = states.RemoveAll(state => state.Period.IsPartial);
+        if (states.Exists(state => !state.IsPartial))
+            _ = states.RemoveAll(state => state.IsPartial);
         return (states.FindLast(state => state.HasPath && state.Period.Since <= time) ?? states.LastOrDefault())
             ?.Record;
     }
+
+    /// <summary>The ID of the newest version up to a time, if an unfinished restore seems to have left it.</summary>
+    public string? FindPartial(long time) =>
+        _states.FindLast(state => state.HasPath && state.Record.Time <= time) is { IsPartial: true } partial
+            ? ArchivedVersion.IdOf(partial.Record)
+            : null;
 
     /// <summary>When an inode lost the path by deletion or renaming; <see cref="long.MaxValue"/> if the catalogue
     /// does not know that it has.</summary>
@@ -103,7 +109,7 @@ internal sealed class PathHistory
         IReadOnlyList<InodeRecord> records, Dictionary<ulong, Period> directories, string name)
     {
         var states = new List<State>();
-        bool isPartial = RestoreMarker.Of(records.LastOrDefault(record => !record.IsGone)?.Xattrs) is not null;
+        long? partialSince = FindPartialSince(records);
         for (int i = records.Count - 1; i >= 0; i--)
         {
             var record = records[i];
@@ -116,12 +122,14 @@ internal sealed class PathHistory
             {
                 var parent = directories[link.Directory];
                 var period = new Period(
-                    Math.Max(record.Time, parent.Since), Math.Min(next, parent.Until), isPartial || parent.IsPartial);
+                    Math.Max(record.Time, parent.Since),
+                    Math.Min(next, parent.Until),
+                    partialSince ?? parent.PartialSince);
                 states.Add(new State(record, period, HasPath: true) { ParentSince = parent.Since });
             }
             else if (states.Count > 0)
             {
-                states.Add(new State(record, new Period(record.Time, next), HasPath: false));
+                states.Add(new State(record, new Period(record.Time, next, partialSince), HasPath: false));
             }
         }
 
@@ -129,10 +137,21 @@ internal sealed class PathHistory
         return states;
     }
 
-    private readonly record struct Period(long Since, long Until, bool IsPartial = false);
+    // When an inode that a restore has not finished was first recorded; null for any other.
+    private static long? FindPartialSince(IReadOnlyList<InodeRecord> records) =>
+        RestoreMarker.Of(records.LastOrDefault(record => !record.IsGone)?.Xattrs) is not null
+        || records.All(record => record.IsGone || RestoreMarker.IsBlank(record.Mode, record.Uid, record.Size))
+            ? records[0].Time
+            : null;
+
+    private readonly record struct Period(long Since, long Until, long? PartialSince = null);
 
     private sealed record State(InodeRecord Record, Period Period, bool HasPath)
     {
         public long ParentSince { get; init; }
+
+        // What users have written in an unfinished tree is the newest state of its path.
+        public bool IsPartial => Period.PartialSince is { } since
+            && (IsDirectory(Record) || Record.Size == 0 || Record.Mtime.Seconds <= since);
     }
 }

@@ -4,7 +4,7 @@ using System.Text;
 
 namespace ScoutFs.Archiver.Files;
 
-/// <summary>The xattr of the top directory of a tree that <c>restore</c> is still creating.</summary>
+/// <summary>The xattr of the top directory of a tree that <c>restore</c> has not finished.</summary>
 /// <remarks>It lets the same command resume. The catalogue records it, so a partial tree is not taken for the newest
 /// state of its path.</remarks>
 /// <param name="Ino">The directory that is being restored, by its number in the catalogue.</param>
@@ -21,6 +21,15 @@ internal sealed record RestoreMarker(ulong Ino, string Request)
         && ulong.TryParse(number, CultureInfo.InvariantCulture, out ulong ino)
             ? new RestoreMarker(ino, request)
             : null;
+
+    /// <summary>Whether an inode is as <see cref="Volumes.IArchiveVolume.CreateAsync"/> leaves it: empty, and for root
+    /// only. A restore that is killed before it sets the marker leaves such an inode.</summary>
+    public static bool IsBlank(uint mode, uint uid, ulong size)
+    {
+        const uint PrivateFile = 0x8180;
+        const uint PrivateDirectory = 0x41c0;
+        return mode is PrivateFile or PrivateDirectory && uid == 0 && size == 0;
+    }
 
     /// <summary>Value of the xattr.</summary>
     public byte[] ToBytes() => Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{Ino} {Request}"));

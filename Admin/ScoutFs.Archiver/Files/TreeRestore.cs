@@ -21,6 +21,9 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     private const string Exists = "It exists, and is not overwritten.";
     private const int ParallelCount = 16;
 
+    // Something failed that the same command may complete later.
+    private volatile bool _isRepeatable;
+
     /// <summary>The top directory exists, with its <see cref="RestoreMarker"/>, and its tree is completed.</summary>
     public bool IsResuming { get; init; }
 
@@ -31,36 +34,42 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     {
         // Not cancellable, so that an interrupted command leaves no half-made file.
         if (!new ArchivedVersion(record, record.Time).IsRestorable)
-            throw new VolumeCallException(VolumeFault.Refused, "The data of this version was not archived.");
+            throw new VolumeCallException(VolumeFault.Gone, "The data of this version was not archived.");
         var (ino, isNew) = await CreateAsync(record, places[0]);
-        var found = isNew ? null : await volume.FindInodeAsync(ino, CancellationToken.None);
-        bool hasSize = found is { IsFile: true, Size: > 0 };
-        if (hasSize && (found!.DataVersion, found.Size) != (record.Copy?.Version, record.Size))
-            throw new VolumeCallException(VolumeFault.Refused, Exists);
-
-        // Only the tag and retention follow the attributes, and the file has had a tag since before its size.
-        if (found is { IsFile: true }
-            && (found.Size, found.Mtime, found.Mode) == (record.Size, record.Mtime, record.Mode))
-        {
-            if (record.IsRetained && !found.IsRetained)
-                await volume.RetainAsync(ino, CancellationToken.None);
+        var progress = isNew
+            ? RestoreProgress.Created
+            : await restorer.ResumeAsync(ino, record, CancellationToken.None);
+        if (progress == RestoreProgress.Foreign)
+            throw new VolumeCallException(VolumeFault.Changed, Exists);
+        if (progress == RestoreProgress.Done)
             return ino;
-        }
-
         foreach (var place in places.Skip(1))
             await volume.LinkAsync(ino, place.Directory, place.Name, CancellationToken.None);
 
         // The recall that follows reports a damaged copy.
         var used = record with { Atime = new RecordTime(now, 0) };
-        _ = await restorer.CompleteAsync(ino, used, hasSize, CancellationToken.None);
+        _ = await restorer.CompleteAsync(ino, used, progress == RestoreProgress.Sized, CancellationToken.None);
         return ino;
     }
 
     /// <summary>Restores a directory and everything below it.</summary>
+    /// <remarks>The marker stays until the catalogue has all files of the new tree, which replaces the old one in the
+    /// history of the path from then on.</remarks>
+    /// <param name="top">The directory.</param>
+    /// <param name="tree">What is below it.</param>
+    /// <param name="place">Where to create it.</param>
+    /// <param name="marker">Identifies the command.</param>
+    /// <param name="archive">Archives the files below the new inode, and returns whether all succeeded.</param>
+    /// <param name="cancellationToken">Stops it.</param>
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
     public async Task<ulong> RestoreTreeAsync(
-        InodeRecord top, CatalogueTree tree, Place place, RestoreMarker marker, CancellationToken cancellationToken)
+        InodeRecord top,
+        CatalogueTree tree,
+        Place place,
+        RestoreMarker marker,
+        Func<ulong, Task<bool>> archive,
+        CancellationToken cancellationToken)
     {
         var (names, subdirectories) = await ReadNamesAsync(tree, cancellationToken);
         List<Made> made = [await MakeDirectoryAsync(top, place)];
@@ -94,7 +103,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         });
         foreach (var (record, ino, path) in Enumerable.Reverse(made))
             await TryAsync(path, () => restorer.CompleteAsync(ino, record, hasSize: false, cancellationToken));
-        await volume.RemoveFromIndexAsync(made[0].Ino, RestoreMarker.Xattr, cancellationToken);
+        if (await archive(made[0].Ino) && !_isRepeatable)
+            await volume.RemoveFromIndexAsync(made[0].Ino, RestoreMarker.Xattr, cancellationToken);
         return made[0].Ino;
     }
 
@@ -143,6 +153,8 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
+            if (exception.Fault == VolumeFault.Refused)
+                _isRepeatable = true;
             fail(path, exception.Message);
         }
     }

@@ -43,6 +43,9 @@ internal sealed record ArchiveStatus
     /// <summary>The store has lost what was written to it.</summary>
     public bool IsRolledBack { get; init; }
 
+    /// <summary>A rebuild into the volume is running or was interrupted.</summary>
+    public bool IsRebuilding { get; init; }
+
     /// <summary>Why no file is released; null: files are.</summary>
     public string? ReleaseRefusal { get; init; }
 
@@ -72,6 +75,8 @@ internal sealed record ArchiveStatus
             yield return $"The archiver {name} stopped unexpectedly or hangs. See its log, and restart it.";
         if (Alive.Count == 0 && WaitingCount > 0)
             yield return "Processes wait for recalls, and no archiver is running. Start \"scoutfs-archiver run\".";
+        if (IsRebuilding)
+            yield return "A rebuild has not finished. If it is not running, repeat \"scoutfs-archiver rebuild\".";
         if (IsRolledBack)
             yield return "The store was rolled back. \"scoutfs-archiver run\" repairs it from the volume.";
         if (settings.Release.EmergencyPercent > 0 && UsedPercent >= settings.Release.EmergencyPercent)

@@ -6,6 +6,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Volumes;
@@ -67,6 +68,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             FailedCount = failed.Count + movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)),
             WaitingCount = await volume.CountWaitingAsync(cancellationToken),
             IsRolledBack = await life.FindStoreRollbackAsync(cancellationToken) is not null,
+            IsRebuilding = await RebuildMark.IsInProgressAsync(store, life.Number, cancellationToken),
             Stores = await StoreHealth.ReadAsync(StoreSet.Of(store), life.Number, time, cancellationToken),
             Scrub = await ScrubState.ReadAsync(store, life.Number, cancellationToken),
             Refusal = await ArchiveAccess.FindOwnerAsync(volume, cancellationToken) is { } owner

@@ -52,6 +52,9 @@ internal sealed class ChangeArchiver
     private readonly HashSet<ulong> _directories = [];
     private long _directoriesSince;
 
+    // Interlocked: the offline blocks of the files that are being recalled.
+    private long _reservedBlocks;
+
     // Of the record that RecordRootAsync wrote last.
     private string? _rootDigest;
 
@@ -289,7 +292,7 @@ internal sealed class ChangeArchiver
         // One file does not keep the others waiting.
         async Task FailAsync(ulong ino, Exception exception)
         {
-            positions.Fail(ino, seqs[ino], exception.Message);
+            positions.Fail(ino, seqs[ino], exception.Message, await _volume.TryFindPathAsync(ino, cancellation));
             await ReportAsync(ino, exception, cancellation);
         }
     }
@@ -470,7 +473,7 @@ internal sealed class ChangeArchiver
 
         // A rebuild or "scoutfs release" can leave a pinned file offline.
         if (plan.Step == FileStep.Record && file.IsPinned && inode.OfflineBlocks > 0)
-            _ = await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken);
+            _ = await RecallWholeAsync(inode, cancellationToken);
 
         // A restored tree may be larger than the volume, so its data is copied within the archive.
         if (plan.Step == FileStep.RecallAndCopy && old is { IsBorrowed: true, Copy: { } borrowed }
@@ -480,7 +483,7 @@ internal sealed class ChangeArchiver
         }
         else if (plan.Step == FileStep.RecallAndCopy)
         {
-            if (await _recall.RecallAsync(ino, 0, inode.Size, cancellationToken) is null)
+            if (await RecallWholeAsync(inode, cancellationToken) is null)
             {
                 throw new VolumeCallException(
                     VolumeFault.Refused,
@@ -559,6 +562,24 @@ internal sealed class ChangeArchiver
             : null;
         string? unindexed = old is null ? null : ReleaseIndex.AttributeOf(old) ?? ReleaseIndex.Excluded;
         return (record, new TagChange(ino, tag, indexed, unindexed));
+    }
+
+    // These files cannot be released, so one that does not fit would keep the volume full.
+    private async Task<ulong?> RecallWholeAsync(InodeState inode, CancellationToken cancellationToken)
+    {
+        long blocks = (long)inode.OfflineBlocks;
+        long reserved = Interlocked.Add(ref _reservedBlocks, blocks);
+        try
+        {
+            return reserved <= (long)(await _volume.GetSpaceAsync(cancellationToken)).FreeBlocks
+                ? await _recall.RecallAsync(inode.Ino, 0, inode.Size, cancellationToken)
+                : throw new VolumeCallException(
+                    VolumeFault.Refused, "It must be recalled, but the volume has too little free space.");
+        }
+        finally
+        {
+            _ = Interlocked.Add(ref _reservedBlocks, -blocks);
+        }
     }
 
     private Task<InodeRecord> DescribeAsync(

@@ -119,18 +119,6 @@ internal sealed class MoverGroup
         return (positions, movers);
     }
 
-    /// <summary>A warning for each file whose last change failed to be archived, for users of the catalogue.</summary>
-    public static async Task<IEnumerable<string>> DescribeFailedAsync(
-        IObjectStore store, ulong fsid, CancellationToken cancellationToken)
-    {
-        var (positions, movers) = await ReadAllAsync(store, fsid, cancellationToken);
-        return movers.Values.SelectMany(record => record.Failed ?? [])
-            .Where(file => !positions.IsDone(file.Ino, file.Seq))
-            .DistinctBy(file => file.Ino)
-            .Select(file => $"The last change of inode {file.Ino} was not archived, so that file may be missing or "
-                + $"outdated here. The cause was: {file.Cause}");
-    }
-
     /// <summary>Names of the movers of some volumes that are running. It takes as long as it takes to presume a silent
     /// one dead.</summary>
     public static async Task<IReadOnlyList<string>> FindRunningAsync(

@@ -90,9 +90,13 @@ internal sealed class ChangePositions
     }
 
     /// <summary>Notes that a file could not be copied.</summary>
-    public void Fail(ulong ino, ulong seq, string cause)
+    public void Fail(ulong ino, ulong seq, string cause, string? path = null)
     {
-        var file = new FailedFile(ino, seq, NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]));
+        var file = new FailedFile(
+            ino,
+            seq,
+            NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]),
+            path is null ? null : NameText.Escape(path));
         lock (_latch)
         {
             _ = _failed.TryAdd(ino, seq);

@@ -64,6 +64,43 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
         }
     }
 
+    /// <summary>Finds out how far an interrupted run got with an inode, and sets the retention of a finished one.
+    /// </summary>
+    /// <remarks>A tag proves nothing here, because a running archiver also tags unfinished files.</remarks>
+    public async Task<RestoreProgress> ResumeAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
+    {
+        if (await volume.DescribeAsync([ino], cancellationToken) is not [var found])
+            throw new VolumeCallException(VolumeFault.Gone, "It was deleted meanwhile.");
+        var progress = ProgressOf(found, record);
+        if (progress == RestoreProgress.Done && record.IsRetained && !found.Inode.IsRetained)
+            await volume.RetainAsync(ino, cancellationToken);
+        return progress;
+    }
+
+    private static RestoreProgress ProgressOf(InodeDescription found, InodeRecord record)
+    {
+        var inode = found.Inode;
+
+        // The mtime is set together with owner and mode.
+        bool hasAttributes = inode.Mtime == record.Mtime && found.Tag is not null;
+        bool isEmpty = (inode.Size, inode.DataVersion) == (0, 0);
+        if (!inode.IsFile || (isEmpty && record.Copy is null))
+            return hasAttributes ? RestoreProgress.Done : RestoreProgress.Created;
+
+        // Data never goes into a user's file: that user may have it open.
+        if (isEmpty)
+            return inode.Uid == 0 ? RestoreProgress.Created : RestoreProgress.Foreign;
+        if (record.Copy is not { } copy || (inode.Size, inode.DataVersion) != (copy.Size, copy.Version))
+            return RestoreProgress.Foreign;
+        if (hasAttributes)
+            return RestoreProgress.Done;
+        if (found.Released?.Key != copy.Key && found.Tag?.Copy?.Key != copy.Key)
+            return RestoreProgress.Foreign;
+
+        // Only root has access to an unfinished file. Another owner has changed the mtime since.
+        return inode.Uid == 0 || found.Tag is null ? RestoreProgress.Sized : RestoreProgress.Done;
+    }
+
     private async Task<string?> PunchHolesAsync(ulong ino, CopyRecord copy, CancellationToken cancellationToken)
     {
         if (!copy.IsMapped)

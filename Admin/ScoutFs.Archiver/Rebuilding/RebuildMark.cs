@@ -13,6 +13,8 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// <remarks>An interrupted rebuild leaves no mark, so it can always be completed.</remarks>
 internal static class RebuildMark
 {
+    private const string InProgress = "in progress";
+
     /// <summary>Makes the volume's changes durable, and notes that the rebuild has finished.</summary>
     public static async Task SetAsync(
         IArchiveVolume volume, IObjectStore store, ulong number, CancellationToken cancellationToken)
@@ -30,7 +32,20 @@ internal static class RebuildMark
 
     /// <summary>Notes that a rebuild is in progress.</summary>
     public static Task ClearAsync(IObjectStore store, ulong number, CancellationToken cancellationToken) =>
-        WriteAsync(store, number, "in progress", cancellationToken);
+        WriteAsync(store, number, InProgress, cancellationToken);
+
+    /// <summary>Makes the volume's changes durable, and notes that a rebuild has ended but may be repeated.</summary>
+    public static async Task SetIncompleteAsync(
+        IArchiveVolume volume, IObjectStore store, ulong number, CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        await WriteAsync(store, number, "incomplete", cancellationToken);
+    }
+
+    /// <summary>Whether a rebuild is running or was interrupted.</summary>
+    public static async Task<bool> IsInProgressAsync(
+        IObjectStore store, ulong number, CancellationToken cancellationToken) =>
+        await store.ReadTextAsync(KeyOf(number), cancellationToken) == InProgress;
 
     /// <summary>Whether a rebuild has finished, and the volume has changed since.</summary>
     public static async Task<bool> IsUsedSinceAsync(

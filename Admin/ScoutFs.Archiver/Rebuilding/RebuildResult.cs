@@ -9,6 +9,7 @@ internal sealed class RebuildResult
     private long _countThere;
     private long _bytes;
     private long _countFaults;
+    private long _countEmpty;
 
     /// <summary>Inodes that were made.</summary>
     public long MadeCount => Volatile.Read(ref _countMade);
@@ -21,6 +22,15 @@ internal sealed class RebuildResult
 
     /// <summary>Paths that could not be made.</summary>
     public long FaultCount => Volatile.Read(ref _countFaults);
+
+    /// <summary>Files that are empty because the archive has no copy of their data.</summary>
+    public long EmptyCount => Volatile.Read(ref _countEmpty);
+
+    /// <summary>Files that are missing or outdated because their last change could not be archived.</summary>
+    public int OutdatedCount { get; set; }
+
+    /// <summary>Counts a file without a copy.</summary>
+    public void LeaveEmpty() => Interlocked.Increment(ref _countEmpty);
 
     /// <summary>Counts an inode.</summary>
     public void Make(ulong bytes)

@@ -16,8 +16,8 @@ namespace ScoutFs.Archiver.Rebuilding;
 /// somebody reads them.</summary>
 /// <remarks>
 /// <para>Directories first, of which all are kept in memory; then everything else, in the order of the catalogue; last
-/// the times of directories. A run that was interrupted is completed by the next: a file is done when it has its
-/// tag.</para>
+/// the times of directories. A run that was interrupted is completed by the next: see
+/// <see cref="InodeRestorer.ResumeAsync"/>.</para>
 /// <para>What belongs to a directory that the catalogue does not have, or whose name another inode has got since, comes
 /// into "lost+found" under its inode number.</para>
 /// </remarks>
@@ -36,6 +36,9 @@ internal sealed class VolumeRebuild
     private readonly Dictionary<ulong, InodeRecord> _directories = [];
     private readonly Dictionary<ulong, ulong> _made = new() { [RootIno] = RootIno };
     private readonly NameConflictResolver _names = new();
+
+    // Something failed that another run may complete.
+    private volatile bool _isRepeatable;
 
     /// <summary>Makes one.</summary>
     /// <param name="volume">The new volume.</param>
@@ -112,10 +115,17 @@ internal sealed class VolumeRebuild
             await DescribeDirectoryAsync(directory, cancellationToken);
         }
 
-        foreach (string failure in await MoverGroup.DescribeFailedAsync(_store, fsid, cancellationToken))
-            _say(failure);
         await RestoreQuotaAsync(fsid, cancellationToken);
-        await RebuildMark.SetAsync(_volume, _store, number, cancellationToken);
+        await (_isRepeatable
+            ? RebuildMark.SetIncompleteAsync(_volume, _store, number, cancellationToken)
+            : RebuildMark.SetAsync(_volume, _store, number, cancellationToken));
+        var unarchived = await UnarchivedFiles.ReadAsync(_store, fsid, cancellationToken);
+        foreach (var (message, _) in unarchived.Describe([]))
+            _say(message);
+
+        // The failed changes may be later than a given time.
+        if (time == long.MaxValue)
+            Result.OutdatedCount = unarchived.Listed.Count + unarchived.UnlistedCount;
 
         IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadAsync() =>
             CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
@@ -221,6 +231,8 @@ internal sealed class VolumeRebuild
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
             Result.Fail();
+            if (exception.Fault != VolumeFault.Changed)
+                _isRepeatable = true;
             _say($"Inode {record.Ino} of the lost volume, {PathOf(record.Links[0])}: {exception.Message}");
         }
     }
@@ -231,41 +243,32 @@ internal sealed class VolumeRebuild
         var held = record.Links.Where(link => _names.Holds(record, link)).ToList();
         var (directory, name) = await FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
         var (ino, isNew) = await _volume.CreateAsync(directory, name, record, cancellationToken);
-        bool isFile = new InodeState { Ino = ino, Mode = record.Mode }.IsFile;
-        if (!isNew && isFile)
+        var progress = isNew ? RestoreProgress.Created : await _restorer.ResumeAsync(ino, record, cancellationToken);
+        if (progress == RestoreProgress.Foreign)
+            throw new VolumeCallException(VolumeFault.Changed, "Another file has this name, and stays as it is.");
+        string path = PathOf(held.FirstOrDefault() ?? record.Links[0]);
+        if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
         {
-            var tag = await _volume.FindTagAsync(ino, cancellationToken);
-            if (tag is not null && tag.Copy?.Key == record.Copy?.Key)
-            {
-                if (record.IsRetained && await _volume.FindInodeAsync(ino, cancellationToken) is { IsRetained: false })
-                    await _volume.RetainAsync(ino, cancellationToken);
-                Result.Find();
-                return;
-            }
-
-            // Half made by an interrupted run, it has no contents of its own.
-            if (tag is not null || await _volume.FindInodeAsync(ino, cancellationToken) is not { OnlineBlocks: 0 } found
-                || (found.Size != 0 && found.DataVersion != record.Copy?.Version))
-            {
-                throw new VolumeCallException(
-                    VolumeFault.Refused, "there is another file of this name, which stays as it is.");
-            }
-
-            isNew = found.Size == 0;
+            Result.LeaveEmpty();
+            _say($"{path} has no copy: it comes back empty.");
         }
 
-        if (record.Copy is null && record.Size > 0 && isFile)
-            _say($"{PathOf(held.FirstOrDefault() ?? record.Links[0])} has no copy: it comes back empty.");
+        if (progress == RestoreProgress.Done)
+        {
+            Result.Find();
+            return;
+        }
+
         foreach (var link in held.Skip(1))
         {
             var (otherDirectory, otherName) = await FindPlaceAsync(record, link, cancellationToken);
             await _volume.LinkAsync(ino, otherDirectory, otherName, cancellationToken);
         }
 
-        if (await _restorer.CompleteAsync(ino, record, hasSize: isFile && !isNew, cancellationToken) is { } damage)
+        bool hasSize = progress == RestoreProgress.Sized;
+        if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage)
         {
             Result.Fail();
-            string path = PathOf(held.FirstOrDefault() ?? record.Links[0]);
             _say($"{path} cannot be read until its map is restored from a backup: {damage}");
         }
 
@@ -281,7 +284,9 @@ internal sealed class VolumeRebuild
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {
             Result.Fail();
-            _say($"Directory {directory.Ino} of the lost volume: {exception.Message}");
+            _isRepeatable = true;
+            string path = directory.Links is [var link, ..] ? PathOf(link) : "/";
+            _say($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
         }
     }
 }

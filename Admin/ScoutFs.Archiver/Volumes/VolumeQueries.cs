@@ -55,18 +55,23 @@ internal static class VolumeQueries
 
     /// <summary>An inode for a message: its number, and a path if it has one.</summary>
     public static async Task<string> NameAsync(
+        this IArchiveVolume volume, ulong ino, CancellationToken cancellationToken) =>
+        await volume.TryFindPathAsync(ino, cancellationToken) is { } path ? $"Inode {ino} ({path})" : $"Inode {ino}";
+
+    /// <summary>A path of an inode from the root of the volume; null if it has none or the volume fails.</summary>
+    public static async Task<string?> TryFindPathAsync(
         this IArchiveVolume volume, ulong ino, CancellationToken cancellationToken)
     {
         try
         {
             if (await volume.ListPathsAsync(ino, cancellationToken) is [var path, ..])
-                return $"Inode {ino} ({path})";
+                return path;
         }
         catch (VolumeCallException)
         {
             // The number is enough to report the original failure.
         }
 
-        return $"Inode {ino}";
+        return null;
     }
 }

@@ -105,7 +105,7 @@ internal sealed class LostCopyTests
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
         _ = await site.ReleaseAsync();
         await AddStoreAsync(site);
-        site.Names = "b";
+        (site.Names, site.Abandoned) = ("b", ["a"]);
         _ = await site.InitAsync();
         _ = await site.RunOnceAsync();
         Assert.That((await site.ScrubAsync()).Problem, Does.Contain("lacks the data of offline files"));

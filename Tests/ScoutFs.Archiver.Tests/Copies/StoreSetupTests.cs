@@ -62,6 +62,20 @@ internal sealed class StoreSetupTests
     }
 
     [Test]
+    public async Task Init_WithoutTheOnlyFilledStore_IsRefusedUnlessItIsAbandoned([Values] bool hasContainers)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers);
+        _ = await site.ReleaseAsync();
+        (site.Disks['b'], site.Names) = (new SimulatedStore(), "ab");
+        _ = await site.InitAsync();
+        site.Names = "b";
+        await Assert.ThatAsync(() => site.InitAsync(), Throws.TypeOf<NodeException>().With.Message.Contain("offline"));
+        Assert.That(await StoreLabel.ReadAsync(site.Disks['b'], None), Is.EqualTo(new StoreLabel("b", "a b")));
+        site.Abandoned = ["a"];
+        Assert.That(await site.InitAsync(), Is.Empty);
+    }
+
+    [Test]
     public async Task Volume_OfAnotherArchive_IsRefusedUntilItIsTakenOver()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);

@@ -171,6 +171,39 @@ internal sealed class FileOperationTests
     }
 
     [Test]
+    public async Task Pin_OfAFileThatDoesNotFit_LeavesItUnpinnedAndOffline()
+    {
+        await _archive.ArchiveAsync();
+        _ = await _archive.ReleaseAsync();
+        _archive.Volume.TotalBlocks = 0;
+        Assert.That((await RunAsync(new FilePinning(_archive.Volume, Recall))).Message, Does.Contain("does not fit"));
+        Assert.That((await _archive.Volume.DescribeAsync([Ino], CancellationToken.None))[0].IsPinned, Is.False);
+        Assert.That(_archive.Volume.Read(Ino), Is.Null);
+    }
+
+    [Test]
+    public async Task Mover_APinnedFileDoesNotFit_ReportsItAndLeavesItOffline()
+    {
+        _ = await RunAsync(new FilePinning(_archive.Volume, Recall));
+        await _archive.ArchiveAsync();
+        _archive.Volume.ReleaseByHand(Ino);
+        _archive.Volume.TotalBlocks = 0;
+        await _archive.ArchiveAsync();
+        Assert.That(_archive.Volume.Read(Ino), Is.Null);
+        Assert.That(_archive.Said, Has.Some.Contain("too little free space"));
+    }
+
+    [Test]
+    public async Task Restore_OfASmallFileOnAFullVolume_RecallsIt()
+    {
+        var (ino, _) = await RestoreAsync();
+        _archive.Volume.TotalBlocks = 100;
+        _archive.Volume.Write(20, "large", new byte[85 * 4096]);
+        _ = await RunAsync(new FileRestoring(_archive.Volume, Recall, await MakeArchivingAsync()));
+        Assert.That(_archive.Volume.Read(ino), Is.EqualTo(Data));
+    }
+
+    [Test]
     public async Task Mover_APinnedFileIsOffline_RecallsIt()
     {
         _ = await RunAsync(new FilePinning(_archive.Volume, Recall));
@@ -246,13 +279,22 @@ internal sealed class FileOperationTests
         var catalogue = new CatalogueScan(_archive.Store, SimulatedVolume.Fsid);
         var tree = await CatalogueTree.FindAsync(catalogue, 1, long.MaxValue, long.MaxValue, CancellationToken.None);
         var top = new InodeRecord { Ino = 1, Time = 0, Mode = 0x41ed };
-        Task<ulong> RunAsync(bool isResuming) => MakeTreeRestore(isResuming).RestoreTreeAsync(
-            top, tree, new TreeRestore.Place(1, "top", "top"), new RestoreMarker(1, ""), CancellationToken.None);
+        Task<ulong> RunAsync(bool isResuming, bool isArchived = true) => MakeTreeRestore(isResuming).RestoreTreeAsync(
+            top,
+            tree,
+            new TreeRestore.Place(1, "top", "top"),
+            new RestoreMarker(1, ""),
+            _ => Task.FromResult(isArchived),
+            CancellationToken.None);
 
         _archive.Volume.SettingAttributes = ino => _ = ino == 102 ? throw new OperationCanceledException() : 0;
         _ = await Assert.CatchAsync<OperationCanceledException>(() => RunAsync(isResuming: false));
         Assert.That(_archive.Volume.Xattrs.Keys, Is.EqualTo([(100UL, RestoreMarker.Xattr)]));
         _archive.Volume.SettingAttributes = _ => { };
+
+        // The tree is unfinished until the catalogue has its files.
+        _ = await RunAsync(isResuming: true, isArchived: false);
+        Assert.That(_archive.Volume.Xattrs, Is.Not.Empty);
         _ = await RunAsync(isResuming: true);
         Assert.That(_archive.Volume.Xattrs, Is.Empty);
         foreach (ulong ino in new ulong[] { 101, 102 })

@@ -7,6 +7,7 @@ using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Files;
+using ScoutFs.Archiver.Rebuilding;
 using ScoutFs.Archiver.Tests.Simulated;
 
 namespace ScoutFs.Archiver.Tests.Files;
@@ -112,6 +113,40 @@ internal sealed class PathHistoryTests
     }
 
     [Test]
+    public async Task At_AfterARestoreKilledBeforeItsMarker_IgnoresTheEmptyInode([Values] bool isDirectory)
+    {
+        var good = isDirectory ? Directory(10, Root, "name", 10) : File(10, Root, "name", 10);
+        var blank = Directory(20, Root, "name", 20) with { Mode = isDirectory ? 0x41c0U : 0x8180 };
+        var history = await FindAsync("name", good, blank);
+        Assert.That(history.At(long.MaxValue)!.Ino, Is.EqualTo(10));
+        Assert.That(history.FindPartial(long.MaxValue), Is.EqualTo("20.0"));
+    }
+
+    [Test]
+    public async Task At_OfAFileWrittenInAnUnfinishedTree_TakesThatFile()
+    {
+        var history = await FindAsync(
+            "dir/file",
+            Directory(10, Root, "dir", 10),
+            File(11, 10, "file", 10),
+            Unfinished(Directory(20, Root, "dir", 20)),
+            File(21, 20, "file", 30) with { Mtime = new RecordTime(25, 0) });
+        Assert.That(history.At(long.MaxValue)!.Ino, Is.EqualTo(21));
+    }
+
+    [Test]
+    public async Task Tree_WithAnUnfinishedSubdirectory_LeavesTheNameToTheGoodOne()
+    {
+        var catalogue = await WriteAsync(Directory(10, Root, "dir", 10), Unfinished(Directory(20, Root, "dir", 20)));
+        var tree = await CatalogueTree.FindAsync(catalogue, Root, long.MaxValue, long.MaxValue, CancellationToken.None);
+        var records = await tree.ReadAsync(CancellationToken.None).ToListAsync();
+        var names = new NameConflictResolver();
+        records.ForEach(names.See);
+        records.ForEach(names.Claim);
+        Assert.That(records.Single(record => names.Holds(record, record.Links[0])).Ino, Is.EqualTo(10));
+    }
+
+    [Test]
     public async Task Search_BelowADirectoryWhoseRenameIsNotArchived_FindsTheFile()
     {
         var volume = new SimulatedVolume();
@@ -136,6 +171,11 @@ internal sealed class PathHistoryTests
         await CatalogueWriter.WriteAsync(archive.Store, part, records, CancellationToken.None);
         return new CatalogueScan(archive.Store, SimulatedVolume.Fsid);
     }
+
+    private static InodeRecord Unfinished(InodeRecord directory) => directory with
+    {
+        Xattrs = new Dictionary<string, byte[]> { [RestoreMarker.Xattr] = new RestoreMarker(10, "").ToBytes() },
+    };
 
     private static InodeRecord Gone(ulong ino, long time) =>
         new() { Ino = ino, Seq = (ulong)time, Time = time, IsGone = true };

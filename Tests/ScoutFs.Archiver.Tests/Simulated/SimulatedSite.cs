@@ -31,6 +31,9 @@ internal sealed class SimulatedSite
     /// <summary>The configured stores, in their order.</summary>
     public string Names { get; set; } = "";
 
+    /// <summary>What "init" is given with --abandon.</summary>
+    public string[] Abandoned { get; set; } = [];
+
     public SettableTime Time { get; } = new();
 
     public List<string> Said { get; } = [];
@@ -72,6 +75,7 @@ internal sealed class SimulatedSite
     {
         using var setup = new StoreSetup(Settings, Open);
         await setup.InspectAsync(replaced, None);
+        await setup.RequireRemovableAsync(Volume, Abandoned, None);
         _ = await setup.ApplyAsync(None);
         _archiveId = setup.Mark.Id;
         return setup.Unavailable;

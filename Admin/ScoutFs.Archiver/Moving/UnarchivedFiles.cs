@@ -1,0 +1,55 @@
+using System;
+using System.Collections.Generic;
+using System.Globalization;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Platform.Text;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>Files whose last change could not be archived. The catalogue lacks them or has an earlier state.</summary>
+/// <param name="Listed">Those that the archivers' records name.</param>
+/// <param name="UnlistedCount">The number of others.</param>
+internal sealed record UnarchivedFiles(IReadOnlyList<FailedFile> Listed, int UnlistedCount)
+{
+    /// <summary>Reads them from the records of a volume's archivers.</summary>
+    public static async Task<UnarchivedFiles> ReadAsync(
+        IObjectStore store, ulong number, CancellationToken cancellationToken)
+    {
+        var (positions, movers) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
+        var listed = movers.Values.SelectMany(record => record.Failed ?? [])
+            .Where(file => !positions.IsDone(file.Ino, file.Seq))
+            .DistinctBy(file => file.Ino);
+        return new([.. listed], movers.Values.Sum(record => record.FailedCount - (record.Failed?.Count ?? 0)));
+    }
+
+    /// <summary>A message for each file at or below a path, and for the files whose paths are unknown.</summary>
+    /// <param name="names">The path from the root of the volume.</param>
+    /// <returns>The messages, and whether each is certainly about that path.</returns>
+    public IEnumerable<(string Message, bool IsInside)> Describe(IEnumerable<string> names)
+    {
+        string prefix = NameText.Escape(string.Concat(names.Select(name => name + "/")));
+        foreach (var file in Listed)
+        {
+            if (file.Path is not null && !(file.Path + "/").StartsWith(prefix, StringComparison.Ordinal))
+                continue;
+            string name = file.Path ?? string.Create(CultureInfo.InvariantCulture, $"inode {file.Ino}");
+            yield return (
+                $"The last change of {name} was not archived, so that file is missing or outdated. The cause was: "
+                + file.Cause,
+                file.Path is not null);
+        }
+
+        if (UnlistedCount > 0)
+        {
+            yield return (
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"The last changes of {UnlistedCount} more files of the volume were not archived."),
+                false);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System;
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using NUnit.Framework;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Contents;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Rebuilding;
+using ScoutFs.Archiver.Tests.Simulated;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Tests.Rebuilding;
+
+/// <summary>A rebuild completes an interrupted one, and names what it cannot bring back.</summary>
+internal sealed class VolumeRebuildTests
+{
+    private const ulong Number = 7;
+    private const ulong NewIno = 100;
+
+    private static readonly CancellationToken None = CancellationToken.None;
+    private static readonly byte[] Data = [1, 2, 3];
+
+    private SimulatedArchive _lost = null!;
+    private List<string> _said = null!;
+
+    private SimulatedVolume Volume { get; set; } = null!;
+
+    [SetUp]
+    public void MakeVolumes()
+    {
+        (_lost, Volume, _said) = (new SimulatedArchive(), new SimulatedVolume(), []);
+        _lost.Volume.Write(10, "file", Data);
+        Volume.TouchRoot();
+    }
+
+    [Test]
+    public async Task Rebuild_OfAnEmptyFileThatAnArchiverHasTagged_CompletesIt()
+    {
+        await _lost.ArchiveAsync();
+        _ = await Volume.CreateAsync(1, "file", new InodeRecord { Ino = 10, Time = 0, Mode = 0x81a4 }, None);
+        Volume.SetTag(NewIno, new FileTag { Record = "of the empty file" });
+        Assert.That((await RebuildAsync()).FaultCount, Is.Zero);
+        await AssertCompleteAsync();
+    }
+
+    [Test]
+    public async Task Rebuild_OfAFileTaggedBeforeItGotItsAttributes_CompletesIt()
+    {
+        await _lost.ArchiveAsync();
+        Volume.SettingAttributes = _ => throw new OperationCanceledException();
+        _ = await Assert.CatchAsync<OperationCanceledException>(RebuildAsync);
+        Assert.That(await RebuildMark.IsInProgressAsync(_lost.Store, Number, None));
+        Volume.SetTag(NewIno, (await _lost.Volume.FindTagAsync(10, None))!);
+        Volume.SettingAttributes = _ => { };
+        _ = await RebuildAsync();
+        await AssertCompleteAsync();
+        Assert.That(await RebuildMark.IsInProgressAsync(_lost.Store, Number, None), Is.False);
+    }
+
+    [Test]
+    public async Task Rebuild_OverAUsersFile_LeavesIt()
+    {
+        await _lost.ArchiveAsync();
+        Volume.Write(NewIno, "file", [7, 8, 9], mtime: 2000);
+        Assert.That((await RebuildAsync()).FaultCount, Is.EqualTo(1));
+        Assert.That(Volume.Read(NewIno), Is.EqualTo(new byte[] { 7, 8, 9 }));
+        Assert.That(await Volume.FindTagAsync(NewIno, None), Is.Null);
+    }
+
+    [Test]
+    public async Task Rebuild_ThatFailedForAFile_MayBeRepeatedAfterChanges()
+    {
+        await _lost.ArchiveAsync();
+        Volume.SettingAttributes = _ => throw new VolumeCallException(VolumeFault.Refused, "No space.");
+        Assert.That((await RebuildAsync()).FaultCount, Is.Not.Zero);
+        Volume.TouchRoot();
+        Assert.That(await RebuildMark.IsUsedSinceAsync(Volume, _lost.Store, Number, None), Is.False);
+    }
+
+    [Test]
+    public async Task Rebuild_OfAnExcludedFile_CountsItEachTime()
+    {
+        _lost.Archive = _lost.Archive with { Exclude = ["file"] };
+        await _lost.ArchiveAsync();
+        for (int run = 0; run < 2; run++)
+            Assert.That((await RebuildAsync()).EmptyCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task Rebuild_AfterAFileFailedToBeArchived_NamesAndCountsIt()
+    {
+        _lost.Volume.Write(11, "failed", Data);
+        (_lost.Volume.Oversized, _lost.Volume.Folder) = (11, "dir/");
+        await _lost.ArchiveAsync();
+        await new MoverGroup(_lost.Store, SimulatedVolume.Fsid, "one", _lost.Time).BeatAsync(_lost.Positions, None);
+        Assert.That((await RebuildAsync()).OutdatedCount, Is.EqualTo(1));
+        Assert.That(_said, Has.One.Contain("dir/failed"));
+
+        var unarchived = await UnarchivedFiles.ReadAsync(_lost.Store, SimulatedVolume.Fsid, None);
+        Assert.That(unarchived.Describe(["dir"]).Single().IsInside);
+        Assert.That(unarchived.Describe(["di"]), Is.Empty);
+    }
+
+    private async Task AssertCompleteAsync()
+    {
+        var contents = new ContentsArchive(Volume, _lost.Store, readsBack: false);
+        _ = await new ContentsRecall(Volume, contents).RecallAsync(NewIno, 0, long.MaxValue, None);
+        Assert.That(Volume.Read(NewIno), Is.EqualTo(Data));
+        Assert.That((await Volume.FindInodeAsync(NewIno, None))!.Mode, Is.EqualTo(0x81a4));
+    }
+
+    private async Task<RebuildResult> RebuildAsync()
+    {
+        var rebuild = new VolumeRebuild(Volume, _lost.Store, _said.Add);
+        await rebuild.RunAsync(SimulatedVolume.Fsid, Number, long.MaxValue, countParallel: 1, None);
+        return rebuild.Result;
+    }
+}

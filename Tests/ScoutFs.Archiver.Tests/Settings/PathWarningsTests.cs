@@ -1,0 +1,38 @@
+using System.CommandLine;
+using System.IO;
+using System.Linq;
+using NUnit.Framework;
+using ScoutFs.Archiver.Commands;
+using ScoutFs.Archiver.Settings;
+
+namespace ScoutFs.Archiver.Tests.Settings;
+
+/// <summary>Paths that match nothing, and times that are none, are explained.</summary>
+internal sealed class PathWarningsTests
+{
+    [TestCase("/home/", "/home/*", null)]
+    [TestCase("/link/", "/link/*", "symbolic link")]
+    [TestCase("/link/sub/", "/link/sub/*.tmp", "symbolic link")]
+    [TestCase("/missing/", "/home", "directory")]
+    [Platform(Exclude = "Win", Reason = "Symbolic links need a privilege.")]
+    public void List_OfAPolicyAndAPattern_WarnsOfThoseThatMatchNothing(string policy, string pattern, string? expected)
+    {
+        var root = Directory.CreateTempSubdirectory("scoutfs-paths-");
+        try
+        {
+            _ = root.CreateSubdirectory("home/sub");
+            _ = Directory.CreateSymbolicLink(Path.Join(root.FullName, "link"), "home");
+            var warnings = PathWarnings.List(root.FullName, [new DirectoryPolicy(policy)], [pattern]).ToList();
+            Assert.That(warnings, expected is null ? Is.Empty : Has.Exactly(2).Contain(expected));
+        }
+        finally
+        {
+            root.Delete(recursive: true);
+        }
+    }
+
+    [Test]
+    public void At_WithAWord_ShowsAnExample() => Assert.That(
+        new Command("restore") { TimeOption.Create("") }.Parse("--at yesterday").Errors.Single().Message,
+        Does.Contain("2026-05-01T12:00Z"));
+}
