@@ -60,7 +60,7 @@ internal static class VerifyCommand
         var scrub = await ScrubState.ReadAsync(session.Store, number, cancellationToken);
         if (!isQuick && check!.FaultCount == check.RepairedCount && scrub.Unrepaired > 0)
             await (scrub with { Unrepaired = 0 }).WriteAsync(session.Store, number, cancellationToken);
-        if (scrub.HasLostFiles && !check!.HasLostFiles)
+        if (!isQuick && scrub.HasLostFiles && !check!.HasLostFiles)
             await ScrubState.SetLostFilesAsync(session.Store, number, hasLostFiles: false, cancellationToken);
         Console.WriteLine(Describe(check));
         return check!.FaultCount == 0 ? ExitCodes.Success : ExitCodes.Failed;

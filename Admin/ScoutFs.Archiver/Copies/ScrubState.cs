@@ -40,8 +40,8 @@ internal sealed record ScrubState
     [JsonPropertyName("unrepaired")]
     public long Unrepaired { get; init; }
 
-    /// <summary>The check after a rollback of the first store found offline files without a copy. The scrub cannot see
-    /// those, since the catalogue may lack them, so this is an object of its own.</summary>
+    /// <summary>A recall, or the check after a rollback of the first store, found offline files without a copy. The
+    /// scrub may not see those, since the catalogue may lack them, so this is an object of its own.</summary>
     [JsonIgnore]
     public bool HasLostFiles { get; init; }
 
@@ -49,7 +49,7 @@ internal sealed record ScrubState
     [JsonIgnore]
     public string? Problem => (HasLostFiles, Unrepaired) switch
     {
-        (true, _) => "The archive lacks the data of offline files since its first store was rolled back or changed. "
+        (true, _) => "The archive lacks the data of offline files: copies are missing or damaged. "
             + "Keep all former stores and backups, and run \"scoutfs-archiver verify\", which names the files.",
         (_, > 0) =>
             "The scrub found copies that it could not repair. The log names them; run \"scoutfs-archiver verify\".",

@@ -62,7 +62,7 @@ internal sealed class Mover : IDisposable
         _time = time;
         _cleaned = time.GetTimestamp();
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
-        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time);
+        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { NoteLoss = NoteLossAsync };
         Copies = new CopyKeeper(volume, _contents, settings, report, time);
     }
 
@@ -354,6 +354,13 @@ internal sealed class Mover : IDisposable
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);
         _report.Say($"After the rollback {check.FaultCount} faults were found, and {check.RepairedCount} repaired.");
+    }
+
+    // For "status". Recalls may run before this mover has joined.
+    private async Task NoteLossAsync(CancellationToken cancellationToken)
+    {
+        var life = _life ?? await VolumeEpoch.FindAsync(_volume, _store, cancellationToken);
+        await ScrubState.SetLostFilesAsync(_store, life.Number, hasLostFiles: true, cancellationToken);
     }
 
     private Task WriteVolumeRecordAsync(CancellationToken cancellationToken) => VolumeRecord.WriteAsync(

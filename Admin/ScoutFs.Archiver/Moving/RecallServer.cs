@@ -59,6 +59,9 @@ internal sealed class RecallServer : IDisposable
     /// <summary>Requests for free space, which the releaser serves.</summary>
     public SpaceRequests Space { get; } = new();
 
+    /// <summary>Called after a recall has failed because every copy is lost.</summary>
+    public Func<CancellationToken, Task>? NoteLoss { get; init; }
+
     /// <summary>Recalls that wait for their turn, and that are being served.</summary>
     public (int Waiting, int Running) Count
     {
@@ -147,16 +150,20 @@ internal sealed class RecallServer : IDisposable
         ulong offset = request.Piece * ContentsPiece.MaxBytes;
         try
         {
+            ulong length = PiecesAhead * ContentsPiece.MaxBytes;
             for (int attempt = 1; ; attempt++)
             {
                 try
                 {
-                    if (await TryRecallAsync(request.Ino, offset, attempt, cancellationToken))
+                    if (await TryRecallAsync(request.Ino, offset, length, attempt, cancellationToken))
                         return;
                     await Task.Delay(Pause, _time, cancellationToken);
                 }
                 catch (VolumeCallException exception) when (exception.IsNoSpace)
                 {
+                    // What was staged may be what fills the volume. Reading ahead would only fill it again.
+                    Space.AddRecalled(request.Ino);
+                    length = ContentsPiece.MaxBytes;
                     _report.Say($"The recall of inode {request.Ino} waits for free space: {exception.Message}");
                     await ExplainAsync(request.Ino, "The volume is full. Waiting for free space.", cancellationToken);
                     await Space.RequestAsync(Pause, _time, cancellationToken);
@@ -175,12 +182,12 @@ internal sealed class RecallServer : IDisposable
         }
     }
 
-    private async Task<bool> TryRecallAsync(ulong ino, ulong offset, int attempt, CancellationToken cancellationToken)
+    private async Task<bool> TryRecallAsync(
+        ulong ino, ulong offset, ulong length, int attempt, CancellationToken cancellationToken)
     {
         try
         {
-            const ulong Length = PiecesAhead * ContentsPiece.MaxBytes;
-            if (await _recall.RecallAsync(ino, offset, Length, cancellationToken) is not { } recalled)
+            if (await _recall.RecallAsync(ino, offset, length, cancellationToken) is not { } recalled)
             {
                 _report.Say(
                     $"A program waits for inode {ino}, whose contents are not in this archive. Another one must bring "
@@ -251,8 +258,10 @@ internal sealed class RecallServer : IDisposable
         try
         {
             await _volume.FailWaitingAsync(ino, cancellationToken);
+            if (NoteLoss is not null)
+                await NoteLoss(cancellationToken);
         }
-        catch (VolumeCallException exception)
+        catch (Exception exception) when (exception is VolumeCallException or StoreException)
         {
             _report.Say(exception.Message);
         }

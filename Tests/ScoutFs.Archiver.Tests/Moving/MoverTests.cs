@@ -5,6 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Rebuilding;
@@ -318,6 +319,51 @@ internal sealed class MoverTests
         await running;
         Assert.That(archive.Volume.Read(12), Is.EqualTo(new byte[] { 3 }));
         Assert.That(archive.Volume.FailedWaits, Is.Empty);
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Recall_WhenItsOwnPartFillsTheVolume_ReleasesThatPart(CancellationToken cancellationToken)
+    {
+        var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
+        archive.Volume.Write(10, "file", [.. Enumerable.Repeat((byte)1, 8192)]);
+        await RunOnceAsync(archive);
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        await RunOnceAsync(archive);
+        await archive.Volume.StageAsync(10, 1, 0, Enumerable.Repeat((byte)1, 4096).ToArray(), cancellationToken);
+        (archive.Volume.TotalBlocks, archive.Volume.CanFillUp) = (1, true);
+        archive.Archive = archive.Archive with { Quiet = TimeSpan.FromHours(1) };
+        archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1), EmergencyPercent = 97 };
+        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "cat", 0));
+
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var mover = MakeMover(archive, new NoTimers());
+        var running = mover.RunAsync(ending.Token);
+        while (!archive.Volume.Explained.Contains((10UL, "")) && !running.IsCompleted)
+            await Task.Delay(10, cancellationToken);
+        await ending.CancelAsync();
+        await running;
+        Assert.That(archive.Volume.FailedWaits, Is.Empty);
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Recall_OfALostCopy_MakesTheStatusUnhealthy(CancellationToken cancellationToken)
+    {
+        var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
+        archive.Volume.Write(10, "file", [1]);
+        await RunOnceAsync(archive);
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        archive.Store.Damage(archive.KeysIn("contents").Single());
+        archive.Volume.Waiting.Add(new WaitingProgram(10, 0, "cat", 0));
+        await RunAsync(archive, WaitAsync, cancellationToken);
+        Assert.That(archive.Volume.FailedWaits, Does.Contain(10));
+
+        async Task WaitAsync()
+        {
+            while (!(await ScrubState.ReadAsync(archive.Store, SimulatedVolume.Fsid, cancellationToken)).HasLostFiles)
+                await Task.Delay(10, cancellationToken);
+        }
     }
 
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)
