@@ -9,19 +9,19 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Allocation;
 
 /// <summary>
-/// Changes trees of free extents: each extent stands in two items, by location and by size (format §8.1).
+/// Modifies free extent trees. Each extent is stored as two items, indexed by location and by size (format §8.1).
 /// </summary>
 /// <remarks>
-/// One instance serves any number of trees of one transaction. A change is several btree changes; it checks beforehand
-/// that the worst case fits. When a block cannot be read in the middle, the tree is half changed: the transaction must
-/// be abandoned, which is what the rule for owned structures asks for anyway (format §19).
+/// One instance serves any number of trees in one transaction. Each operation consists of several btree changes and
+/// first checks that the worst case fits. A read error in the middle leaves the tree half modified, so the caller must
+/// abort the transaction, as it must after any failed read of a structure that it owns (format §19).
 /// </remarks>
 public sealed class ExtentAllocator : IDisposable
 {
-    // Two items for each of two neighbours and for the extent itself.
+    // Two items each for the extent itself and for its two neighbors.
     private const int ChangesPerExtent = 6;
 
-    // Size class of 4096 blocks, 16 MiB of file data: what lies in smaller pieces is slower to read and write.
+    // The size class of 4096 blocks (16 MiB of file data). Smaller extents make reads and writes slower.
     private const ulong MinEarlyOrder = 4;
 
     private readonly Counters _counters;
@@ -40,15 +40,15 @@ public sealed class ExtentAllocator : IDisposable
         _writer = writer;
     }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Metadata blocks that one change of a tree may allocate or free at most (engine §3.5).</summary>
+    /// <summary>The maximum number of metadata blocks that one operation on the tree can allocate or free.</summary>
     public static int WorstBlocks(in AllocRoot root) => ((2 * root.Root.Height) + 4) * ChangesPerExtent;
 
-    /// <summary>Adds a free extent and merges it with its neighbours.</summary>
+    /// <summary>Adds a free extent and merges it with its neighbors.</summary>
     /// <returns>
-    /// None and the new root; Corrupt also when it overlaps a free extent; NoSpace; or why a block cannot be read.
+    /// None and the new root; Corrupt (including when the extent overlaps a free one); NoSpace; or a read error.
     /// </returns>
     public async ValueTask<(FsError Error, AllocRoot Root)> InsertAsync(
         AllocRoot root, FreeExtent extent, CancellationToken cancellationToken)
@@ -57,7 +57,7 @@ public sealed class ExtentAllocator : IDisposable
         if (!HasRoom(root))
             return (FsError.NoSpace, root);
 
-        // The first extent that ends at or after the block before ours: the left neighbour, or the next to the right.
+        // Find the first extent that ends at or after Start - 1: the left neighbor or the next extent to the right.
         var (error, near) = await FindAsync(root, extent.Start - 1, cancellationToken);
         var left = default(FreeExtent);
         if (error == FsError.None && near.Count > 0 && near.End == extent.Start)
@@ -76,7 +76,7 @@ public sealed class ExtentAllocator : IDisposable
 
         var right = near.Count > 0 && near.Start == extent.End ? near : default;
 
-        // First in, then out: a tree that became empty in between would give up its block for another.
+        // Insert before removing. A tree that became empty in between would free its block and allocate another.
         var merged = new FreeExtent(extent.Start - left.Count, left.Count + extent.Count + right.Count);
         (error, root) = await InsertItemsAsync(root, merged, cancellationToken);
         if (error == FsError.None && left.Count > 0)
@@ -106,8 +106,8 @@ public sealed class ExtentAllocator : IDisposable
     }
 
     /// <summary>
-    /// Takes up to <paramref name="want"/> blocks from the front of the extent that lies first on the device, so that
-    /// blocks are used again before others are used at all. Small extents are left for when there are no larger ones.
+    /// Takes up to <paramref name="want"/> blocks from the front of the extent with the lowest address, so that freed
+    /// blocks are reused before untouched ones. Small extents are used only when there are no larger ones.
     /// </summary>
     /// <returns>As <see cref="TakeAsync"/>.</returns>
     public async ValueTask<(FsError Error, AllocRoot Root, FreeExtent Taken)> TakeEarlyAsync(
@@ -119,7 +119,7 @@ public sealed class ExtentAllocator : IDisposable
         var first = default(FreeExtent);
         for (ulong order = ulong.MaxValue; order > MinEarlyOrder;)
         {
-            // Extents of one size class stand in the order of the device.
+            // Within a size class, extents are sorted by address.
             var (error, found) = await FindOfSizeAsync(root, order - 1, cancellationToken);
             if (error != FsError.None)
                 return (error, root, default);
@@ -146,8 +146,8 @@ public sealed class ExtentAllocator : IDisposable
     /// <param name="root">Root of the tree.</param>
     /// <param name="start">First block of the range.</param>
     /// <param name="end">First block after the range.</param>
-    /// <param name="want">Blocks, at least 1.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
+    /// <param name="want">The maximum number of blocks; at least 1.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
     /// <returns>None with the extent (Count 0 when the range has no free block) and the new root; NoSpace; or a read
     /// error.</returns>
     public async ValueTask<(FsError Error, AllocRoot Root, FreeExtent Taken)> TakeWithinAsync(
@@ -197,7 +197,7 @@ public sealed class ExtentAllocator : IDisposable
             && _writer.RoomBlocks >= worst;
     }
 
-    // Whoever wants what the total promises would ask for ever.
+    // An empty tree with a nonzero total is corrupt: a caller that trusts the total would retry forever.
     private FsError CheckEmpty(in AllocRoot root)
     {
         if (root.TotalLen == 0)
@@ -221,7 +221,7 @@ public sealed class ExtentAllocator : IDisposable
         return (error, root, extent with { Count = Math.Min(want, extent.Count) });
     }
 
-    // The first extent of the largest size class up to one; Count 0 when there is none.
+    // Finds the first extent of the largest size class up to maxOrder. Count is 0 if there is none.
     private async ValueTask<(FsError Error, FreeExtent Extent)> FindOfSizeAsync(
         AllocRoot root, ulong maxOrder, CancellationToken cancellationToken)
     {
@@ -233,8 +233,8 @@ public sealed class ExtentAllocator : IDisposable
         if (status != BtreeStatus.Found)
             return (status == BtreeStatus.Corrupt ? FailFrom(_cursor) : FsError.None, default);
 
-        // The size class is a field of its own. Where it does not fit the size, a search for smaller extents would come
-        // back to the same one for ever.
+        // The key stores the size class separately from the length. If they disagreed, a search for smaller extents
+        // would return this one forever.
         var extent = FreeExtent.FromSizeKey(key);
         return extent.IsSound && key == Keys.FreeBySize(extent.End - 1, extent.Count)
             ? (FsError.None, extent)

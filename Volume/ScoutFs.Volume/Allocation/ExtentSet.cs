@@ -2,15 +2,15 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Volume.Allocation;
 
-/// <summary>Extents that do not overlap, in order, neighbours as one.</summary>
+/// <summary>A sorted set of non-overlapping extents that coalesces adjacent ones.</summary>
 public sealed class ExtentSet
 {
     private readonly List<FreeExtent> _extents = [];
 
-    /// <summary>Extents, after neighbours were joined.</summary>
+    /// <summary>The number of extents after coalescing.</summary>
     public int Count => _extents.Count;
 
-    /// <summary>Adds an extent, none of whose blocks is there.</summary>
+    /// <summary>Adds an extent, which must not overlap the set.</summary>
     public void Add(in FreeExtent extent)
     {
         int next = FindNext(extent.Start);
@@ -35,23 +35,23 @@ public sealed class ExtentSet
         }
     }
 
-    /// <summary>Whether all blocks of an extent are there.</summary>
+    /// <summary>Whether the set contains every block of an extent.</summary>
     public bool Contains(in FreeExtent extent)
     {
         int next = FindNext(extent.Start + 1);
         return next > 0 && _extents[next - 1].End >= extent.End;
     }
 
-    /// <summary>Removes all.</summary>
+    /// <summary>Removes all extents.</summary>
     public void Clear() => _extents.Clear();
 
-    /// <summary>Goes through them in order.</summary>
+    /// <summary>Enumerates the extents in ascending order.</summary>
     public List<FreeExtent>.Enumerator GetEnumerator() => _extents.GetEnumerator();
 
     private static FreeExtent Join(in FreeExtent first, in FreeExtent second) =>
         new(first.Start, second.End - first.Start);
 
-    // The first that starts at a block or behind it.
+    // Returns the index of the first extent that starts at or after the block.
     private int FindNext(ulong block)
     {
         int low = 0;

@@ -4,13 +4,14 @@ namespace ScoutFs.Volume.Allocation;
 
 /// <summary>A run of free blocks; the unit is that of the allocator's device (64 KiB or 4 KiB).</summary>
 /// <param name="Start">First blkno.</param>
-/// <param name="Count">Blocks; 0 means no extent.</param>
+/// <param name="Count">The length in blocks; 0 means no extent.</param>
 public readonly record struct FreeExtent(ulong Start, ulong Count)
 {
     /// <summary>First blkno after the run.</summary>
     public ulong End => Start + Count;
 
-    /// <summary>Neither empty nor past the last number, as what damaged keys say may be.</summary>
+    /// <summary>Whether the extent is nonempty and its end does not overflow. A corrupt key can violate
+    /// either.</summary>
     public bool IsSound => End > Start;
 
     /// <summary>The extent of a zone 36 key.</summary>

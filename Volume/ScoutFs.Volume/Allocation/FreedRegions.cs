@@ -4,29 +4,30 @@ using System.Threading;
 
 namespace ScoutFs.Volume.Allocation;
 
-/// <summary>Where on a device blocks were freed that may still take room below it.</summary>
-/// <remarks>Some bits for each region of 64 MiB: costs next to nothing, whatever is freed. Any thread.</remarks>
+/// <summary>Tracks the regions of a device with freed blocks that may still occupy backing storage.</summary>
+/// <remarks>Uses three bits per 64 MiB region, regardless of how much is freed. Thread-safe.</remarks>
 public sealed class FreedRegions
 {
     private const long RegionBytes = 64 << 20;
 
-    // Who looks beyond a region's ends, for whole pages of a disk, does so once for each run.
+    // Regions are returned in runs, so that the caller scans past the ends (for whole disk pages) only once per run.
     private const int MaxPerRun = 8;
 
     private readonly Lock _latch = new();
     private readonly ulong _totalBlocks;
 
-    // Guarded by _latch. Freed since the last turn, before that, and long enough ago.
+    // Guarded by _latch. Regions with frees in the current period, with frees in the previous one, and ready to
+    // discard.
     private readonly ulong[] _fresh;
     private readonly ulong[] _resting;
     private readonly ulong[] _due;
 
-    // Guarded by _latch. Nothing before this word is due.
+    // Guarded by _latch. All words of _due before this index are zero.
     private int _firstDue;
 
-    /// <summary>Creates the map of a device, empty.</summary>
+    /// <summary>Creates an empty map for a device.</summary>
     /// <param name="sizeBytes">Size of the device.</param>
-    /// <param name="blockBytes">Unit of its free extents.</param>
+    /// <param name="blockBytes">The block size of the device's free extents.</param>
     public FreedRegions(long sizeBytes, int blockBytes)
     {
         RegionBlocks = (ulong)(RegionBytes / blockBytes);
@@ -37,10 +38,10 @@ public sealed class FreedRegions
         _due = new ulong[words];
     }
 
-    /// <summary>Blocks of a region.</summary>
+    /// <summary>The number of blocks per region.</summary>
     public ulong RegionBlocks { get; }
 
-    /// <summary>Notes blocks that were freed.</summary>
+    /// <summary>Records that an extent was freed.</summary>
     public void Add(in FreeExtent extent)
     {
         if (extent.Count == 0 || extent.Start >= _totalBlocks)
@@ -53,11 +54,12 @@ public sealed class FreedRegions
         }
     }
 
-    /// <summary>Notes the whole device.</summary>
+    /// <summary>Marks every region of the device.</summary>
     public void AddAll() => Add(new FreeExtent(0, _totalBlocks));
 
-    /// <summary>Ends a period: where nothing was freed in it, what was freed before is due.</summary>
-    /// <param name="isLast">Everything is due.</param>
+    /// <summary>Ends a period. Regions with frees in the previous period and none in this one become due for
+    /// discard.</summary>
+    /// <param name="isLast">True to make all marked regions due.</param>
     public void Turn(bool isLast = false)
     {
         lock (_latch)
@@ -74,9 +76,9 @@ public sealed class FreedRegions
         }
     }
 
-    /// <summary>Takes out regions that are due and lie in a row.</summary>
-    /// <param name="region">Their blocks.</param>
-    /// <returns>False when none is.</returns>
+    /// <summary>Removes and returns a run of consecutive regions that are due.</summary>
+    /// <param name="region">The blocks that the run covers.</param>
+    /// <returns>False if no region is due.</returns>
     public bool TryTake(out FreeExtent region)
     {
         region = default;

@@ -7,17 +7,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Allocation;
 
-/// <summary>Metadata blocks of one transaction: from an avail list, given back to a freed list (engine §3.2).</summary>
+/// <summary>Allocates a transaction's metadata blocks from an avail list and frees them to a freed list.</summary>
 /// <remarks>
-/// <para>List blocks are metadata themselves and move when they are written. The circle is broken once a transaction,
-/// in <see cref="OpenAsync"/>: the first two entries of the avail list become the new places of the two head blocks.
-/// From then on allocating and freeing only touch these two dirty blocks, never wait and never fail.</para>
-/// <para>Only the first block of the avail list is consumed; entries never move from freed to avail here. Not thread
-/// safe: one transaction owns it.</para>
+/// <para>List blocks are themselves copy-on-write metadata, so modifying one needs an allocation.
+/// <see cref="OpenAsync"/> breaks this recursion once per transaction: the first two avail entries become the new
+/// blknos of the two head blocks. After that, allocating and freeing touch only these two dirty blocks and never wait
+/// or fail.</para>
+/// <para>Only the first block of the avail list is consumed, and this class never moves entries from freed to avail.
+/// Not thread-safe: one transaction owns the instance.</para>
 /// </remarks>
 public sealed class ListAllocator : IBlockAllocator
 {
-    /// <summary>Free slots of a freed list's head below which a new head is linked in front of it.</summary>
+    /// <summary>A new head block is prepended to the freed list if the current one has fewer free slots than
+    /// this.</summary>
     public const int RotateBelowRoom = FormatConstants.ListBlockEntries / 4;
 
     private readonly BlockCache _cache;
@@ -33,10 +35,10 @@ public sealed class ListAllocator : IBlockAllocator
         _freed = freed;
     }
 
-    /// <summary>The avail list as of now; part of what the transaction commits.</summary>
+    /// <summary>The current avail list head, which the transaction commits.</summary>
     public AllocListHead Avail => _avail;
 
-    /// <summary>The freed list as of now; part of what the transaction commits.</summary>
+    /// <summary>The current freed list head, which the transaction commits.</summary>
     public AllocListHead Freed => _freed;
 
     /// <inheritdoc/>
@@ -103,7 +105,7 @@ public sealed class ListAllocator : IBlockAllocator
     }
 
     /// <summary>
-    /// Adds an entry to a list block that has room, behind the last or before the first (format §8.2).
+    /// Adds an entry to a list block that is not full, after the last entry or else before the first (format §8.2).
     /// </summary>
     internal static void Add(ref AllocListBlock list, Span<Le64> entries, ulong blkno)
     {
@@ -167,7 +169,7 @@ public sealed class ListAllocator : IBlockAllocator
             : default;
     }
 
-    // Both heads get the places named by the first two avail entries.
+    // Copies both head blocks to the blknos in the first two avail entries.
     private void MoveHeads(ReadOnlySpan<byte> oldAvail, ReadOnlySpan<byte> oldFreed)
     {
         var places = new HeadPlaces(oldAvail);
@@ -175,7 +177,7 @@ public sealed class ListAllocator : IBlockAllocator
         ref var availList = ref Disk.Ref<AllocListBlock>(avail);
         RemoveFirst(ref availList, 2);
 
-        // Ascending places make contiguous writes.
+        // Allocating in ascending order makes the writes contiguous.
         SortIfNeeded(Entries(avail).Slice((int)availList.Start.Value, (int)availList.Nr.Value));
         _avail.FirstNr = availList.Nr;
         _avail.TotalNr = _avail.TotalNr - 2;
@@ -200,7 +202,7 @@ public sealed class ListAllocator : IBlockAllocator
             Free(blkno);
     }
 
-    // Mostly they are in order: they were sorted in the transaction before, which took the first.
+    // Usually already sorted: the previous transaction sorted the entries and consumed them from the front.
     private static void SortIfNeeded(Span<Le64> blknos)
     {
         for (int i = 1; i < blknos.Length; i++)
@@ -219,7 +221,7 @@ public sealed class ListAllocator : IBlockAllocator
         return block;
     }
 
-    // Gives the first two entries of the avail list and remembers what the moves freed.
+    // A bootstrap allocator that returns the first two avail entries and records the blocks that the copies free.
     private sealed class HeadPlaces : IBlockAllocator
     {
         private readonly ulong[] _places = new ulong[2];

@@ -9,20 +9,20 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Allocation;
 
 /// <summary>
-/// Moves metadata blocks between lists and trees of free extents: what a leader does when it hands blocks out and takes
-/// them back (format §8.4, §8.5).
+/// Moves metadata blocks between allocator lists and free extent trees. The leader uses it to grant and reclaim blocks
+/// (format §8.4, §8.5).
 /// </summary>
 /// <remarks>
-/// None of the lists may be the ones that the transaction's own allocator uses. As with
-/// <see cref="ExtentAllocator"/>, an error other than NoSpace can come in the middle of a change: the transaction must
-/// be abandoned then. Not thread safe.
+/// The lists must not be those of the transaction's own allocator. As with <see cref="ExtentAllocator"/>, any error
+/// other than NoSpace can occur in the middle of a change, and the caller must then abort the transaction. Not
+/// thread-safe.
 /// </remarks>
 public sealed class ListTransfer
 {
-    // Blocks that stay in reserve while a list is filled or drained: its own block and what else the caller stores.
+    // Blocks reserved while a list is filled or drained, for the list block itself and the caller's other changes.
     private const int SpareBlocks = 64;
 
-    // Each transaction adds a few to the leader's lists, until they are drained.
+    // The limit on blocks in a list. Each transaction adds a few to the leader's lists until they are drained.
     private const int MaxLinks = 100_000;
 
     private readonly BlockCache _cache;
@@ -31,7 +31,7 @@ public sealed class ListTransfer
     private readonly ExtentAllocator _extents;
     private readonly List<ulong> _entries = [];
 
-    /// <summary>Creates the transfers of one transaction.</summary>
+    /// <summary>Creates an instance for one transaction.</summary>
     public ListTransfer(
         BlockCache cache, BlockWriter writer, IBlockAllocator allocator, ExtentAllocator extents)
     {
@@ -41,24 +41,24 @@ public sealed class ListTransfer
         _extents = extents;
     }
 
-    /// <summary>Is told what was drained; null: nobody wants to know.</summary>
+    /// <summary>Records the drained extents for discard; null if they are not tracked.</summary>
     public FreedRegions? Freed { get; init; }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
     /// <summary>Reads all entries of a committed list.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="list">The list.</param>
-    /// <param name="entries">Gets them, in no order.</param>
-    /// <returns>None; Corrupt, also when there are more than the head says; or a read error.</returns>
+    /// <param name="entries">Receives the entries, unsorted.</param>
+    /// <returns>None; Corrupt (including when there are more entries than the head records); or a read error.</returns>
     public static async ValueTask<FsError> ReadAsync(BlockCache cache, AllocListHead list, List<ulong> entries)
     {
         ulong left = list.TotalNr;
         int links = 0;
         for (var at = list.Ref; !at.IsNone && left > 0; links++)
         {
-            // Blocks without entries may be linked in a circle.
+            // A corrupt list could contain a cycle of empty blocks.
             if (links > MaxLinks)
                 return FsError.Corrupt;
             BlockLease lease;
@@ -87,13 +87,13 @@ public sealed class ListTransfer
         return FsError.None;
     }
 
-    /// <summary>Fills the first block of a list from a tree of free extents, with its first blocks: those that were in
-    /// use before, where the rest of the device may not take any room yet.</summary>
+    /// <summary>Fills the first block of a list from a free extent tree, lowest blknos first. This reuses blocks that
+    /// were written before, while the rest of a thin-provisioned device can stay unallocated.</summary>
     /// <param name="list">The list.</param>
     /// <param name="from">The tree.</param>
-    /// <param name="target">Entries that the first block shall have, at most 8185.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None, also when the tree or the transaction's blocks ran out before the target; else a read
+    /// <param name="target">The desired number of entries in the first block, at most 8185.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
+    /// <returns>None, even if the tree or the transaction ran out of blocks before the target; or a read
     /// error.</returns>
     public async ValueTask<(FsError Error, AllocListHead List, AllocRoot From)> FillAsync(
         AllocListHead list, AllocRoot from, int target, CancellationToken cancellationToken)
@@ -134,10 +134,12 @@ public sealed class ListTransfer
         return (FsError.None, list, from);
     }
 
-    /// <summary>Gives a list blocks of the transaction's own: for when there are no others.</summary>
+    /// <summary>Fills a list from the transaction's own allocator, as a last resort when no other blocks are
+    /// free.</summary>
     /// <param name="list">The list.</param>
-    /// <param name="count">Blocks; fewer when the list has no room. Nothing happens below 1.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
+    /// <param name="count">The number of blocks, limited by the free slots of the list's first block. Below 1, the call
+    /// does nothing.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
     /// <returns>None; or a read error.</returns>
     public async ValueTask<(FsError Error, AllocListHead List)> ShareAsync(
         AllocListHead list, int count, CancellationToken cancellationToken)
@@ -163,7 +165,7 @@ public sealed class ListTransfer
         return (FsError.None, list);
     }
 
-    /// <summary>Links a whole list in front of another; every block of it moves.</summary>
+    /// <summary>Prepends one list to another, copying every block of the prepended list on write.</summary>
     /// <returns>None and the joined list; NoSpace when its blocks do not fit into the transaction; or a read
     /// error.</returns>
     public async ValueTask<(FsError Error, AllocListHead Onto)> SpliceAsync(
@@ -197,12 +199,12 @@ public sealed class ListTransfer
         return (FsError.None, onto);
     }
 
-    /// <summary>Moves entries of a list into a tree of free extents, runs of them as one extent.</summary>
+    /// <summary>Moves a list's entries into a free extent tree, inserting each contiguous run as one extent.</summary>
     /// <param name="list">The list.</param>
     /// <param name="into">The tree.</param>
-    /// <param name="budgetBlocks">Blocks of the transaction that may be used up.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None, also when the budget ended before the list; else a read error.</returns>
+    /// <param name="budgetBlocks">The number of the transaction's blocks that the call may consume.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
+    /// <returns>None, even if the budget ran out before the list was empty; or a read error.</returns>
     public async ValueTask<(FsError Error, AllocListHead List, AllocRoot Into)> DrainAsync(
         AllocListHead list, AllocRoot into, int budgetBlocks, CancellationToken cancellationToken)
     {
@@ -254,12 +256,12 @@ public sealed class ListTransfer
         return (FsError.None, list, into);
     }
 
-    /// <summary>Moves the first blocks of a tree of free extents to another.</summary>
-    /// <param name="from">The tree that loses them.</param>
-    /// <param name="into">The tree that gets them.</param>
-    /// <param name="count">Blocks.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None, also when the tree or the transaction's blocks ran out before that; else a read error.</returns>
+    /// <summary>Moves the lowest-numbered blocks from one free extent tree to another.</summary>
+    /// <param name="from">The source tree.</param>
+    /// <param name="into">The destination tree.</param>
+    /// <param name="count">The number of blocks to move.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
+    /// <returns>None, even if the source or the transaction ran out of blocks first; or a read error.</returns>
     public async ValueTask<(FsError Error, AllocRoot From, AllocRoot Into)> MoveFirstAsync(
         AllocRoot from, AllocRoot into, ulong count, CancellationToken cancellationToken)
     {
@@ -284,7 +286,7 @@ public sealed class ListTransfer
     private bool HasRoom(int blocks) => _allocator.AvailableBlocks >= blocks
         && _allocator.FreeRoomBlocks >= blocks && _writer.RoomBlocks >= blocks;
 
-    // Sorted, so that runs become extents and the tree is changed from left to right.
+    // Sorts the entries so that runs become extents and the tree is modified in key order.
     private async ValueTask<(FsError Error, BlockRef Next)> ReadEntriesAsync(
         AllocListHead list, CancellationToken cancellationToken)
     {

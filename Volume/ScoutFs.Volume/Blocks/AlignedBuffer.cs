@@ -5,11 +5,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Makes buffers that devices can read file contents into, larger than a block of a pool.</summary>
+/// <summary>Allocates aligned buffers for file data I/O that is larger than a pooled block.</summary>
 public static class AlignedBuffer
 {
-    /// <summary>A buffer at an address that is a multiple of 4096, which the garbage collector does not move.</summary>
-    /// <param name="lengthBytes">A multiple of 4096. Contents are zero.</param>
+    /// <summary>Allocates a pinned, zeroed buffer whose address is a multiple of 4096.</summary>
+    /// <param name="lengthBytes">A multiple of 4096.</param>
     public static Memory<byte> Create(int lengthBytes)
     {
         const int Alignment = FormatConstants.SmallBlockBytes;

@@ -7,9 +7,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Checks the inner structure of a freshly read block, so that later accesses need no checks.</summary>
-/// <param name="magic">Type of the block; types without inner structure are answered with no corruption.</param>
-/// <param name="block">The block's bytes; header and checksum are good already.</param>
+/// <summary>Validates the internal structure of a block that was just read, so that later accesses need no
+/// checks.</summary>
+/// <param name="magic">The block type. For types without internal structure, the verifier reports no
+/// corruption.</param>
+/// <param name="block">The block's bytes. The header and checksum have already been verified.</param>
 public delegate Corruption BlockShapeVerifier(BlockMagic magic, ReadOnlySpan<byte> block);
 
 /// <summary>Outcome of reading a block.</summary>
@@ -17,16 +19,17 @@ public delegate Corruption BlockShapeVerifier(BlockMagic magic, ReadOnlySpan<byt
 /// <param name="Corruption">What did not match, for Stale, Corrupt and Io.</param>
 public readonly record struct BlockReadResult(FsError Error, Corruption Corruption = default);
 
-/// <summary>Cache of large metadata blocks, found by reference and verified before anybody sees them.</summary>
+/// <summary>Caches large metadata blocks by reference and verifies each one before a caller can see it.</summary>
 /// <remarks>
-/// <para>Invariants: 1. a block that can be leased has a good checksum, header and inner shape; 2. leased blocks do not
-/// move, change or leave; 3. memory is fixed at construction: <c>capacityBlocks</c> × 64 KiB.</para>
-/// <para>Stale rule (engine §1.1): a cached copy that does not match the reference is dropped and the block is read
-/// once more; only what the device then says counts. Failed reads are never cached.</para>
-/// <para>Eviction is a clock with second chance; leased and loading blocks are skipped. When nothing can be evicted the
-/// answer is <see cref="FsError.NoBuffers"/>, at once: whoever holds leases and waited for others to give theirs back
-/// might wait for ever. Who holds none, or a path of a single tree, can wait: <see cref="LoadWhenRoomAsync"/>.</para>
-/// <para>Thread safe. Hits take one latch and allocate nothing.</para>
+/// <para>Invariants: (1) a block that can be leased has a valid checksum, header and structure; (2) a leased block is
+/// never moved, modified or evicted; (3) memory use is fixed at construction: <c>capacityBlocks</c> × 64 KiB.</para>
+/// <para>Stale blocks: a cached copy that does not match the reference is evicted and the block is read again. Only the
+/// result of that read is authoritative. Failed reads are never cached.</para>
+/// <para>Eviction uses the second-chance clock algorithm and skips leased and loading blocks. If nothing can be
+/// evicted, a load immediately returns <see cref="FsError.NoBuffers"/>, because callers that waited while holding
+/// leases could deadlock. A caller that holds no leases, or only one path of a single tree, may wait with
+/// <see cref="LoadWhenRoomAsync"/>.</para>
+/// <para>Thread-safe. A hit takes one lock and allocates nothing.</para>
 /// </remarks>
 public sealed class BlockCache : IDisposable
 {
@@ -43,10 +46,10 @@ public sealed class BlockCache : IDisposable
     private int _clockHand;
     private bool _isDisposed;
 
-    // Not null while somebody waits for a slot. Set under _latch, taken without it.
+    // Non-null while a caller waits for a slot. Set under _latch; cleared without it.
     private TaskCompletionSource<FsError>? _room;
 
-    /// <summary>Memory of the blocks that it has, in bytes.</summary>
+    /// <summary>The memory used by cached blocks, in bytes.</summary>
     public long MemoryBytes
     {
         get
@@ -57,12 +60,12 @@ public sealed class BlockCache : IDisposable
     }
 
     /// <summary>Creates a cache over a metadata device.</summary>
-    /// <param name="device">Metadata device; stays the caller's.</param>
-    /// <param name="capacityBlocks">Blocks to hold, at least 4.</param>
+    /// <param name="device">The metadata device. The caller retains ownership.</param>
+    /// <param name="capacityBlocks">The capacity in blocks, at least 4.</param>
     /// <param name="fsid">The volume's fsid, which every block must carry.</param>
-    /// <param name="totalMetaBlocks">Blocks of the volume; references beyond are corrupt.</param>
-    /// <param name="verifyShape">Check of inner structure, see <see cref="BlockShapeVerifier"/>.</param>
-    /// <param name="counters">Where whatever reads through the cache counts; null: nobody looks.</param>
+    /// <param name="totalMetaBlocks">The volume's metadata block count. References past it are corrupt.</param>
+    /// <param name="verifyShape">The structure validator; see <see cref="BlockShapeVerifier"/>.</param>
+    /// <param name="counters">The counters shared by all users of the cache; null to use a private set.</param>
     public BlockCache(
         IBlockDevice device,
         int capacityBlocks,
@@ -94,7 +97,7 @@ public sealed class BlockCache : IDisposable
     /// <summary>The volume's fsid.</summary>
     public ulong Fsid { get; }
 
-    /// <summary>Large blocks that may be referred to: 2..this-1.</summary>
+    /// <summary>The exclusive upper bound of valid large-block blknos. The lowest valid blkno is 2.</summary>
     public ulong TotalMetaBlocks { get; private set; }
 
     /// <summary>Blocks the cache can hold.</summary>
@@ -103,7 +106,7 @@ public sealed class BlockCache : IDisposable
     /// <summary>Blocks read from the device so far.</summary>
     public long BlocksRead { get; private set; }
 
-    /// <summary>Leases that are out now; zero when everything has been given back.</summary>
+    /// <summary>The number of outstanding leases.</summary>
     public int LeasesOut
     {
         get
@@ -116,7 +119,7 @@ public sealed class BlockCache : IDisposable
     }
 
     /// <summary>Leases a block if it is cached and matches the reference.</summary>
-    /// <returns>False: the caller awaits <see cref="LoadAsync"/> and asks again.</returns>
+    /// <returns>False on a miss; the caller awaits <see cref="LoadAsync"/> and retries.</returns>
     public bool TryGet(in BlockRef blockRef, BlockMagic magic, out BlockLease lease)
     {
         lock (_latch)
@@ -136,9 +139,9 @@ public sealed class BlockCache : IDisposable
         return false;
     }
 
-    /// <summary>Brings a block into the cache, sharing the read with others who want it.</summary>
-    /// <remarks>Cancellation is honoured before the read starts; a read that others share is never cut short.</remarks>
-    /// <returns>None, or why the block cannot be had.</returns>
+    /// <summary>Reads a block into the cache. Concurrent callers share one read.</summary>
+    /// <remarks>Cancellation is checked only before the read starts, because other callers may share it.</remarks>
+    /// <returns>None, or the reason that the block could not be loaded.</returns>
     public ValueTask<BlockReadResult> LoadAsync(
         BlockRef blockRef, BlockMagic magic, CancellationToken cancellationToken)
     {
@@ -155,9 +158,9 @@ public sealed class BlockCache : IDisposable
         return new(StartLoadAsync(blockRef, magic));
     }
 
-    /// <summary>As <see cref="LoadAsync"/>, but waits when all slots are in use; for callers who keep nobody else from
-    /// giving back what they hold.</summary>
-    /// <returns>None, or why the block cannot be had; never NoBuffers.</returns>
+    /// <summary>Like <see cref="LoadAsync"/>, but waits if all slots are in use. The caller must not hold anything that
+    /// prevents other callers from releasing their leases.</summary>
+    /// <returns>None, or the reason that the block could not be loaded; never NoBuffers.</returns>
     public async ValueTask<BlockReadResult> LoadWhenRoomAsync(
         BlockRef blockRef, BlockMagic magic, CancellationToken cancellationToken)
     {
@@ -171,7 +174,7 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    /// <summary>Waits until a slot is neither leased nor being read; others may be faster to take it.</summary>
+    /// <summary>Waits until a slot is neither leased nor loading. Another caller may take the slot first.</summary>
     /// <returns>None or Cancelled.</returns>
     public async ValueTask<FsError> WaitForRoomAsync(CancellationToken cancellationToken)
     {
@@ -184,7 +187,7 @@ public sealed class BlockCache : IDisposable
             {
                 room = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
 
-                // Before the look at the slots: who gives one back after it sees that somebody waits.
+                // Publish the waiter before scanning the slots, so that a lease released after the scan wakes it.
                 _ = Interlocked.Exchange(ref _room, room);
             }
 
@@ -196,7 +199,7 @@ public sealed class BlockCache : IDisposable
         return await waiting.OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>Starts to read a block that will be wanted soon; errors show when it is asked for.</summary>
+    /// <summary>Starts readahead of a block. Errors are reported only when the block is later loaded.</summary>
     public void Prefetch(in BlockRef blockRef, BlockMagic magic)
     {
         ulong blkno = blockRef.Blkno;
@@ -204,7 +207,7 @@ public sealed class BlockCache : IDisposable
             return;
         lock (_latch)
         {
-            // Blocks that are being read cannot be evicted: reading ahead must leave room for who needs a block now.
+            // Loading blocks cannot be evicted, so readahead must leave slots for demand reads.
             if (_byBlkno.ContainsKey(blkno) || _loads.ContainsKey(blkno) || _loads.Count >= _slots.Length / 2)
                 return;
         }
@@ -212,9 +215,9 @@ public sealed class BlockCache : IDisposable
         _ = StartLoadAsync(blockRef, magic);
     }
 
-    /// <summary>Takes a copy of a block that was just written to the device, so that it need not be read.</summary>
+    /// <summary>Caches a copy of a block that was just written, to avoid reading it back.</summary>
     /// <param name="block">All 65536 bytes, checksum included, as written.</param>
-    /// <remarks>Silently does nothing when no place is free, or while the blkno is being read.</remarks>
+    /// <remarks>Does nothing if no slot is available or the same blkno is being read.</remarks>
     public void Adopt(ReadOnlySpan<byte> block)
     {
         ref readonly var header = ref Disk.Ref<BlockHeader>(block);
@@ -244,7 +247,7 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    /// <summary>Lets references reach further: the volume has grown on its device.</summary>
+    /// <summary>Raises the limit on valid blknos after the volume has grown.</summary>
     public void Grow(ulong totalMetaBlocks)
     {
         lock (_latch)
@@ -254,7 +257,7 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    /// <summary>Forgets every block that is not leased, so that the next lookups read the device.</summary>
+    /// <summary>Evicts every block that is not leased, so that later lookups read from the device.</summary>
     public void DropClean()
     {
         lock (_latch)
@@ -267,7 +270,8 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    /// <summary>Frees the memory. No lease may be out; blocks that are still being read follow when they are.</summary>
+    /// <summary>Frees the memory. All leases must have been released. Reads in flight free their slots on
+    /// completion.</summary>
     public void Dispose()
     {
         lock (_latch)
@@ -287,7 +291,7 @@ public sealed class BlockCache : IDisposable
         }
     }
 
-    /// <summary>Tells who waits for a slot that one may have become free.</summary>
+    /// <summary>Wakes the callers that wait for a slot, because one may have become free.</summary>
     internal void NotifyRoom()
     {
         if (Volatile.Read(ref _room) is not null)
@@ -322,7 +326,7 @@ public sealed class BlockCache : IDisposable
                 if (Matches(slot, blockRef, magic))
                     return Task.FromResult(default(BlockReadResult));
 
-                // An old generation of this blkno, or one under another reference: what is on the device decides.
+                // The cached copy does not match this reference. The device is authoritative, so read it again.
                 Counters.Add(Counter.BlockCacheRemoveStale);
                 if (Volatile.Read(ref slot.LeaseCount) == 0)
                     Forget(slot);
@@ -396,7 +400,7 @@ public sealed class BlockCache : IDisposable
             NotifyRoom();
             if (_isDisposed)
             {
-                // Read ahead for nobody: what Dispose had to leave.
+                // Readahead completed after Dispose, which left this slot to be freed here.
                 _pool.Return(slot.Block);
                 if (_loads.Count == 0)
                     _pool.Dispose();
@@ -444,7 +448,7 @@ public sealed class BlockCache : IDisposable
             : default;
     }
 
-    // Under _latch.
+    // The caller holds _latch.
     private CachedBlock? TakeSlot()
     {
         for (int step = 0; step < 2 * _slots.Length; step++)
@@ -473,7 +477,8 @@ public sealed class BlockCache : IDisposable
         return null;
     }
 
-    // Under _latch. A slot whose blkno was taken over by a newer generation is no longer in the dictionary.
+    // The caller holds _latch. A slot that was superseded by a newer version of its blkno is no longer in the
+    // dictionary.
     private void Forget(CachedBlock slot)
     {
         if (slot.Blkno != 0)

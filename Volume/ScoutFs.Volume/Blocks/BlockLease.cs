@@ -7,31 +7,33 @@ namespace ScoutFs.Volume.Blocks;
 /// <summary>A slot of the <see cref="BlockCache"/>.</summary>
 internal sealed class CachedBlock
 {
-    /// <summary>The cache, or null for a block of a writer; constant after construction.</summary>
+    /// <summary>The owning cache, or null for a writer's dirty block. Constant after construction.</summary>
     public readonly BlockCache? Cache;
 
     /// <summary>The slot's memory; constant after construction.</summary>
     public readonly PooledBlock Block;
 
-    /// <summary>Leases out. Raised under the cache's latch, lowered without it, hence interlocked.</summary>
+    /// <summary>Outstanding leases. Interlocked, because it is incremented under the cache's lock but decremented
+    /// without it.</summary>
     public int LeaseCount;
 
-    /// <summary>Guarded by the cache's latch. 0: the slot is free.</summary>
+    /// <summary>The cached blkno, or 0 if the slot is free. Guarded by the cache's lock.</summary>
     public ulong Blkno;
 
-    /// <summary>Guarded by the cache's latch. Seq of the header.</summary>
+    /// <summary>The seq in the block header. Guarded by the cache's lock.</summary>
     public ulong Seq;
 
-    /// <summary>Guarded by the cache's latch.</summary>
+    /// <summary>The block type. Guarded by the cache's lock.</summary>
     public BlockMagic Magic;
 
-    /// <summary>Guarded by the cache's latch. Second chance of the clock.</summary>
+    /// <summary>The reference bit of the clock algorithm. Guarded by the cache's lock.</summary>
     public bool IsAccessed;
 
-    /// <summary>Guarded by the cache's latch. Contents are being read: nobody else may look or evict.</summary>
+    /// <summary>True while a read is in flight; the slot must not be accessed or evicted. Guarded by the cache's
+    /// lock.</summary>
     public bool IsLoading;
 
-    /// <summary>Makes a frame of a cache, still without contents.</summary>
+    /// <summary>Creates an empty slot.</summary>
     public CachedBlock(BlockCache? cache, PooledBlock block)
     {
         Cache = cache;
@@ -39,8 +41,8 @@ internal sealed class CachedBlock
     }
 }
 
-/// <summary>Keeps one verified block of the cache in place; dispose exactly once.</summary>
-/// <remarks>A value, so that holding a block allocates nothing. A default lease is empty and may be disposed.</remarks>
+/// <summary>Pins one verified block in the cache. Dispose it exactly once.</summary>
+/// <remarks>A struct, so that leasing allocates nothing. A default lease is empty and may be disposed.</remarks>
 public struct BlockLease : IDisposable
 {
     private CachedBlock? _block;

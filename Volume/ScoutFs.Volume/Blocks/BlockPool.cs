@@ -7,11 +7,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>A fixed number of 64 KiB native blocks, aligned to 4096 bytes, made once and rented many times.</summary>
+/// <summary>A preallocated pool of 64 KiB native blocks, aligned to 4096 bytes.</summary>
 /// <remarks>
-/// Contents of a rented block are whatever its last user left: renting does not zero. The pool never grows; an empty
-/// pool answers null and the caller decides (evict, or report <see cref="FsError.NoBuffers"/>). Thread safe. Native
-/// memory, so that the garbage-collected heap stays small. Returning a block twice is an invariant violation.
+/// Rented blocks are not zeroed. The pool never grows: when it is empty, <c>TryRent</c> returns null and the caller
+/// either evicts or reports <see cref="FsError.NoBuffers"/>. Native memory keeps the managed heap small. Returning a
+/// block twice violates an invariant. Thread-safe.
 /// </remarks>
 public sealed unsafe class BlockPool : IDisposable
 {
@@ -37,7 +37,7 @@ public sealed unsafe class BlockPool : IDisposable
             _free.Push(new PooledBlock(this, _slab + ((nint)i * BlockBytes)));
     }
 
-    /// <summary>Frees the slab when the owner forgot to.</summary>
+    /// <summary>Frees the slab if the pool was not disposed.</summary>
     ~BlockPool() => FreeSlab();
 
     /// <summary>Blocks in the pool, rented or not.</summary>
@@ -65,7 +65,7 @@ public sealed unsafe class BlockPool : IDisposable
         }
     }
 
-    /// <summary>Gives a block back; its memory must not be touched afterwards.</summary>
+    /// <summary>Returns a block to the pool. Its memory must not be accessed afterward.</summary>
     public void Return(PooledBlock block)
     {
         lock (_latch)
@@ -103,11 +103,11 @@ public sealed unsafe class PooledBlock : MemoryManager<byte>
         _address = address;
     }
 
-    /// <summary>Whose block it is. The slab is there for as long as anybody, a transfer under way say, knows one of its
-    /// blocks.</summary>
+    /// <summary>The owning pool. This reference keeps the slab from being finalized while any of its blocks is
+    /// reachable, for example from in-flight I/O.</summary>
     internal BlockPool Pool { get; }
 
-    /// <summary>Guarded by the pool's latch.</summary>
+    /// <summary>Whether the block is rented. Guarded by the pool's lock.</summary>
     internal bool IsRented { get; set; }
 
     /// <inheritdoc/>

@@ -8,18 +8,18 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Blocks;
 
 /// <summary>
-/// The dirty metadata blocks of one transaction, merge, compaction or server commit: copy on write (engine §1.3).
+/// Holds the dirty copy-on-write metadata blocks of one transaction, merge, compaction or server commit.
 /// </summary>
 /// <remarks>
-/// <para>Invariants: 1. a block that a committed root refers to is never written: making it dirty moves it to a fresh
-/// blkno with a fresh random seq and a fresh buffer; 2. within one writer a block moves once; 3. the caller has made
-/// the parent dirty before the child and stores the child's new reference in it.</para>
-/// <para>Nothing here waits or fails: callers check <see cref="RoomBlocks"/> and their allocator first. Not thread
-/// safe: one owner, except that readers may lease blocks of the cache at any time.</para>
+/// <para>Invariants: (1) a block that is reachable from a committed root is never overwritten: dirtying it copies it to
+/// a new buffer, with a new blkno and a new random seq; (2) a writer copies each block at most once; (3) the caller
+/// dirties the parent before the child and stores the child's new reference in it.</para>
+/// <para>Dirtying a block never waits or fails, so callers must first check <see cref="RoomBlocks"/> and their
+/// allocator. Not thread-safe: the writer has one owner, although readers may lease cached blocks at any time.</para>
 /// </remarks>
 public sealed class BlockWriter : IDisposable
 {
-    // Blocks in a transfer, and transfers at a time: a megabyte, and enough to keep a disk busy.
+    // Blocks per I/O request (1 MiB) and requests in flight (enough to keep a disk busy).
     private const int MaxVector = 16;
     private const int MaxUnderWay = 4;
 
@@ -29,7 +29,7 @@ public sealed class BlockWriter : IDisposable
     private readonly ulong _fsid;
     private readonly Prng _prng;
 
-    // Owned by the writer's one caller.
+    // Accessed only by the writer's owner.
     private readonly Dictionary<ulong, CachedBlock> _dirty;
     private readonly List<ulong> _order = [];
     private readonly List<ReadOnlyMemory<byte>> _lastVector = [];
@@ -37,7 +37,7 @@ public sealed class BlockWriter : IDisposable
 
     /// <summary>Creates a writer.</summary>
     /// <param name="device">Metadata device, writable.</param>
-    /// <param name="capacityBlocks">Dirty blocks it can hold at a time.</param>
+    /// <param name="capacityBlocks">The maximum number of dirty blocks.</param>
     /// <param name="fsid">The volume's fsid.</param>
     /// <param name="prng">Source of block seqs.</param>
     public BlockWriter(IBlockDevice device, int capacityBlocks, ulong fsid, Prng prng)
@@ -52,7 +52,7 @@ public sealed class BlockWriter : IDisposable
     /// <summary>Blocks that can still be made dirty.</summary>
     public int RoomBlocks => _pool.CapacityBlocks - _dirty.Count;
 
-    /// <summary>Memory of the blocks that it has now, in bytes.</summary>
+    /// <summary>The memory used by dirty blocks, in bytes.</summary>
     public long MemoryBytes => (long)_dirty.Count * BlockPool.BlockBytes;
 
     /// <summary>Blocks that are dirty now.</summary>
@@ -72,7 +72,7 @@ public sealed class BlockWriter : IDisposable
         return false;
     }
 
-    /// <summary>Leases a block that is dirty in this writer, to read it; it must not be changed meanwhile.</summary>
+    /// <summary>Leases one of this writer's dirty blocks for reading. It must not be modified while leased.</summary>
     public bool TryLease(in BlockRef blockRef, out BlockLease lease)
     {
         if (_dirty.TryGetValue(blockRef.Blkno, out var dirty))
@@ -87,7 +87,7 @@ public sealed class BlockWriter : IDisposable
         return false;
     }
 
-    /// <summary>Makes a new block of zeros with a stamped header; sets the reference.</summary>
+    /// <summary>Allocates a zeroed dirty block, initializes its header and sets the reference.</summary>
     public Span<byte> Create(scoped ref BlockRef blockRef, BlockMagic magic, IBlockAllocator allocator)
     {
         var block = Take(allocator, out ulong blkno);
@@ -97,7 +97,7 @@ public sealed class BlockWriter : IDisposable
     }
 
     /// <summary>
-    /// Makes a committed block dirty: copies it to a fresh place, frees the old one, updates the reference.
+    /// Dirties a committed block: copies it to a new blkno, frees the old blkno and updates the reference.
     /// </summary>
     public Span<byte> Copy(
         scoped ref BlockRef blockRef, BlockMagic magic, scoped ReadOnlySpan<byte> contents, IBlockAllocator allocator)
@@ -111,7 +111,7 @@ public sealed class BlockWriter : IDisposable
         return block;
     }
 
-    /// <summary>Frees a block, dirty or committed; it must not be referred to any more.</summary>
+    /// <summary>Frees a dirty or committed block, which must no longer be referenced.</summary>
     public void Free(in BlockRef blockRef, IBlockAllocator allocator)
     {
         if (_dirty.Remove(blockRef.Blkno, out var dirty))
@@ -119,11 +119,11 @@ public sealed class BlockWriter : IDisposable
         allocator.Free(blockRef.Blkno);
     }
 
-    /// <summary>Writes every dirty block with its final checksum; adjoining blocks go out as one vector.</summary>
-    /// <remarks>Several vectors are under way at a time. The last, usually the only one, takes the calling thread
+    /// <summary>Checksums and writes every dirty block. Adjacent blocks are combined into vectored writes.</summary>
+    /// <remarks>Several writes are in flight at a time. The last one, usually the only one, blocks the calling thread
     /// (<see cref="IBlockDevice.Blocking"/>).</remarks>
-    /// <returns>None: every block is on the device, though not flushed, and stays dirty until <see cref="Forget"/>;
-    /// else Io or ReadOnly, nothing is under way any more, and writing may be repeated.</returns>
+    /// <returns>None if every block was written; the blocks are not flushed and stay dirty until <see cref="Forget"/>.
+    /// Otherwise Io or ReadOnly; no write remains in flight, and the call may be retried.</returns>
     public async ValueTask<FsError> WriteAllAsync(CancellationToken cancellationToken)
     {
         _order.Clear();
@@ -159,7 +159,7 @@ public sealed class BlockWriter : IDisposable
         return result;
     }
 
-    /// <summary>Hands all dirty blocks, which have been written, to a cache for reading, and forgets them.</summary>
+    /// <summary>Copies all dirty blocks into a cache and drops them. They must have been written already.</summary>
     public void MoveTo(BlockCache cache)
     {
         foreach (var dirty in _dirty.Values)
@@ -167,7 +167,7 @@ public sealed class BlockWriter : IDisposable
         Forget();
     }
 
-    /// <summary>Forgets all dirty blocks: after they were written and committed, or to abandon the work.</summary>
+    /// <summary>Drops all dirty blocks, either after a commit or to abort.</summary>
     public void Forget()
     {
         foreach (var dirty in _dirty.Values)
@@ -201,7 +201,7 @@ public sealed class BlockWriter : IDisposable
         Invariant.Require(pooled is not null);
         blkno = allocator.Allocate();
 
-        // Damaged lists must not lead to the super block, nor anywhere else where no block can be.
+        // A corrupt allocator list must not cause a write to the super block or outside the valid range.
         Invariant.Require(blkno >= FormatConstants.FirstMetaBlkno
             && blkno < (ulong)_device.SizeBytes / FormatConstants.LargeBlockBytes);
         _dirty.Add(blkno, new CachedBlock(null, pooled));

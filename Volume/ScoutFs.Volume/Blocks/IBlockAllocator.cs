@@ -1,21 +1,21 @@
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Gives out and takes back large metadata blocks of one transaction; never waits.</summary>
+/// <summary>Allocates and frees large metadata blocks for one transaction. Never waits.</summary>
 /// <remarks>
-/// Port of this layer, implemented by Allocation. A block freed in a transaction is not given out again in the same
-/// transaction (format §8.3). Not thread safe: one writer owns it.
+/// Implemented by the Allocation layer. A block that is freed in a transaction is not reallocated in the same
+/// transaction (format §8.3). Not thread-safe: one writer owns the instance.
 /// </remarks>
 public interface IBlockAllocator
 {
-    /// <summary>Blocks that <see cref="Allocate"/> can give now.</summary>
+    /// <summary>The number of blocks that <see cref="Allocate"/> can still return.</summary>
     int AvailableBlocks { get; }
 
-    /// <summary>Blocks that <see cref="Free"/> can take now.</summary>
+    /// <summary>The number of blocks that <see cref="Free"/> can still accept.</summary>
     int FreeRoomBlocks { get; }
 
-    /// <summary>Takes a block; <see cref="AvailableBlocks"/> must not be 0.</summary>
+    /// <summary>Allocates a block. <see cref="AvailableBlocks"/> must not be 0.</summary>
     ulong Allocate();
 
-    /// <summary>Gives a block back; <see cref="FreeRoomBlocks"/> must not be 0.</summary>
+    /// <summary>Frees a block. <see cref="FreeRoomBlocks"/> must not be 0.</summary>
     void Free(ulong blkno);
 }

@@ -6,44 +6,45 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>The disk seam: a range of bytes that is read and written in 4096 byte units.</summary>
+/// <summary>A block device: a range of bytes that is read and written in units of 4096 bytes.</summary>
 /// <remarks>
-/// <para>Thread rules: every method may be called from any thread, any number at a time. Overlapping writes in flight
-/// are the caller's bug. Completion order is arbitrary.</para>
+/// <para>Threading: all methods are thread-safe, and any number of calls may be in flight. The caller must not have
+/// overlapping writes in flight. Requests complete in any order.</para>
 /// <para>Alignment: offset, every buffer's length and every buffer's address are multiples of
 /// <see cref="AlignmentBytes"/>, else <see cref="FsError.Misaligned"/> and nothing is transferred.</para>
-/// <para>Bounds: a request past <see cref="SizeBytes"/> gives <see cref="FsError.OutOfRange"/> and transfers
-/// nothing. There are no short transfers.</para>
+/// <para>Bounds: a request past <see cref="SizeBytes"/> returns <see cref="FsError.OutOfRange"/> and transfers nothing.
+/// There are no short reads or writes.</para>
 /// <para>Durability: a completed write is durable only after a later <see cref="FlushAsync"/> has completed.</para>
-/// <para>A disk that several machines use may refuse one of them, whom others have cut off: then everything gives
-/// <see cref="FsError.Isolated"/>, for good, and the node must stop.</para>
-/// <para>Cancellation is honoured before the transfer starts, never during it.</para>
-/// <para>Who waits: a call returns soon and the transfer goes on elsewhere, so that one caller can have many under way.
-/// That costs two changes of thread, as much as a fast disk takes for a small transfer. <see cref="Blocking"/> is for
-/// callers who would only wait.</para>
+/// <para>Fencing: a shared disk may reject a host that has been fenced. From then on every call returns
+/// <see cref="FsError.Isolated"/>, and the node must stop.</para>
+/// <para>Cancellation is checked before the I/O starts, never during it.</para>
+/// <para>Asynchrony: a call returns promptly and the I/O runs on another thread, so one caller can have many requests
+/// in flight. This costs two context switches, which take as long as a small I/O on a fast disk. Callers that would
+/// only wait should use <see cref="Blocking"/>.</para>
 /// </remarks>
 public interface IBlockDevice : IAsyncDisposable
 {
-    /// <summary>The name the user gave, for messages.</summary>
+    /// <summary>The name that the user specified, for use in messages.</summary>
     string Name { get; }
 
     /// <summary>Usable size in bytes, constant while open, a multiple of <see cref="AlignmentBytes"/>.</summary>
     long SizeBytes { get; }
 
-    /// <summary>Unit of transfers in bytes; always 4096, devices with larger sectors are refused at open.</summary>
+    /// <summary>The I/O unit in bytes, always 4096. Devices with larger sectors are rejected at open.</summary>
     int AlignmentBytes => 4096;
 
-    /// <summary>False: writes and flushes give <see cref="FsError.ReadOnly"/>.</summary>
+    /// <summary>If false, writes and flushes return <see cref="FsError.ReadOnly"/>.</summary>
     bool IsWritable { get; }
 
-    /// <summary>Whether blocks that nobody needs any more are given back with <see cref="DiscardAsync"/>; constant
-    /// while open.</summary>
+    /// <summary>Whether freed blocks should be discarded with <see cref="DiscardAsync"/>. Constant while
+    /// open.</summary>
     bool IsDiscarding => false;
 
-    /// <summary>The same device for callers who have nothing to do until a transfer or flush is done.</summary>
-    /// <remarks>Calls may take the calling thread for as long as the disk needs, and then have completed when they
-    /// return. So never with a latch held or on a thread that others wait for, and of several transfers only the last
-    /// this way. A device that has no cheaper way to do that is its own.</remarks>
+    /// <summary>A synchronous view of the device, for callers that have nothing to do until the I/O
+    /// completes.</summary>
+    /// <remarks>Calls may block the calling thread for the whole I/O and return a completed task. Never use this view
+    /// while holding a lock or on a thread that others wait for, and use it only for the last request of a batch. A
+    /// device without a cheaper synchronous path returns itself.</remarks>
     IBlockDevice Blocking => this;
 
     /// <summary>Reads buffer.Length bytes at an offset.</summary>
@@ -68,12 +69,12 @@ public interface IBlockDevice : IAsyncDisposable
     /// <returns>None, Io or ReadOnly.</returns>
     ValueTask<FsError> FlushAsync(CancellationToken cancellationToken);
 
-    /// <summary>Says that nobody needs what a range holds: it may read as anything until it is written again, and need
-    /// not take room below the device.</summary>
+    /// <summary>Discards a range (TRIM, UNMAP or hole punching). Its contents are undefined until it is written again,
+    /// and the device may release its backing storage.</summary>
     /// <param name="offsetBytes">Start of the range.</param>
     /// <param name="countBytes">Its length, a multiple of <see cref="AlignmentBytes"/>.</param>
-    /// <param name="cancellationToken">Honoured before it starts.</param>
-    /// <returns>None; Unsupported when the device cannot do that; Io, OutOfRange, Misaligned, ReadOnly or
+    /// <param name="cancellationToken">Checked before the discard starts.</param>
+    /// <returns>None; Unsupported if the device cannot discard; Io, OutOfRange, Misaligned, ReadOnly or
     /// Cancelled.</returns>
     ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
         new(FsError.Unsupported);

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Blocks;
 
 /// <summary>A sparse device in memory: chunks that were never written read as zeros and take no memory.</summary>
-/// <remarks>Completes synchronously. Thread safe through one latch; made for tests, samples and benchmarks.</remarks>
+/// <remarks>Completes synchronously. Thread-safe (one lock). Intended for tests, samples and benchmarks.</remarks>
 public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 {
     private const int ChunkBytes = 65536;
@@ -39,7 +39,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public bool IsDiscarding => true;
 
-    /// <summary>Number of 64 KiB chunks that hold something.</summary>
+    /// <summary>The number of allocated 64 KiB chunks.</summary>
     public int AllocatedChunks
     {
         get
@@ -151,7 +151,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
             while (chunk < near && !_chunks.ContainsKey(chunk))
                 chunk++;
 
-            // There are fewer chunks than places in a wider gap.
+            // The gap is wider than the number of allocated chunks, so scanning the keys is cheaper.
             if (chunk == near)
                 chunk = _chunks.Keys.Where(key => key >= near).DefaultIfEmpty(chunks).Min();
             if (chunk < chunks)
@@ -169,7 +169,8 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    /// <summary>The lengths of all buffers are ORed, so that one that is not aligned shows.</summary>
+    /// <summary>Validates a request. <c>lengthBits</c> is the bitwise OR of all buffer lengths, which exposes any
+    /// misaligned one.</summary>
     private FsError Check(long offsetBytes, long totalBytes, int lengthBits, CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)

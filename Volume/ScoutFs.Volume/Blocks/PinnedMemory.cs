@@ -3,17 +3,17 @@ using System.Buffers;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Somebody's memory, held in place while a device transfers, and where the blocks in it begin.</summary>
+/// <summary>Pins a caller's buffer for the duration of an I/O request and reports its alignment.</summary>
 public readonly struct PinnedMemory : IDisposable
 {
     private const int AlignmentBytes = 4096;
 
     private readonly MemoryHandle _handle;
 
-    /// <summary>Holds memory in place until this is disposed.</summary>
+    /// <summary>Pins the memory until this instance is disposed.</summary>
     public PinnedMemory(ReadOnlyMemory<byte> memory) => _handle = memory.Pin();
 
-    /// <summary>Bytes of the address beyond the last multiple of 4096: 0 where a device can begin.</summary>
+    /// <summary>The address modulo 4096. Zero means that the buffer is aligned for device I/O.</summary>
     public unsafe int SkewBytes => (int)((nuint)_handle.Pointer % AlignmentBytes);
 
     /// <inheritdoc/>

@@ -7,41 +7,43 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>A device with several users in one process, each of whom writes and flushes for itself.</summary>
+/// <summary>Shares a device among users in one process that write and flush independently, and reports a failed flush
+/// to every affected user.</summary>
 /// <remarks>
-/// <para>A flush that fails may have lost whatever the device had taken since the last good one, from everybody. Only
-/// its caller is told, and the next flush succeeds as if nothing were missing. So every user opens a view of its own:
-/// there a flush gives <see cref="FsError.Io"/>, too, when a flush of anybody failed since the user began to write what
-/// it wants to be durable.</para>
-/// <para><b>After an error</b> of a flush everything that the view began to write since its last good flush may be
-/// lost: its user writes all of it again, or gives it up with nothing referring to it.</para>
-/// <para>A flush that succeeds waits for others that were under way beside it: one of them may be the one that is told
-/// of the loss. That aside nothing waits here, and no flush is added. Nothing is allocated unless flushes meet.</para>
-/// <para>Other processes and machines are out of sight: beside them the device must hold nothing that their flushes
-/// could lose unnoticed.</para>
+/// <para>A failed flush may lose any user's writes since the last successful flush. The device reports the error only
+/// to the caller of that flush, and the next flush succeeds as if nothing were lost. Each user therefore opens its own
+/// view. A flush through a view also returns <see cref="FsError.Io"/> if any user's flush has failed since this user
+/// started its first unflushed write.</para>
+/// <para><b>After a flush error</b>, every write that the view started since its last successful flush may be lost. The
+/// user must either rewrite all of that data or abandon it, leaving no references to it.</para>
+/// <para>A successful flush waits for the flushes that overlapped it, because one of them may receive the error.
+/// Nothing else waits here, and no extra flush is issued. Nothing is allocated unless flushes overlap.</para>
+/// <para>Flushes by other processes and hosts are not visible here. If they share the device, it must not cache writes
+/// that one of their flushes could lose undetected.</para>
 /// </remarks>
 public sealed class SharedDevice
 {
     private readonly IBlockDevice _device;
     private readonly Lock _latch = new();
 
-    // Guarded by _latch, as users are: numbers of the flushes under way, and who waits for one of them to end.
+    // Guarded by _latch, as is all User state: the sequence numbers of in-flight flushes, and a signal for the next
+    // completion.
     private readonly List<long> _underWay = [];
     private TaskCompletionSource? _ended;
     private long _started;
     private long _failures;
 
     /// <summary>Prepares a device for several users.</summary>
-    /// <param name="device">The device; stays the caller's, who must not write to it in another way.</param>
+    /// <param name="device">The device. The caller retains ownership but must write to it only through views.</param>
     public SharedDevice(IBlockDevice device) => _device = device;
 
-    /// <summary>The name the user gave, for messages.</summary>
+    /// <summary>The device name that the user specified, for use in messages.</summary>
     public string Name => _device.Name;
 
-    /// <summary>Opens the device for one more user; there is nothing to close.</summary>
+    /// <summary>Opens a view for one more user. The view does not need to be disposed.</summary>
     public IBlockDevice Open() => new View(this, _device, new User(), pair: null);
 
-    /// <summary>Opens the device for two users, of whom one flushes for both.</summary>
+    /// <summary>Opens views for two users, the second of which flushes for both.</summary>
     public SharedFlushPair OpenPair()
     {
         var pair = new SharedFlushPair();
@@ -66,7 +68,7 @@ public sealed class SharedDevice
             user.UnderWay--;
     }
 
-    // The first of a pair: the second will flush.
+    // Handles a flush by the first user of a pair by deferring it to the second.
     private FsError Leave(SharedFlushPair pair)
     {
         lock (_latch)
@@ -127,7 +129,7 @@ public sealed class SharedDevice
         }
     }
 
-    // Returns the last flush that may have seen what this one made durable.
+    // Returns the number of the last overlapping flush, which may receive the error for writes that this one covers.
     private long EndFlush(long number, FsError error)
     {
         TaskCompletionSource? ended;
@@ -145,7 +147,7 @@ public sealed class SharedDevice
         return last;
     }
 
-    // With the latch held. A loss is told twice rather than never: again to whoever was writing meanwhile.
+    // The caller holds _latch. To never miss a loss, a user that wrote during the failed flush gets the error again.
     private static FsError Settle(User user, in Mark mark, FsError error)
     {
         if (user.Begun == mark.Begun)
@@ -155,7 +157,8 @@ public sealed class SharedDevice
         return error;
     }
 
-    // As it went for the second of a pair, so it went for what the first had left to it by then.
+    // The result of the second user's flush also applies to the writes that the first user had deferred when it
+    // started.
     private static FsError SettleBoth(User user, in Mark mark, SharedFlushPair? pair, in Mark left, FsError error)
     {
         if (left.Since is not null)
@@ -185,24 +188,24 @@ public sealed class SharedDevice
         return false;
     }
 
-    /// <summary>A user at the start of a flush.</summary>
-    /// <param name="Since">Its <see cref="User.Since"/>.</param>
-    /// <param name="Begun">Its <see cref="User.Begun"/>; -1 when writes were under way, which the flush leaves to the
-    /// next.</param>
-    /// <param name="Failures">Failed flushes of the device by then.</param>
+    /// <summary>A snapshot of a user's state at the start of a flush.</summary>
+    /// <param name="Since">The user's <see cref="User.Since"/>.</param>
+    /// <param name="Begun">The user's <see cref="User.Begun"/>, or -1 if writes were in flight, which only a later
+    /// flush covers.</param>
+    /// <param name="Failures">The device's count of failed flushes at that time.</param>
     private readonly record struct Mark(long? Since, long Begun, long Failures);
 
-    /// <summary>What is known of one user's writes; guarded by the latch.</summary>
+    /// <summary>The write state of one user. Guarded by the device's lock.</summary>
     internal sealed class User
     {
-        /// <summary>Failed flushes of the device when the first write began that is not flushed yet; null: there is
-        /// none.</summary>
+        /// <summary>The device's count of failed flushes when the oldest unflushed write started, or null if there are
+        /// no unflushed writes.</summary>
         public long? Since;
 
-        /// <summary>Writes that have begun.</summary>
+        /// <summary>The total number of writes started.</summary>
         public long Begun;
 
-        /// <summary>Writes that have not ended.</summary>
+        /// <summary>The number of writes in flight.</summary>
         public int UnderWay;
     }
 
@@ -293,7 +296,7 @@ public sealed class SharedDevice
         {
             var error = await _shared.FlushAsync(_device, _user, pair, cancellationToken);
 
-            // Whatever kept them from the other devices, full ones included, says nothing about this one.
+            // Map any error from the other devices to Io. Their errors, including NoSpace, do not describe this device.
             return error == FsError.None && await pair.Others != FsError.None ? FsError.Io : error;
         }
     }

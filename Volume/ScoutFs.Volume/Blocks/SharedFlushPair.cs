@@ -3,14 +3,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>A shared device as two users see it, of whom the second flushes for the first.</summary>
+/// <summary>Two views of a shared device, where the second user flushes on behalf of the first.</summary>
 /// <remarks>
-/// <para>For a mount and the leader in its process: what the mount writes counts once the leader has committed that it
-/// is there, and the leader has to flush for its own blocks. A flush of the first takes no time; it says that all that
-/// was written since the last is complete.</para>
-/// <para>When a failed flush has lost that, or <see cref="Others"/> fail, so do the flushes of the second, also when
-/// they are repeated, until the first has written everything again and flushed. The second has to tell the first of its
-/// errors.</para>
+/// <para>Used by a mount (first) and the leader in the same process (second). The mount's writes take effect only when
+/// the leader commits a reference to them, and the leader must flush its own blocks anyway. A flush by the first user
+/// returns immediately and only declares that its writes since the previous flush are complete.</para>
+/// <para>If a failed flush loses those writes, or <see cref="Others"/> fails, the second user's flushes fail, including
+/// retries, until the first user has rewritten everything and flushed again. The second user must report its errors to
+/// the first.</para>
 /// </remarks>
 public sealed class SharedFlushPair
 {
@@ -21,38 +21,39 @@ public sealed class SharedFlushPair
     {
     }
 
-    /// <summary>The device for whoever leaves its flushes to the other.</summary>
+    /// <summary>The view whose flushes are deferred to the second user.</summary>
     public IBlockDevice First { get; internal set; } = null!;
 
-    /// <summary>The device for whoever flushes for both.</summary>
+    /// <summary>The view that flushes for both users.</summary>
     public IBlockDevice Second { get; internal set; } = null!;
 
-    /// <summary>Writes of the first to other devices: flushes of the second end after they are durable.</summary>
+    /// <summary>Completes when the first user's writes to other devices are durable. The second user's flushes wait for
+    /// it.</summary>
     public Task<FsError> Others
     {
         get => _others;
         set => _others = value;
     }
 
-    /// <summary>Whether <see cref="Others"/> are.</summary>
+    /// <summary>Whether <see cref="Others"/> has completed without an error.</summary>
     public bool AreOthersDurable => _others is { IsCompletedSuccessfully: true, Result: FsError.None };
 
-    /// <summary>What the first writes; guarded by the shared device, as the state is.</summary>
+    /// <summary>The first user's write state. It and <c>State</c> are guarded by the shared device's lock.</summary>
     internal SharedDevice.User FirstUser { get; } = new();
 
-    /// <summary>What became of the last flush of the first.</summary>
+    /// <summary>The state of the first user's latest flush.</summary>
     internal PairState State { get; set; }
 }
 
-/// <summary>What became of the last flush of the first user of a <see cref="SharedFlushPair"/>.</summary>
+/// <summary>The state of the latest flush by the first user of a <see cref="SharedFlushPair"/>.</summary>
 internal enum PairState
 {
-    /// <summary>The second has flushed for it.</summary>
+    /// <summary>The second user has flushed the writes.</summary>
     Flushed,
 
-    /// <summary>The second will.</summary>
+    /// <summary>The flush is deferred to the second user.</summary>
     Left,
 
-    /// <summary>What had been written is lost.</summary>
+    /// <summary>A failed flush may have lost the writes.</summary>
     Lost,
 }

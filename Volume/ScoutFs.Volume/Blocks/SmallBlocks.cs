@@ -6,14 +6,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Reads, checks and writes super and quorum blocks: 4 KiB, fixed places, not cached (engine §1.2).</summary>
+/// <summary>Reads, verifies and writes super blocks and quorum blocks: uncached 4 KiB blocks at fixed
+/// locations.</summary>
 public static class SmallBlocks
 {
-    /// <summary>Reads one small block as it is.</summary>
+    /// <summary>Reads one small block without verifying it.</summary>
     /// <param name="device">Either device.</param>
-    /// <param name="blkno">Unit 4 KiB.</param>
+    /// <param name="blkno">The block number, in units of 4 KiB.</param>
     /// <param name="block">Receives 4096 bytes; from a <see cref="BlockPool"/> or otherwise aligned.</param>
-    /// <param name="cancellationToken">Honoured before the transfer.</param>
+    /// <param name="cancellationToken">Checked before the read starts.</param>
     public static ValueTask<FsError> ReadAsync(
         IBlockDevice device, ulong blkno, Memory<byte> block, CancellationToken cancellationToken) =>
         device.ReadAsync(
@@ -21,7 +22,7 @@ public static class SmallBlocks
             block[..FormatConstants.SmallBlockBytes],
             cancellationToken);
 
-    /// <summary>Reads and checks the super block of the metadata device, for who looks at it once.</summary>
+    /// <summary>Reads and verifies the metadata device's super block, using a temporary buffer.</summary>
     /// <returns>None and the super block; Corrupt with what is wrong; or the device's error.</returns>
     public static async ValueTask<(FsError Error, SuperBlock Super, Corruption Fault)> ReadSuperAsync(
         IBlockDevice meta, CancellationToken cancellationToken)

@@ -2,19 +2,20 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Blocks;
 
-/// <summary>Tells blocks that were rewritten under a reader from damaged ones, which look the same: a reader that finds
-/// a block stale starts over from the newest state, and the same state twice decides (engine §1.1).</summary>
-/// <remarks>A state is known by two of its references. For one reader.</remarks>
+/// <summary>Distinguishes blocks that were reused during a read from corrupt blocks, which fail the same checks. A
+/// reader that finds a stale block restarts from the newest roots. Failing twice with the same roots means
+/// corruption.</summary>
+/// <remarks>Two block references identify a set of roots. Each reader needs its own instance.</remarks>
 public struct StaleCheck
 {
     private BlockRef _first;
     private BlockRef _second;
     private bool _hasFailed;
 
-    /// <summary>Notes that reading from a state has found a stale block.</summary>
-    /// <param name="first">A reference that changes with the state.</param>
-    /// <param name="second">Another one.</param>
-    /// <returns>True when it is damaged: the state is that of the failure before.</returns>
+    /// <summary>Records that a read from the given roots found a stale block.</summary>
+    /// <param name="first">A reference that changes whenever the roots change.</param>
+    /// <param name="second">A second such reference.</param>
+    /// <returns>True if the block is corrupt, because the previous failure had the same roots.</returns>
     public bool IsDamage(in BlockRef first, in BlockRef second)
     {
         bool isSame = _hasFailed && _first.SameAs(first) && _second.SameAs(second);

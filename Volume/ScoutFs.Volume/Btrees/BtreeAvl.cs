@@ -8,9 +8,9 @@ namespace ScoutFs.Volume.Btrees;
 /// The AVL tree inside a btree block: insertion and removal with exact heights and balance (format §7.3).
 /// </summary>
 /// <remarks>
-/// Works on the items' node fields only, named by the items' byte offsets (0: none). Blocks written by mkfs of Linux
-/// have two items and a wrong height in the root, which the next change fixes. Trees whose shape was proven
-/// (<see cref="BtreeShape"/>) are the precondition.
+/// Modifies only the items' node fields. Items are identified by byte offset, with 0 for none. The mkfs of Linux
+/// scoutfs writes blocks with two items and a wrong root height; the next change corrects it. The block must have
+/// passed <see cref="BtreeShape"/> validation.
 /// </remarks>
 internal static class BtreeAvl
 {
@@ -33,14 +33,15 @@ internal static class BtreeAvl
         Attach(block, offset, parent, goesLeft);
     }
 
-    /// <summary>Links an item that is in the array between two neighbours in key order; 0: none.</summary>
+    /// <summary>Links an item that is in the array between two neighbors in key order; 0: none.</summary>
     public static void InsertBetween(Span<byte> block, int offset, int previous, int next)
     {
         ref var node = ref Node(block, offset);
         node = default;
         node.Height = 1;
 
-        // Of two neighbours, one is below the other: either the earlier has no right child or the later no left one.
+        // One of two adjacent items descends from the other, so either previous has no right child or next has no left
+        // child.
         bool goesLeft = previous == 0 || Right(block, previous) != 0;
         Attach(block, offset, goesLeft ? next : previous, goesLeft);
     }
@@ -59,7 +60,7 @@ internal static class BtreeAvl
         Rebalance(block, parent, mayStop: false);
     }
 
-    /// <summary>Fixes the links that lead to an item which was moved to another place of the array.</summary>
+    /// <summary>Updates the links to an item that was moved within the array.</summary>
     public static void Relocate(Span<byte> block, int from, int to)
     {
         ref readonly var node = ref Node(block, to);
@@ -123,7 +124,7 @@ internal static class BtreeAvl
             SetParent(block, nextRight, offset);
     }
 
-    // After an insertion nothing changes above a node whose height stays what it was.
+    // After an insertion, rebalancing can stop at the first node whose height is unchanged.
     private static void Rebalance(Span<byte> block, int offset, bool mayStop)
     {
         while (offset != 0)
@@ -198,7 +199,7 @@ internal static class BtreeAvl
         Node(block, offset).Height = (byte)(1 + Math.Max(left, right));
     }
 
-    // Makes the link that led to one item lead to another.
+    // Replaces the parent's link to one item with a link to another.
     private static void Replace(Span<byte> block, int parent, int from, int to)
     {
         if (parent == 0)

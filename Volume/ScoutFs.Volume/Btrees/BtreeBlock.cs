@@ -6,8 +6,8 @@ namespace ScoutFs.Volume.Btrees;
 
 /// <summary>Read-only view of one btree block whose shape has been verified (<see cref="BtreeShape"/>).</summary>
 /// <remarks>
-/// Items are named by their byte offset in the block, 0 meaning none. Without a verified shape offsets may lead
-/// anywhere (then the bounds checks of spans throw), so views are made of leased blocks only.
+/// Items are identified by their byte offset in the block, with 0 for none. In an unverified block, offsets can point
+/// anywhere and make span bounds checks throw, so views are created only for leased blocks.
 /// </remarks>
 public readonly ref struct BtreeBlock
 {
@@ -19,10 +19,10 @@ public readonly ref struct BtreeBlock
     /// <summary>Creates a view of a verified block of 65536 bytes.</summary>
     public BtreeBlock(ReadOnlySpan<byte> bytes) => _bytes = bytes;
 
-    /// <summary>The fixed part.</summary>
+    /// <summary>The block header.</summary>
     public ref readonly BtreeBlockHeader Header => ref Disk.Ref<BtreeBlockHeader>(_bytes);
 
-    /// <summary>0: leaf.</summary>
+    /// <summary>The level in the tree; 0 for a leaf.</summary>
     public int Level => Header.Level;
 
     /// <summary>Number of items.</summary>
@@ -35,7 +35,7 @@ public readonly ref struct BtreeBlock
     public ReadOnlySpan<byte> Value(in BtreeItem item) =>
         item.ValLen == 0 ? default : _bytes.Slice(item.ValOff, item.ValLen);
 
-    /// <summary>Offset of the item with the least key, or 0.</summary>
+    /// <summary>Offset of the item with the smallest key, or 0.</summary>
     public int First()
     {
         int offset = FromNode(Header.ItemRoot);
@@ -99,7 +99,7 @@ public readonly ref struct BtreeBlock
         return parent;
     }
 
-    /// <summary>Offset of the item with the least key that is not less than <paramref name="key"/>, or 0.</summary>
+    /// <summary>Offset of the first item whose key is at least <paramref name="key"/>, or 0.</summary>
     public int LowerBound(in ItemKey key)
     {
         int best = 0;

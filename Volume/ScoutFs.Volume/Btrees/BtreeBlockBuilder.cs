@@ -8,7 +8,7 @@ namespace ScoutFs.Volume.Btrees;
 /// <summary>Fills one btree block from items given in ascending key order: bulk loading (format §17.3).</summary>
 /// <remarks>
 /// The result has the items in array order, exact AVL heights (a balanced tree whose root is the middle item), values
-/// packed from the end in item order and a complete leaf hash. Not thread safe; reused block after block.
+/// packed from the end in item order and a complete leaf hash. Not thread-safe; reused block after block.
 /// </remarks>
 public ref struct BtreeBlockBuilder
 {
@@ -42,8 +42,8 @@ public ref struct BtreeBlockBuilder
     public static int ValueEnd(int level) =>
         level == 0 ? BtreeBlockHeader.LeafHashOffset : FormatConstants.LargeBlockBytes;
 
-    /// <summary>Adds an item whose key is greater than all before.</summary>
-    /// <returns>False when the block has no room; it is unchanged then.</returns>
+    /// <summary>Appends an item, whose key must be greater than all previous keys.</summary>
+    /// <returns>False if the item does not fit; the block is then unchanged.</returns>
     public bool TryAdd(in ItemKey key, ulong seq, byte flags, ReadOnlySpan<byte> value)
     {
         Invariant.Require(value.Length <= FormatConstants.MaxValueBytes);

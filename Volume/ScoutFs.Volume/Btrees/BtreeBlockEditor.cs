@@ -8,24 +8,23 @@ namespace ScoutFs.Volume.Btrees;
 /// Changes one dirty btree block in place: items, values, AVL tree and leaf hash together (format §7.2).
 /// </summary>
 /// <remarks>
-/// Offsets of items change when an item is removed (the last item of the array takes its place) and values move when
-/// the block is compacted; callers keep keys, not offsets, across changes. Nothing here can fail: room is checked
-/// first with
-/// <see cref="HasRoom"/>. Parents and leaves work alike but for the hash.
+/// Removing an item moves the last item of the array into its slot, and compaction moves values, so callers must keep
+/// keys rather than offsets across changes. No method can fail: callers first check <see cref="HasRoom"/>. Parents and
+/// leaves are handled alike, except that only leaves have a hash table.
 /// </remarks>
 internal readonly ref struct BtreeBlockEditor
 {
     /// <summary>Bytes of items and values a block can hold, for the fill thresholds (format §7.6).</summary>
     public const int FillBytes = 65488;
 
-    /// <summary>A block below this many bytes of items wants to be joined (format §7.6).</summary>
+    /// <summary>A block with fewer item bytes than this is joined with a sibling (format §7.6).</summary>
     public const int JoinBytes = 16372;
 
     private const int ItemBytes = 56;
 
     private readonly Span<byte> _block;
 
-    /// <summary>Creates an editor of a dirty block of 65536 bytes with a proven shape.</summary>
+    /// <summary>Creates an editor for a validated dirty block of 65536 bytes.</summary>
     public BtreeBlockEditor(Span<byte> block) => _block = block;
 
     /// <summary>The block for reading.</summary>
@@ -41,10 +40,10 @@ internal readonly ref struct BtreeBlockEditor
 
     private bool IsLeaf => Header.Level == 0;
 
-    /// <summary><see cref="IsWorthCompacting"/> of a block with so many bytes of items and values.</summary>
+    /// <summary>Computes <see cref="IsWorthCompacting"/> for the given total of item and value bytes.</summary>
     public static bool IsWorthCompactingAt(int totalItemBytes) => totalItemBytes * 100 / FillBytes < 80;
 
-    /// <summary>Makes an empty block of a level; the header is stamped elsewhere.</summary>
+    /// <summary>Initializes an empty block at a level, preserving the common block header.</summary>
     public static void Initialise(Span<byte> block, int level)
     {
         var header = Disk.Ref<BlockHeader>(block);
@@ -55,23 +54,23 @@ internal readonly ref struct BtreeBlockEditor
         btree.MidFreeLen = (ushort)(BtreeBlockBuilder.ValueEnd(level) - BtreeBlock.OffsetOf(0));
     }
 
-    /// <summary>Room for one more item with a value of this length, without compaction.</summary>
+    /// <summary>Whether one more item with a value of this length fits without compaction.</summary>
     public bool HasRoom(int valueBytes) => Header.MidFreeLen >= ItemBytes + Round8(valueBytes);
 
-    /// <summary>A compaction would give enough room, and not so little that it is soon needed again.</summary>
+    /// <summary>Whether compaction would free enough space that it is not soon needed again.</summary>
     public bool IsWorthCompacting => IsWorthCompactingAt(TotalItemBytes);
 
-    /// <summary>Bytes an item counts in <see cref="TotalItemBytes"/>.</summary>
+    /// <summary>The bytes that an item contributes to <see cref="TotalItemBytes"/>.</summary>
     public static int ItemBytesOf(in BtreeItem item) => ItemBytes + Round8(item.ValLen);
 
-    /// <summary>The leaf has the key with a value of this length, which can be replaced in place.</summary>
+    /// <summary>Whether the leaf has the key with a value of this length, which can be replaced in place.</summary>
     public bool HasValueOfLength(in ItemKey key, int valueBytes)
     {
         int offset = View.FindInLeaf(key);
         return offset != 0 && Item(offset).ValLen == valueBytes;
     }
 
-    /// <summary>Adds an item; the key must be new and there must be room.</summary>
+    /// <summary>Inserts an item. The key must be new and the item must fit.</summary>
     public void Insert(in ItemKey key, ulong seq, byte flags, ReadOnlySpan<byte> value)
     {
         int offset = Append(key, seq, flags, value);
@@ -80,8 +79,8 @@ internal readonly ref struct BtreeBlockEditor
             BtreeLeafHash.Insert(_block, offset);
     }
 
-    /// <summary>Adds an item between two neighbours in key order, 0: none; there must be room.</summary>
-    /// <returns>Byte offset of the new item; those of others do not change.</returns>
+    /// <summary>Inserts an item between its neighbors in key order (0 for none). The item must fit.</summary>
+    /// <returns>The byte offset of the new item. Other items' offsets do not change.</returns>
     public int InsertBetween(
         int previous, int next, in ItemKey key, ulong seq, byte flags, ReadOnlySpan<byte> value)
     {
@@ -111,7 +110,7 @@ internal readonly ref struct BtreeBlockEditor
             BtreeLeafHash.Relocate(_block, last, offset);
     }
 
-    /// <summary>Replaces value, seq and flags of the item at a byte offset; there must be room for the value.</summary>
+    /// <summary>Replaces the value, seq and flags of the item at a byte offset. The new value must fit.</summary>
     public void Update(int offset, ulong seq, byte flags, ReadOnlySpan<byte> value)
     {
         ref var item = ref Item(offset);
@@ -130,7 +129,7 @@ internal readonly ref struct BtreeBlockEditor
         StoreValue(ref item, value);
     }
 
-    /// <summary>Changes a parent item's key to one that keeps its place in the order.</summary>
+    /// <summary>Changes a parent item's key. The new key must preserve the item order.</summary>
     public void SetParentKey(int offset, in ItemKey key)
     {
         Invariant.Require(!IsLeaf);
@@ -163,10 +162,10 @@ internal readonly ref struct BtreeBlockEditor
     }
 
     /// <summary>
-    /// Moves items with the least keys to the end of a left neighbour, until enough bytes have moved.
+    /// Moves the items with the smallest keys to the end of the left sibling until enough bytes have moved.
     /// </summary>
-    /// <param name="left">Its keys are all smaller; it must have room.</param>
-    /// <param name="bytes">Bytes of items to move at least, or all items.</param>
+    /// <param name="left">The left sibling. All its keys are smaller, and the items must fit.</param>
+    /// <param name="bytes">The minimum number of item bytes to move, unless the block becomes empty first.</param>
     public void MoveLowestTo(BtreeBlockEditor left, int bytes)
     {
         while (bytes > 0 && NrItems > 0)
@@ -174,10 +173,10 @@ internal readonly ref struct BtreeBlockEditor
     }
 
     /// <summary>
-    /// Moves items with the greatest keys to the front of a right neighbour, until enough bytes moved.
+    /// Moves the items with the greatest keys to the front of the right sibling until enough bytes have moved.
     /// </summary>
-    /// <param name="right">Its keys are all greater; it must have room.</param>
-    /// <param name="bytes">Bytes of items to move at least, or all items.</param>
+    /// <param name="right">The right sibling. All its keys are greater, and the items must fit.</param>
+    /// <param name="bytes">The minimum number of item bytes to move, unless the block becomes empty first.</param>
     public void MoveHighestTo(BtreeBlockEditor right, int bytes)
     {
         while (bytes > 0 && NrItems > 0)

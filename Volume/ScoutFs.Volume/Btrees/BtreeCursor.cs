@@ -9,11 +9,12 @@ namespace ScoutFs.Volume.Btrees;
 
 /// <summary>Walks a committed btree in ascending key order over the block cache.</summary>
 /// <remarks>
-/// <para>Holds a lease on one leaf and nothing else; the next leaf is found again from the root by the key after the
-/// leaf's range, so that neither a path nor sibling pointers have to be kept. Every block is checked against the range
-/// that its parent gives it, which also bounds every walk over a hostile tree: keys only grow.</para>
-/// <para>Calls that answer <see cref="BtreeStatus.NeedBlock"/> change nothing: await <see cref="LoadAsync"/> and repeat
-/// them. One cursor belongs to one caller at a time; it is reused, moving it allocates nothing.</para>
+/// <para>The cursor leases only the current leaf. It finds the next leaf by descending from the root to the key after
+/// the current leaf's range, so it needs neither a path nor sibling pointers. Every block is checked against the key
+/// range from its parent. Keys therefore only increase, and a walk terminates even in a maliciously crafted
+/// tree.</para>
+/// <para>A call that returns <see cref="BtreeStatus.NeedBlock"/> has no effect: await <see cref="LoadAsync"/> and retry
+/// it. Not thread-safe. A cursor is reusable, and moving it allocates nothing.</para>
 /// </remarks>
 public sealed class BtreeCursor : IDisposable
 {
@@ -37,18 +38,18 @@ public sealed class BtreeCursor : IDisposable
         _readAheadBlocks = readAheadBlocks;
     }
 
-    /// <summary>Creates a cursor over trees of an open transaction: sees its dirty blocks too.</summary>
-    /// <remarks>Release it before the tree is changed.</remarks>
+    /// <summary>Creates a cursor for the trees of an open transaction, including its dirty blocks.</summary>
+    /// <remarks>Release the cursor before modifying the tree.</remarks>
     public BtreeCursor(BlockCache cache, BlockWriter writer)
     {
         _cache = cache;
         _writer = writer;
     }
 
-    /// <summary>What was wrong after <see cref="BtreeStatus.Corrupt"/>.</summary>
+    /// <summary>Describes the corruption after <see cref="BtreeStatus.Corrupt"/>.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Why a block could not be had, after <see cref="BtreeStatus.Corrupt"/>.</summary>
+    /// <summary>The reason that a block could not be loaded, after <see cref="BtreeStatus.Corrupt"/>.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>Block the current item is in, for messages.</summary>
@@ -72,7 +73,7 @@ public sealed class BtreeCursor : IDisposable
 
     private BtreeBlock Block => new(_leaf.Bytes);
 
-    /// <summary>Chooses the tree; positions nowhere.</summary>
+    /// <summary>Selects the tree and clears the position.</summary>
     public void SetRoot(in BtreeRoot root)
     {
         Release();
@@ -118,11 +119,11 @@ public sealed class BtreeCursor : IDisposable
         return status;
     }
 
-    /// <summary>Loads the block that the last call missed; then repeat that call.</summary>
+    /// <summary>Loads the block that the last call needed. The caller then retries that call.</summary>
     /// <returns>None, or the error, which <see cref="Fault"/> describes.</returns>
     public async ValueTask<FsError> LoadAsync(CancellationToken cancellationToken)
     {
-        // Who changes trees must get on, and holds little else.
+        // A writer must make progress and holds few other leases, so it may wait for a cache slot.
         var result = _writer is null
             ? await _cache.LoadAsync(_needed, BlockMagic.Btree, cancellationToken)
             : await _cache.LoadWhenRoomAsync(_needed, BlockMagic.Btree, cancellationToken);
@@ -147,7 +148,7 @@ public sealed class BtreeCursor : IDisposable
         return status == BtreeStatus.NeedBlock ? MoveNextSlowAsync(cancellationToken) : new(status);
     }
 
-    /// <summary>Gives the leaf back; the cursor can be used again.</summary>
+    /// <summary>Releases the lease on the leaf. The cursor can be reused.</summary>
     public void Release()
     {
         _leaf.Dispose();
@@ -182,8 +183,8 @@ public sealed class BtreeCursor : IDisposable
         }
     }
 
-    // Descends until a leaf has an item at or after the key; skips the rest of leaves (and empty leaves) by going on
-    // from the root with the key after their range.
+    // Descends until a leaf has an item at or after the key. If a leaf has none, or is empty, the search restarts from
+    // the root with the key after that leaf's range.
     private BtreeStatus SeekFromRoot(ItemKey key)
     {
         _cache.Counters.Add(Counter.BtreeNext);
@@ -212,8 +213,8 @@ public sealed class BtreeCursor : IDisposable
 
             key = _leafEnd.Next();
 
-            // Without this a load in the middle of the skip would start over from the caller's key: correct, but a
-            // tree with many empty leaves would be walked again and again.
+            // Save the progress. Otherwise a cache miss would restart from the caller's key, which is correct but
+            // rescans a long run of empty leaves repeatedly.
             _advanceTo = key;
         }
     }

@@ -12,12 +12,12 @@ internal static class BtreeDescent
     /// <param name="writer">Transaction whose dirty blocks are part of the tree, or null for a committed tree.</param>
     /// <param name="root">Root of the tree.</param>
     /// <param name="key">Key to find the leaf of.</param>
-    /// <param name="readAheadBlocks">Following leaves to start reading.</param>
-    /// <param name="leaf">The leaf, with Found.</param>
-    /// <param name="leafStart">First key of the leaf's range, with Found.</param>
-    /// <param name="leafEnd">Last key of the leaf's range, with Found.</param>
-    /// <param name="needed">The block to load, with NeedBlock.</param>
-    /// <param name="fault">What is wrong, with Corrupt.</param>
+    /// <param name="readAheadBlocks">The number of following leaves to read ahead.</param>
+    /// <param name="leaf">On Found, the leaf.</param>
+    /// <param name="leafStart">On Found, the first key of the leaf's range.</param>
+    /// <param name="leafEnd">On Found, the last key of the leaf's range.</param>
+    /// <param name="needed">On NeedBlock, the block to load.</param>
+    /// <param name="fault">On Corrupt, the corruption that was found.</param>
     /// <returns>Found, End for an empty tree, NeedBlock or Corrupt. A lease is held with Found only.</returns>
     public static BtreeStatus Descend(
         BlockCache cache,

@@ -7,14 +7,14 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Btrees;
 
 /// <summary>
-/// Frees the blocks of a whole tree step by step, without changing or reading its leaves (engine §2.7).
+/// Incrementally frees all blocks of a tree without modifying it or reading its leaves.
 /// </summary>
 /// <remarks>
-/// <para>Progress is a key: in every parent the children whose item key is smaller are freed with all below them. When
-/// the last child of a parent is freed, the parent goes with it, and so do ancestors that have nothing else left, level
-/// 1 included. The reference leaves level 1 behind; where it stopped, the parent that it was in goes, too.</para>
-/// <para>The key must be committed together with the freed list: a block that is freed twice ruins the
-/// allocator.</para>
+/// <para>Progress is a key: in every parent, the children with smaller item keys have been freed, along with their
+/// subtrees. Freeing a parent's last child also frees the parent, including at level 1, and any ancestors that have no
+/// other children left. Linux scoutfs leaks level 1 blocks; when this class resumes such a tree, it also frees the
+/// parent in which Linux scoutfs stopped.</para>
+/// <para>The key must be committed atomically with the freed list, because a double free corrupts the allocator.</para>
 /// </remarks>
 public sealed class BtreeFreer
 {
@@ -26,18 +26,19 @@ public sealed class BtreeFreer
     /// <summary>Creates a worker.</summary>
     public BtreeFreer(BlockCache cache) => _cache = cache;
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
     /// <summary>Frees blocks from where an earlier call stopped.</summary>
     /// <param name="root">Root of the tree.</param>
     /// <param name="key">Progress so far: <see cref="ItemKey.Min"/> at first.</param>
-    /// <param name="allocator">Takes the blocks.</param>
-    /// <param name="budgetBlocks">Blocks to free at most; more than the tree has levels, else nothing happens.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
+    /// <param name="allocator">Receives the freed blocks.</param>
+    /// <param name="budgetBlocks">The maximum number of blocks to free. It must exceed the tree's height to guarantee
+    /// progress.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
     /// <returns>
-    /// None, the progress (<see cref="ItemKey.Max"/>: everything is freed) and the blocks freed; Corrupt, Stale, Io,
-    /// NoBuffers or Cancelled: progress and count say what had been freed before.
+    /// None, the progress key (<see cref="ItemKey.Max"/> when done) and the number of blocks freed; or Corrupt, Stale,
+    /// Io, NoBuffers or Cancelled, with the progress and count up to the error.
     /// </returns>
     public async ValueTask<(FsError Error, ItemKey Key, int Freed)> FreeAsync(
         BtreeRoot root,
@@ -83,7 +84,7 @@ public sealed class BtreeFreer
         return (FsError.None, key, freed);
     }
 
-    // Leases the parent of leaves in which to go on, or moves the progress past a parent whose children are all freed.
+    // Leases the level 1 block in which to continue, or advances the key past a parent whose children are all freed.
     private FsError Descend(in BtreeRoot root, ref ItemKey key, out BlockLease parent, out BlockRef needed)
     {
         needed = root.Ref;
@@ -109,7 +110,7 @@ public sealed class BtreeFreer
             int child = block.LowerBound(key);
             if (child == 0)
             {
-                // Left by another writer, who has freed this parent with its last child.
+                // Another implementation stopped here. It freed this parent together with its last child.
                 key = After(end);
                 parent.Dispose();
                 return FsError.None;
@@ -122,7 +123,7 @@ public sealed class BtreeFreer
         }
     }
 
-    // False: the budget is used up.
+    // Returns false when the budget is exhausted.
     private bool FreeChildren(
         int height, in BlockLease parent, ref ItemKey key, IBlockAllocator allocator, int budgetBlocks, ref int freed)
     {
@@ -130,8 +131,8 @@ public sealed class BtreeFreer
         int child = block.LowerBound(key);
         while (true)
         {
-            // The parent goes with its last child, and so on upwards. Without a child left another writer was here, who
-            // freed what is above, though not level 1.
+            // A parent is freed with its last child, recursively. If no child is left, another implementation stopped
+            // here: it freed the higher levels but not this level 1 block.
             bool isLast = child != 0 && block.Next(child) == 0;
             int parents = child == 0 ? 1 : isLast ? PendingParents(height) : 0;
             int count = parents + (child == 0 ? 0 : 1);

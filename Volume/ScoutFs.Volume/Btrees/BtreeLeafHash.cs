@@ -31,7 +31,7 @@ internal static class BtreeLeafHash
         }
     }
 
-    /// <summary>Replaces an item's offset after it was moved in the array; its key is read at the new place.</summary>
+    /// <summary>Updates an item's offset after it was moved in the array. The key is read at the new offset.</summary>
     public static void Relocate(Span<byte> block, int from, int to)
     {
         var buckets = Buckets(block);

@@ -9,22 +9,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>What a merge did.</summary>
-/// <param name="Error">None; else the destination is to be abandoned.</param>
-/// <param name="Root">The destination's new version.</param>
-/// <param name="Remain">First key that is not merged, or null when the whole range is.</param>
+/// <summary>The result of a merge.</summary>
+/// <param name="Error">None on success. On any error, the caller must discard the destination.</param>
+/// <param name="Root">The destination's new root.</param>
+/// <param name="Remain">The first unmerged key, or null if the whole range was merged.</param>
 public readonly record struct MergeResult(FsError Error, BtreeRoot Root, ItemKey? Remain);
 
-/// <summary>Merges finalized log trees into fs_root, or into a subtree of it (engine §2.6, format §9.6).</summary>
+/// <summary>Merges finalized log trees into fs_root or one of its subtrees (format §9.6).</summary>
 /// <remarks>
-/// <para>Inputs are read in windows: one tree after the other gives its share of items, which draws in the window's
-/// end, so that at any time one leaf is leased and about <see cref="WindowBytes"/> are buffered, however many inputs
-/// there are. Within a window the versions of a key become one: totals are summed, else the greatest seq wins.</para>
-/// <para>One merge at a time; the instance keeps its buffers.</para>
+/// <para>Inputs are read in windows. Each tree in turn contributes its share of items and may lower the window's end
+/// key, so only one leaf is leased and about <see cref="WindowBytes"/> are buffered, regardless of the number of
+/// inputs. Within a window, the versions of a key are combined: totals are summed, and otherwise the greatest seq
+/// wins.</para>
+/// <para>An instance runs one merge at a time and reuses its buffers.</para>
 /// </remarks>
 public sealed class BtreeMerge : IDisposable
 {
-    /// <summary>Bytes of items that one window holds before it is cut down.</summary>
+    /// <summary>The number of item bytes at which a window is trimmed.</summary>
     public const int WindowBytes = 2 << 20;
 
     private const int MinShareBytes = 64 << 10;
@@ -39,8 +40,8 @@ public sealed class BtreeMerge : IDisposable
     /// <summary>Creates a merge.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="writer">Dirty blocks of the merge.</param>
-    /// <param name="allocator">Blocks of the merge.</param>
-    /// <param name="windowBytes">See <see cref="WindowBytes"/>; smaller ones for tests.</param>
+    /// <param name="allocator">The merge's block allocator.</param>
+    /// <param name="windowBytes">See <see cref="WindowBytes"/>. Tests use smaller values.</param>
     public BtreeMerge(
         BlockCache cache, BlockWriter writer, IBlockAllocator allocator, int windowBytes = WindowBytes)
     {
@@ -50,7 +51,7 @@ public sealed class BtreeMerge : IDisposable
         _windowBytes = windowBytes;
     }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
     /// <summary>Merges the inputs' items of a range of keys.</summary>
@@ -59,7 +60,7 @@ public sealed class BtreeMerge : IDisposable
     /// <param name="start">First key.</param>
     /// <param name="end">Last key, inclusive.</param>
     /// <param name="limits">When to stop early.</param>
-    /// <param name="cancellationToken">Stops between blocks, with an error.</param>
+    /// <param name="cancellationToken">Checked between blocks. Cancellation fails the merge.</param>
     /// <returns>None and the new root; NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled.</returns>
     public async ValueTask<MergeResult> MergeAsync(
         IReadOnlyList<BtreeRoot> inputs,
@@ -140,7 +141,7 @@ public sealed class BtreeMerge : IDisposable
         return (FsError.None, end);
     }
 
-    /// <summary>Versions of items from several trees, and then one version a key in order.</summary>
+    /// <summary>Buffers item versions from several trees and combines them into one sorted version per key.</summary>
     private sealed class Window : IItemSource
     {
         private const int EntryBytes = 56;
@@ -154,7 +155,7 @@ public sealed class BtreeMerge : IDisposable
         /// <summary>Bytes held.</summary>
         public int Bytes => (_entries.Count * EntryBytes) + _valueBytes;
 
-        /// <summary>Key of the first version that was not taken.</summary>
+        /// <summary>The key of the first version that has not been consumed.</summary>
         public ItemKey NextKey => _entries[_next].Key;
 
         public void Clear()
@@ -175,7 +176,7 @@ public sealed class BtreeMerge : IDisposable
             _valueBytes += value.Length;
         }
 
-        /// <summary>Drops what does not fit, from the back; at least one key stays.</summary>
+        /// <summary>Drops the greatest keys until the window fits. At least one key remains.</summary>
         /// <returns>The window's new end.</returns>
         public ItemKey Cut(in ItemKey end, int bytes)
         {
@@ -194,8 +195,8 @@ public sealed class BtreeMerge : IDisposable
             return last;
         }
 
-        /// <summary>Makes one version of those of each key up to the window's end.</summary>
-        /// <returns>False: a totals item does not have the right length.</returns>
+        /// <summary>Combines the versions of each key up to the window's end into one.</summary>
+        /// <returns>False if a totals item has the wrong length.</returns>
         public bool Combine(in ItemKey end, Counters counters)
         {
             Sort();

@@ -7,13 +7,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>An item of a leased leaf; dispose to give the leaf back.</summary>
+/// <summary>An item in a leased leaf. Dispose it to release the leaf.</summary>
 public struct ItemLease : IDisposable
 {
     private readonly int _offset;
     private BlockLease _leaf;
 
-    /// <summary>Takes over the lease of a leaf whose item lies at a byte offset.</summary>
+    /// <summary>Takes ownership of a leaf's lease, for the item at a byte offset.</summary>
     internal ItemLease(BlockLease leaf, int offset)
     {
         _leaf = leaf;
@@ -33,7 +33,7 @@ public struct ItemLease : IDisposable
         }
     }
 
-    /// <summary>Gives the leaf back.</summary>
+    /// <summary>Releases the lease on the leaf.</summary>
     public void Dispose() => _leaf.Dispose();
 }
 
@@ -68,7 +68,8 @@ public static class BtreeReader
     }
 
     /// <summary>Looks a key up, reading blocks as needed.</summary>
-    /// <returns>The item with None, else NotFound, Corrupt, Stale, Io, NoBuffers, Cancelled and the damage.</returns>
+    /// <returns>None and the item; or NotFound, Corrupt, Stale, Io, NoBuffers or Cancelled, and any corruption
+    /// found.</returns>
     public static async ValueTask<(FsError Error, ItemLease Item, Corruption Fault)> LookupAsync(
         BlockCache cache, BtreeRoot root, ItemKey key, CancellationToken cancellationToken)
     {

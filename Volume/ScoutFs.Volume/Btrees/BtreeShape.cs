@@ -5,12 +5,12 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Btrees;
 
 /// <summary>
-/// Proves, once when a block is read, everything that later accesses rely on: after it no offset inside the block leads
-/// outside, every walk in the block ends, and keys ascend.
+/// Validates a btree block once, when it is read. Later accesses rely on the result: all offsets stay inside the block,
+/// every traversal terminates, and keys ascend.
 /// </summary>
 /// <remarks>
-/// It tolerates what readers must tolerate (wrong heights, unbalanced trees, holes between values); the volume checker
-/// reports those. Costs about one pass over the items; allocates nothing.
+/// Accepts the defects that readers must tolerate (wrong heights, unbalanced trees, holes between values), which the
+/// volume checker reports. Costs about one pass over the items and allocates nothing.
 /// </remarks>
 public static class BtreeShape
 {
@@ -24,8 +24,8 @@ public static class BtreeShape
     public static Corruption Verify(BlockMagic magic, ReadOnlySpan<byte> block) =>
         magic == BlockMagic.Btree ? Verify(block) : default;
 
-    /// <summary>Checks one btree block of 65536 bytes with a good header.</summary>
-    /// <returns>The first thing found, or nothing.</returns>
+    /// <summary>Validates one btree block of 65536 bytes whose header has been verified.</summary>
+    /// <returns>The first corruption found, or the default value.</returns>
     public static Corruption Verify(ReadOnlySpan<byte> block)
     {
         ref readonly var header = ref Disk.Ref<BtreeBlockHeader>(block);
@@ -81,7 +81,7 @@ public static class BtreeShape
 
     private static Corruption VerifyLinks(ReadOnlySpan<byte> block, ulong blkno, int nrItems, int root)
     {
-        // An explicit stack: hostile trees may be chains as long as the item array.
+        // Use an explicit stack: a maliciously crafted tree can be as deep as the item array is long.
         Span<ushort> stack = stackalloc ushort[MaxParentItems];
         int depth = 0;
         int visited = 0;

@@ -1,6 +1,6 @@
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>Outcome of a step in a btree. Walks never wait: they say which block they miss.</summary>
+/// <summary>The result of a btree step. Walks never wait; they report the block that must be loaded.</summary>
 public enum BtreeStatus
 {
     /// <summary>Positioned at an item.</summary>
@@ -12,6 +12,6 @@ public enum BtreeStatus
     /// <summary>A block is not cached: await its load, then repeat the call.</summary>
     NeedBlock,
 
-    /// <summary>The tree breaks the format, or a block could not be read.</summary>
+    /// <summary>The tree violates the format, or a block could not be read.</summary>
     Corrupt,
 }

@@ -5,25 +5,25 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <content>Insertion of many sorted items: one walk a leaf (engine §2.5).</content>
+/// <content>Bulk insertion of sorted items, with one descent per leaf.</content>
 public sealed partial class BtreeWriter
 {
-    // Items stored one right behind the other after which a full leaf is split where they go in.
+    // After this many consecutive adjacent items, a full leaf is split at the insertion point instead of the middle.
     private const int RunItems = 16;
 
-    /// <summary>Adds or replaces items in key order, as a log tree takes them.</summary>
+    /// <summary>Inserts or replaces items in key order, with log tree semantics.</summary>
     /// <remarks>
-    /// <para>A totals item that the tree has already is not replaced but added to: total and count are summed and the
-    /// seq becomes the new one's; sums of zero stay (format §9.6).</para>
-    /// <para>Leaves that fill up in the middle of a run of new neighbours are split where the run goes on, so that
-    /// ascending insertion leaves full leaves behind.</para>
+    /// <para>An existing totals item is accumulated rather than replaced: total and count are summed, and the item
+    /// takes the new seq. Zero sums are kept (format §9.6).</para>
+    /// <para>A leaf that fills during a run of adjacent keys is split at the insertion point, so that ascending
+    /// insertion produces full leaves.</para>
     /// </remarks>
     /// <param name="root">Root of the tree; its new version is returned.</param>
     /// <param name="source">The items.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
     /// <returns>
-    /// None; NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled. The root is that of the tree with all items which the
-    /// source has given out, also after an error: then the source stands at the first item that is not stored.
+    /// None; NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled. Even after an error, the returned root contains every
+    /// item consumed from the source, and the source is positioned at the first item that was not stored.
     /// </returns>
     public async ValueTask<(FsError Error, BtreeRoot Root)> ForceManyAsync(
         BtreeRoot root, IItemSource source, CancellationToken cancellationToken)
@@ -52,14 +52,14 @@ public sealed partial class BtreeWriter
         return hasItem;
     }
 
-    // Stores items while they belong into one leaf and fit; at least one.
+    // Stores items as long as they belong in the same leaf and fit. Always stores at least one.
     private FsError ApplyMany(
         ref BtreeRoot root, IItemSource source, ref int run, ref int inserted, ref int updated)
     {
         _ = source.TryPeek(out var item);
         var leaf = DescendToInsert(ref root, item.Key, item.Value.Length, run >= RunItems, out var leafEnd);
 
-        // The item lies, or will lie, between these two neighbours; its own old version counts as the later one.
+        // The item belongs between previous and next. If the key already exists, next is its old version.
         int next = leaf.View.LowerBound(item.Key);
         int previous = next == 0 ? leaf.View.Last() : leaf.View.Previous(next);
         while (true)
@@ -123,8 +123,9 @@ public sealed partial class BtreeWriter
         leaf.Update(offset, item.Seq, item.Flags, Disk.Bytes(in sum));
     }
 
-    // Splits a full leaf where a run of new items goes in; they go on in the emptier half. Near the leaf's start it is
-    // split in the middle: what is behind the run would still be full, and the next run split it again.
+    // Splits a full leaf at the insertion point of a run, which continues in the emptier half. Near the start of the
+    // leaf, it splits in the middle instead: otherwise the right half would stay full and the next run would split it
+    // again.
     private BtreeBlockEditor SplitLeafAt(
         BtreeBlockEditor leaf, BtreeBlockEditor parent, scoped in ItemKey key, scoped ref ItemKey leafEnd)
     {
@@ -136,7 +137,7 @@ public sealed partial class BtreeWriter
             before += BtreeBlockEditor.ItemBytesOf(leaf.View.Item(offset));
         }
 
-        // The fewer bytes move. Keys between the halves go where the run goes on.
+        // Move the smaller part. Keys between the two halves are routed to the half in which the run continues.
         int after = leaf.TotalItemBytes - before;
         bool goesLeft = before <= after;
         if (goesLeft && before < leaf.TotalItemBytes / 4)
@@ -155,7 +156,7 @@ public sealed partial class BtreeWriter
         return SplitOffHighest(leaf, parent, key, after);
     }
 
-    // Moves items of at least so many bytes into a new right neighbour, which takes over the end of the block's range.
+    // Moves at least the given number of item bytes to a new right sibling, which inherits the block's end key.
     private BtreeBlockEditor SplitOffHighest(
         BtreeBlockEditor block, BtreeBlockEditor parent, scoped in ItemKey key, int bytes)
     {

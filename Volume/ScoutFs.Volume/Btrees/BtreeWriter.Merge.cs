@@ -6,14 +6,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>When a merge has to stop before it is through (engine §2.6).</summary>
-/// <param name="IsSubtree">The destination is a part of a tree, of height 2, and its height must stay.</param>
-/// <param name="MaxDirtyBlocks">Dirty blocks of the writer from which on nothing more is merged.</param>
-/// <param name="MinBlocks">Blocks to allocate, and room for freed ones, below which nothing more is merged; at least
-/// two a level of the destination and two more.</param>
+/// <summary>The limits at which a merge stops early.</summary>
+/// <param name="IsSubtree">True if the destination is a subtree of height 2, whose height must not change.</param>
+/// <param name="MaxDirtyBlocks">The merge stops when the writer has this many dirty blocks.</param>
+/// <param name="MinBlocks">The merge stops when the allocator can allocate or free fewer blocks than this. Must be at
+/// least two per level of the destination, plus two.</param>
 public readonly record struct MergeLimits(bool IsSubtree, int MaxDirtyBlocks, int MinBlocks);
 
-/// <content>Merging of sorted item versions into fs_root: one walk a leaf (engine §2.6, format §9.6).</content>
+/// <content>Merges sorted item versions into fs_root, with one descent per leaf (format §9.6).</content>
 public sealed partial class BtreeWriter
 {
     private enum MergeOutcome
@@ -23,18 +23,19 @@ public sealed partial class BtreeWriter
         Failed,
     }
 
-    /// <summary>Merges item versions, one a key, into a destination.</summary>
+    /// <summary>Merges item versions, one per key, into a destination tree.</summary>
     /// <remarks>
-    /// Deletions remove and are not stored, other versions replace whatever is there, totals are added to what is there
-    /// and take over the later seq; a sum of zero removes the item. Versions in the destination always count as older.
+    /// A deletion removes the item and is not stored. A totals delta is added to the existing item, which takes the
+    /// newer seq and is removed if the sum is zero. Any other version replaces the existing item. Versions in the
+    /// destination are always treated as older.
     /// </remarks>
     /// <param name="root">Root of the destination; its new version is returned.</param>
     /// <param name="source">The versions.</param>
     /// <param name="limits">When to stop.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
     /// <returns>
-    /// None, and whether a limit was reached: then the source stands at the first version that is not merged. Or
-    /// NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled; the destination is to be abandoned then.
+    /// None, and whether a limit was reached, in which case the source is positioned at the first unmerged version. On
+    /// NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled, the caller must discard the destination.
     /// </returns>
     internal async ValueTask<(FsError Error, BtreeRoot Root, bool IsStopped)> MergeManyAsync(
         BtreeRoot root, IItemSource source, MergeLimits limits, CancellationToken cancellationToken)
@@ -95,7 +96,7 @@ public sealed partial class BtreeWriter
         return (FsError.None, root, false);
     }
 
-    // Takes versions that change nothing, without making a block dirty. True: something was taken, walk again.
+    // Skips deletions of absent items without dirtying a block. If it returns true, the caller must descend again.
     private bool SkipDeletionsOfNothing(in BtreeRoot root, IItemSource source, in ItemKey key)
     {
         var leafEnd = ItemKey.Max;
@@ -124,7 +125,7 @@ public sealed partial class BtreeWriter
         return hasSkipped;
     }
 
-    // The parent of the leaves must neither have to be split nor be joined with its neighbour, which is elsewhere.
+    // The subtree's root must need neither a split nor a join, because its parent and siblings are outside the subtree.
     private bool MayChangeSubtree(in BtreeRoot root)
     {
         Invariant.Require(root.Height == 2);
@@ -135,7 +136,7 @@ public sealed partial class BtreeWriter
         return hasRoom && header.TotalItemBytes >= BtreeBlockEditor.JoinBytes;
     }
 
-    // Merges versions while they belong into one leaf and fit.
+    // Merges versions as long as they belong in the same leaf and fit.
     private MergeOutcome ApplyMerge(ref BtreeRoot root, IItemSource source, ref int run)
     {
         _ = source.TryPeek(out var item);
@@ -169,7 +170,7 @@ public sealed partial class BtreeWriter
                     return MergeOutcome.Failed;
                 }
 
-                // A sum of zero goes at once: after another walk the version would be added a second time.
+                // Remove a zero sum immediately. Restarting the descent would add the delta a second time.
                 _counters.Add(Counter.BtreeMergeDeltaCombined);
                 AddDelta(leaf, next, item);
                 if (leaf.View.Value(leaf.View.Item(next)).IndexOfAnyExcept((byte)0) < 0)
@@ -221,7 +222,7 @@ public sealed partial class BtreeWriter
         }
     }
 
-    // A leaf that must take from its neighbour before an item of it is removed.
+    // Whether the leaf must be joined with a sibling before one of its items is removed.
     private bool IsLeafToJoin(in BtreeRoot root, in ItemKey key)
     {
         if (root.Height < 2)
@@ -232,7 +233,7 @@ public sealed partial class BtreeWriter
         return block.Header.TotalItemBytes < BtreeBlockEditor.JoinBytes;
     }
 
-    // Removes the later of two neighbours; the last item of the array moves to its place.
+    // Removes the item at next and fixes both offsets, because the last item of the array moves into its slot.
     private static void RemoveBetween(BtreeBlockEditor leaf, ref int previous, ref int next)
     {
         int removed = next;

@@ -5,19 +5,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>A part of a tree that somebody else may change on their own.</summary>
-/// <param name="Root">The part: a tree of height 2, or the whole tree when that is not higher.</param>
-/// <param name="IsWhole">It is the whole tree.</param>
-/// <param name="Start">First key it can have.</param>
-/// <param name="End">Last key it can have, inclusive.</param>
+/// <summary>A subtree that a merge worker may modify independently of the rest of the tree.</summary>
+/// <param name="Root">A subtree of height 2, or the whole tree if its height is at most 2.</param>
+/// <param name="IsWhole">True if the subtree is the whole tree.</param>
+/// <param name="Start">The first key of its range.</param>
+/// <param name="End">The last key of its range, inclusive.</param>
 public readonly record struct BtreeSubtree(BtreeRoot Root, bool IsWhole, ItemKey Start, ItemKey End);
 
-/// <content>Parts of fs_root that are handed out to be merged into (engine §2.2).</content>
+/// <content>Subtrees of fs_root that the leader assigns as merge destinations.</content>
 public sealed partial class BtreeWriter
 {
     private const int SubtreeHeight = 2;
 
-    /// <summary>Finds the parent of leaves that covers a key, as a tree of its own.</summary>
+    /// <summary>Finds the level 1 block that covers a key and returns it as a subtree.</summary>
     /// <returns>None; Corrupt, Stale, Io, NoBuffers or Cancelled.</returns>
     public async ValueTask<(FsError Error, BtreeSubtree Subtree)> FindSubtreeAsync(
         BtreeRoot root, ItemKey key, CancellationToken cancellationToken)
@@ -30,12 +30,12 @@ public sealed partial class BtreeWriter
         return (error, subtree);
     }
 
-    /// <summary>Puts a changed part back; its old blocks are accounted for by who changed it.</summary>
+    /// <summary>Splices a modified subtree back in. The worker that modified it has freed its old blocks.</summary>
     /// <param name="root">Root of the tree; its new version is returned.</param>
-    /// <param name="key">A key that the part covers.</param>
-    /// <param name="subtree">The changed part.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None; Invalid when the part's height does not fit its place; NoSpace, Corrupt, Stale, Io, NoBuffers or
+    /// <param name="key">A key in the subtree's range.</param>
+    /// <param name="subtree">The modified subtree.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
+    /// <returns>None; Invalid if the subtree has the wrong height; NoSpace, Corrupt, Stale, Io, NoBuffers or
     /// Cancelled.</returns>
     public async ValueTask<(FsError Error, BtreeRoot Root)> ReplaceSubtreeAsync(
         BtreeRoot root, ItemKey key, BtreeRoot subtree, CancellationToken cancellationToken)
@@ -52,7 +52,7 @@ public sealed partial class BtreeWriter
     }
 
     /// <summary>
-    /// Splits what is too full for another split below, and joins what is too empty, on the way to a key.
+    /// On the path to a key, splits blocks that are too full to absorb a child's split and joins underfilled blocks.
     /// </summary>
     /// <returns>None; NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled.</returns>
     public async ValueTask<(FsError Error, BtreeRoot Root)> RebalanceAsync(

@@ -7,20 +7,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>Changes a btree copy-on-write, in two passes (engine §2.3).</summary>
+/// <summary>Modifies a btree copy-on-write, in two passes.</summary>
 /// <remarks>
-/// <para><b>Prepare</b> walks down to the leaf, leases every clean block that the change may touch (for a removal also
-/// the neighbour that an under-filled block would take items from), and checks that blocks and buffers for the worst
-/// case are there. It changes nothing and may be repeated until nothing is missing. <b>Apply</b> then walks again,
-/// making blocks dirty, splitting and joining from the top down, so that a parent always has room for one more
-/// reference; it cannot miss a block and cannot fail.</para>
-/// <para>The neighbour is the one that prepare chose, even if a join higher up has since given the block another: items
-/// always move from the neighbour into the block on the path, so both stay children of the same parent.</para>
-/// <para>Not thread safe: belongs to one transaction, as its writer and allocator do.</para>
+/// <para><b>Prepare</b> descends to the leaf and leases every clean block that the change may touch, including, for a
+/// removal, the sibling that an underfilled block would take items from. It also checks that there are enough blocks
+/// and buffers for the worst case. It modifies nothing and is retried until all blocks are cached. <b>Apply</b> then
+/// descends again, dirtying, splitting and joining from the top down, so that a parent always has space for one more
+/// reference. It never misses the cache and cannot fail.</para>
+/// <para>Apply uses the sibling that prepare chose, even if a join higher up has since given the block another one.
+/// Items always move from the sibling into the block on the path, so the two remain children of the same parent.</para>
+/// <para>Not thread-safe: the instance, its writer and its allocator belong to one transaction.</para>
 /// </remarks>
 public sealed partial class BtreeWriter : IDisposable
 {
-    // Bytes of a value to make no room for: an item is to be removed.
+    // A value length that reserves no space, used when the item is about to be removed.
     private const int NoRoom = -1;
 
     private readonly BlockCache _cache;
@@ -41,7 +41,7 @@ public sealed partial class BtreeWriter : IDisposable
         _allocator = allocator;
     }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
     private enum Change
@@ -56,7 +56,7 @@ public sealed partial class BtreeWriter : IDisposable
     /// <param name="seq">Version of the item, 0 in trees that have none.</param>
     /// <param name="flags">Flags of the item.</param>
     /// <param name="value">Value, at most 896 bytes.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read, never once changing has begun.</param>
+    /// <param name="cancellationToken">Checked while blocks are read, never after modification has begun.</param>
     /// <returns>None and the new root; NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled and the old root.</returns>
     public async ValueTask<(FsError Error, BtreeRoot Root)> ForceAsync(
         BtreeRoot root,
@@ -76,7 +76,7 @@ public sealed partial class BtreeWriter : IDisposable
     /// <summary>Removes an item.</summary>
     /// <param name="root">Root of the tree; its new version is returned.</param>
     /// <param name="key">Key.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read, never once changing has begun.</param>
+    /// <param name="cancellationToken">Checked while blocks are read, never after modification has begun.</param>
     /// <returns>None and the new root; NotFound, NoSpace, Corrupt, Stale, Io, NoBuffers or Cancelled and the old
     /// root.</returns>
     public async ValueTask<(FsError Error, BtreeRoot Root)> RemoveAsync(
@@ -111,7 +111,7 @@ public sealed partial class BtreeWriter : IDisposable
         }
     }
 
-    // None with a needed block: load it and prepare again.
+    // If it returns None with needed set, the caller loads that block and prepares again.
     private FsError Prepare(in BtreeRoot root, in ItemKey key, Change change, out BlockRef needed)
     {
         needed = default;
@@ -120,8 +120,8 @@ public sealed partial class BtreeWriter : IDisposable
         if (root.Height > FormatConstants.MaxBtreeHeight || (root.Height == 0) != root.Ref.IsNone)
             return Fail(CorruptionSite.BtreeWriterRootShape, root.Ref.Blkno);
 
-        // Worst cases: an insertion copies a block and splits one a level and grows the tree; a removal copies a block
-        // and its neighbour a level.
+        // Worst cases: an insertion copies and splits one block per level and grows the tree; a removal copies one
+        // block and its sibling per level.
         int worst = (2 * root.Height) + 2;
         if (root.Height + 1 > FormatConstants.MaxBtreeHeight)
             return FsError.NoSpace;
@@ -170,7 +170,8 @@ public sealed partial class BtreeWriter : IDisposable
         return FsError.None;
     }
 
-    // Pins the neighbour of an under-filled child. False: it must be loaded (needed), or has a wrong level.
+    // Pins the sibling of an underfilled child. Returns false if a block must be loaded (needed) or the sibling has the
+    // wrong level.
     private bool TryPinSibling(
         in BtreeBlock parent, int child, in BlockRef childRef, int level, out BlockRef needed)
     {
@@ -237,7 +238,8 @@ public sealed partial class BtreeWriter : IDisposable
         return leaf.FindInLeaf(key);
     }
 
-    // Makes the path dirty and splits full blocks on it; the leaf has room for the item, the parents for a split below.
+    // Dirties the path and splits full blocks on it, so that the item fits in the leaf and each parent can absorb a
+    // split.
     private BtreeBlockEditor DescendToInsert(
         scoped ref BtreeRoot root, scoped in ItemKey key, int valueBytes, bool isRun, out ItemKey leafEnd)
     {
@@ -288,7 +290,7 @@ public sealed partial class BtreeWriter : IDisposable
         }
     }
 
-    // Puts a new root over the old one: its one child keeps the whole key space.
+    // Adds a new root whose only child, the old root, covers the whole key space.
     private BtreeBlockEditor Grow(scoped ref BtreeRoot root)
     {
         var child = root.Ref;
@@ -300,7 +302,7 @@ public sealed partial class BtreeWriter : IDisposable
         return editor;
     }
 
-    // Moves the lower half, or another part in a run, into a new neighbour; returns the half that covers the key.
+    // Moves the lower half (or, during a run, an uneven part) to a new sibling. Returns the block that covers the key.
     private BtreeBlockEditor Split(
         BtreeBlockEditor block, BtreeBlockEditor parent, scoped in ItemKey key, bool isRun, scoped ref ItemKey end)
     {
@@ -330,7 +332,7 @@ public sealed partial class BtreeWriter : IDisposable
         return left;
     }
 
-    // With keepsHeight the root stays however few children it has.
+    // With keepsHeight, a root with only one child is not collapsed.
     private void ApplyRemove(ref BtreeRoot root, in ItemKey key, bool keepsHeight = false)
     {
         _counters.Add(Counter.BtreeDelete);
@@ -343,7 +345,7 @@ public sealed partial class BtreeWriter : IDisposable
         }
     }
 
-    // Makes the path dirty and joins blocks on it that are filled too little.
+    // Dirties the path and joins underfilled blocks on it.
     private BtreeBlockEditor DescendToRemove(scoped ref BtreeRoot root, scoped in ItemKey key, bool keepsHeight)
     {
         var block = new BtreeBlockEditor(Dirty(ref root.Ref));
@@ -373,7 +375,7 @@ public sealed partial class BtreeWriter : IDisposable
         return block;
     }
 
-    // Takes items from the neighbour into the block on the path; frees the neighbour when that empties it.
+    // Moves items from the sibling into the block on the path, and frees the sibling if it becomes empty.
     private void Join(
         BtreeBlockEditor parent, BtreeBlockEditor block, scoped in ItemKey key, BlockRef siblingRef)
     {
@@ -394,7 +396,7 @@ public sealed partial class BtreeWriter : IDisposable
 
         if (sibling.NrItems > 0)
         {
-            // The left one of the two now ends earlier or later; the right one keeps its end.
+            // The left block's end key has changed. The right block keeps its end key.
             var left = isLeft ? sibling : block;
             parent.SetParentKey(isLeft ? siblingItem : blockItem, left.View.Item(left.View.Last()).Key);
             return;
@@ -405,7 +407,8 @@ public sealed partial class BtreeWriter : IDisposable
         _writer.Free(siblingRef, _allocator);
         if (!isLeft)
         {
-            // The path's item may have moved in the array; the block now reaches to the end of its former neighbour.
+            // The block inherits its former sibling's end key. Look its parent item up again, because Remove may have
+            // moved it.
             parent.SetParentKey(parent.View.LowerBound(key), siblingEnd);
         }
     }

@@ -3,7 +3,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Btrees;
 
-/// <summary>One item that a source offers; its value is valid until the source advances.</summary>
+/// <summary>An item returned by a source. Its value is valid until the source advances.</summary>
 public readonly ref struct SourceItem
 {
     /// <summary>Creates an item.</summary>
@@ -28,14 +28,14 @@ public readonly ref struct SourceItem
     public readonly ReadOnlySpan<byte> Value;
 }
 
-/// <summary>Items in strictly ascending order of keys, pulled one by one by who stores them.</summary>
-/// <remarks>Calls never wait, fail or change what another call would give. One caller at a time.</remarks>
+/// <summary>A sequence of items in strictly ascending key order, which the consumer pulls one at a time.</summary>
+/// <remarks>Calls never wait or fail, and peeking has no side effects. Not thread-safe.</remarks>
 public interface IItemSource
 {
-    /// <summary>The item that is next, without taking it.</summary>
+    /// <summary>Returns the next item without consuming it.</summary>
     /// <returns>False when no item is left.</returns>
     bool TryPeek(out SourceItem item);
 
-    /// <summary>Takes the item that <see cref="TryPeek"/> showed.</summary>
+    /// <summary>Consumes the item that <see cref="TryPeek"/> returned.</summary>
     void Advance();
 }

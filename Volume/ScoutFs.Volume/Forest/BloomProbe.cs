@@ -24,7 +24,7 @@ public readonly struct BloomProbe
     /// <summary>The three bit numbers, 0..523967.</summary>
     public (uint First, uint Second, uint Third) Bits => (_bit0, _bit1, _bit2);
 
-    /// <summary>False: the log tree has no item of the lock range.</summary>
+    /// <summary>Tests the filter. False means that the log tree has no item in the lock range.</summary>
     /// <param name="bloomBlock">A verified bloom block.</param>
     public bool MayBeIn(ReadOnlySpan<byte> bloomBlock)
     {

@@ -10,15 +10,15 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Forest;
 
 /// <summary>
-/// Walks the file system's items as they are now: fs_root and every log tree merged in key order, the version with the
-/// greatest seq winning, deletions hidden, totals added up (format §9.5).
+/// Iterates over the filesystem's current items by merging fs_root and all log trees in key order. The version with the
+/// greatest seq wins, deleted items are hidden, and totals are summed (format §9.5).
 /// </summary>
 /// <remarks>
-/// <para>A heap of tree cursors; an item costs one step of it and no allocation. Each tree holds one leaf of the cache,
+/// <para>Uses a heap of btree cursors, so each item costs one heap step and no allocation. Each tree leases one leaf,
 /// so the cache needs at least <c>2 × sources + 16</c> blocks.</para>
-/// <para>A search inside one lock range skips log trees whose bloom filter says no. Calls that answer
-/// <see cref="BtreeStatus.NeedBlock"/> change nothing that matters: await <see cref="LoadAsync"/> and repeat them. One
-/// cursor belongs to one caller at a time.</para>
+/// <para>A search within one lock range skips the log trees whose bloom filters exclude that range. After a call
+/// returns <see cref="BtreeStatus.NeedBlock"/>, await <see cref="LoadAsync"/> and retry; no item is lost. Not
+/// thread-safe.</para>
 /// </remarks>
 public sealed class ForestCursor : IDisposable
 {
@@ -30,7 +30,7 @@ public sealed class ForestCursor : IDisposable
     private readonly byte[] _totals = new byte[16];
     private int _heapCount;
 
-    // Sources still to be positioned, _toMove[0.._toMoveCount-1]; those done have been taken off the end.
+    // _toMove[0.._toMoveCount-1] holds the sources that still need positioning. They are processed from the end.
     private readonly int[] _toMove;
     private int _toMoveCount;
     private bool _isSeeking;
@@ -43,10 +43,10 @@ public sealed class ForestCursor : IDisposable
     private ulong _winnerSeq;
     private bool _isTotal;
 
-    /// <summary>Creates a cursor over one state of the forest.</summary>
+    /// <summary>Creates a cursor over one committed state of the forest.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
-    /// <param name="roots">The state.</param>
-    /// <param name="readAheadBlocks">Leaves a scan reads ahead in each tree, 0 for lookups.</param>
+    /// <param name="roots">The roots of that state.</param>
+    /// <param name="readAheadBlocks">The number of leaves to read ahead in each tree; 0 for lookups.</param>
     public ForestCursor(BlockCache cache, ForestRoots roots, int readAheadBlocks = 0)
     {
         _cache = cache;
@@ -62,10 +62,10 @@ public sealed class ForestCursor : IDisposable
         }
     }
 
-    /// <summary>What was wrong after <see cref="BtreeStatus.Corrupt"/>.</summary>
+    /// <summary>Describes the corruption after <see cref="BtreeStatus.Corrupt"/>.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Why, after <see cref="BtreeStatus.Corrupt"/>: Corrupt, Stale, Io, NoBuffers or Cancelled.</summary>
+    /// <summary>The cause of <see cref="BtreeStatus.Corrupt"/>: Corrupt, Stale, Io, NoBuffers or Cancelled.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>Key of the current item; valid after Found until the next call.</summary>
@@ -97,7 +97,7 @@ public sealed class ForestCursor : IDisposable
         return MoveNext();
     }
 
-    /// <summary>Moves to the next item, or goes on with what a missing block interrupted.</summary>
+    /// <summary>Moves to the next item, or resumes a move that returned NeedBlock.</summary>
     /// <returns>Found, End, NeedBlock (load, then call this again) or Corrupt.</returns>
     public BtreeStatus MoveNext()
     {
@@ -116,7 +116,7 @@ public sealed class ForestCursor : IDisposable
         }
     }
 
-    /// <summary>Loads the block that the last call missed.</summary>
+    /// <summary>Loads the block that the last call needed.</summary>
     /// <returns>None, or the error, which <see cref="Fault"/> describes.</returns>
     public async ValueTask<FsError> LoadAsync(CancellationToken cancellationToken)
     {
@@ -151,7 +151,7 @@ public sealed class ForestCursor : IDisposable
         return status == BtreeStatus.NeedBlock ? MoveNextSlowAsync(cancellationToken) : new(status);
     }
 
-    /// <summary>Gives all leaves back; the cursor can seek again.</summary>
+    /// <summary>Releases all leased leaves. The cursor can seek again.</summary>
     public void Release()
     {
         foreach (var cursor in _cursors)
@@ -213,7 +213,7 @@ public sealed class ForestCursor : IDisposable
             var lockStart = Keys.LockStart(_seekKey);
             if (lockStart == Keys.LockStart(_end))
             {
-                // No bloom block: nothing was ever logged (format §9.4).
+                // A log tree without a bloom block has never had an item (format §9.4).
                 if (tree.BloomRef.IsNone)
                     return BtreeStatus.End;
                 if (!_cache.TryGet(tree.BloomRef, BlockMagic.Bloom, out var bloom))
@@ -233,7 +233,7 @@ public sealed class ForestCursor : IDisposable
         return _cursors[source].Seek(_seekKey);
     }
 
-    // Takes every version of the least key off the heap, chooses the winner and leaves the sources to be moved on.
+    // Pops every version of the smallest key, picks the winner and queues their sources to be advanced.
     private bool TakeVersions(out bool isLive)
     {
         isLive = false;
@@ -325,7 +325,8 @@ public sealed class ForestCursor : IDisposable
         return top;
     }
 
-    // fs_root (source 0) comes first among equal keys, so that a tie with a log is decided for it (same content).
+    // Among equal keys, fs_root (source 0) comes first and so wins a seq tie with a log tree. The contents are
+    // identical.
     private bool IsBefore(int left, int right)
     {
         int order = ItemKey.Compare(_keys[left], _keys[right]);

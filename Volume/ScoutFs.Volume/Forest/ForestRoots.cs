@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Forest;
 
-/// <summary>How an item version from a source takes part in sums of totals (format §9.5).</summary>
+/// <summary>How a tree's item versions contribute to the sums of totals (format §9.5).</summary>
 public enum ForestLayer
 {
     /// <summary>fs_root.</summary>
@@ -22,21 +22,21 @@ public enum ForestLayer
 }
 
 /// <summary>One tree of the forest.</summary>
-/// <param name="Layer">Its part in sums.</param>
-/// <param name="Root">Its items.</param>
+/// <param name="Layer">How the tree contributes to the sums of totals.</param>
+/// <param name="Root">The root of its items.</param>
 /// <param name="BloomRef">Its bloom block; none for fs_root, which is always read.</param>
-/// <param name="Rid">Mount that wrote it, 0 for fs_root.</param>
-/// <param name="Nr">Number within the mount, 0 for fs_root.</param>
+/// <param name="Rid">The mount that wrote the tree; 0 for fs_root.</param>
+/// <param name="Nr">The tree's number within that mount; 0 for fs_root.</param>
 public readonly record struct ForestSource(
     ForestLayer Layer, BtreeRoot Root, BlockRef BloomRef, ulong Rid, ulong Nr);
 
 /// <summary>The roots of one committed state of a volume: fs_root and every log tree of the same super block.</summary>
-/// <remarks>Immutable. What is read through it is consistent as long as no block turns out to be stale.</remarks>
+/// <remarks>Immutable. Reads through these roots are consistent unless a block is found to be stale.</remarks>
 public sealed class ForestRoots
 {
     /// <summary>
-    /// Trees that a forest may have. Each costs a reader two blocks of cache, so this bounds memory to 2 GiB; a healthy
-    /// volume has one to three trees a mount.
+    /// The maximum number of trees in a forest. A reader needs two cached blocks per tree, so this limits memory to 2
+    /// GiB. A healthy volume has one to three trees per mount.
     /// </summary>
     public const int MaxSources = 16384;
 
@@ -61,7 +61,7 @@ public sealed class ForestRoots
     public IReadOnlyList<ForestSource> Sources { get; }
 
     /// <summary>Reads logs_root and the merge status (format §9.5, §13.2).</summary>
-    /// <returns>The roots with None, else what was wrong.</returns>
+    /// <returns>The roots and None, or the error and any corruption found.</returns>
     public static async ValueTask<(ForestRoots? Roots, FsError Error, Corruption Fault)> LoadAsync(
         BlockCache cache,
         BtreeRoot fsRoot,

@@ -9,14 +9,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Forest;
 
-/// <summary>Does one log merge request for the leader (engine §11.4, cluster §9.5).</summary>
+/// <summary>Executes one log merge request from the leader.</summary>
 /// <remarks>
-/// Works in blocks of its own, taken from the request, so that it depends on nothing the mount does otherwise. Whatever
-/// goes wrong, there is a completion to send: one that says error makes the leader take the request's blocks back.
+/// The worker allocates only from the lists in the request, so it is independent of the mount's other activity. It
+/// always produces a completion to send. If the completion has the error flag, the leader reclaims the request's
+/// blocks.
 /// </remarks>
 public sealed class LogMergeWorker
 {
-    /// <summary>Dirty blocks after which a request is answered in part: 64 MiB.</summary>
+    /// <summary>The number of dirty blocks (64 MiB) at which a request is completed partially.</summary>
     public const int DefaultMaxDirtyBlocks = 1024;
 
     private const int MinBlocks = 10;
@@ -29,7 +30,8 @@ public sealed class LogMergeWorker
     /// <summary>Creates a worker.</summary>
     /// <param name="meta">Metadata device, writable.</param>
     /// <param name="cache">Cache of the metadata device.</param>
-    /// <param name="prng">Source of block seqs; must not repeat any, as a second fork of one name would.</param>
+    /// <param name="prng">The source of block seqs. It must never repeat a seq, so do not fork it twice with the same
+    /// name.</param>
     /// <param name="maxDirtyBlocks">See <see cref="DefaultMaxDirtyBlocks"/>; fewer for tests.</param>
     public LogMergeWorker(
         IBlockDevice meta, BlockCache cache, Prng prng, int maxDirtyBlocks = DefaultMaxDirtyBlocks)
@@ -40,8 +42,8 @@ public sealed class LogMergeWorker
         _maxDirtyBlocks = maxDirtyBlocks;
     }
 
-    /// <summary>Merges what a request asks for; the result is on the device when this returns.</summary>
-    /// <returns>The completion to send, and what went wrong if it says error.</returns>
+    /// <summary>Performs the requested merge. On success, the result is durable when the call completes.</summary>
+    /// <returns>The completion to send and, if it has the error flag, the cause.</returns>
     public async ValueTask<(LogMergeComplete Complete, FsError Error, Corruption Fault)> RunAsync(
         LogMergeRequest request, CancellationToken cancellationToken)
     {

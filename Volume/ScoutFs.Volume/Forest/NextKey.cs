@@ -7,17 +7,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Forest;
 
-/// <summary>Says without locks where the next item may be, so that walks need not lock what is empty.</summary>
+/// <summary>Provides a lockless hint of the next item's key, so that scans need not lock empty ranges.</summary>
 public static class NextKey
 {
-    /// <summary>Finds the least key, from one on, of any version in any tree of the forest.</summary>
+    /// <summary>Finds the smallest key at or after a given key that has a version in any tree of the forest.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="roots">A committed state.</param>
     /// <param name="from">First key.</param>
-    /// <param name="cancellationToken">Ends the wait for blocks.</param>
+    /// <param name="cancellationToken">Cancels the wait for blocks.</param>
     /// <returns>
-    /// None, and the key, greatest of all when there is none; it is a hint: the item may be deleted. Stale, Corrupt,
-    /// NoBuffers, Io or Cancelled.
+    /// None and the key, or the maximum key if there is none. The key is only a hint, because the item may be deleted.
+    /// Otherwise Stale, Corrupt, NoBuffers, Io or Cancelled.
     /// </returns>
     public static async ValueTask<(FsError Error, ItemKey Key)> FindAsync(
         BlockCache cache, ForestRoots roots, ItemKey from, CancellationToken cancellationToken)

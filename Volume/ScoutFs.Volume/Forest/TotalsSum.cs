@@ -4,8 +4,8 @@ namespace ScoutFs.Volume.Forest;
 
 /// <summary>Adds up the versions of one totals item (format §9.5, zone 12).</summary>
 /// <remarks>
-/// Versions of totals are deltas: they are added, never replaced. A merge in progress may already have put the inputs'
-/// deltas into fs_root; the seq stored with them tells, so that they are not counted twice.
+/// Versions of totals are deltas, which are summed rather than replaced. A merge in progress may already have added its
+/// inputs' deltas to fs_root. The seq of the fs_root item shows whether it has, so that they are not counted twice.
 /// </remarks>
 public struct TotalsSum
 {

@@ -8,14 +8,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Forest;
 
-/// <summary>Reads items without locks, from the super block of a recent commit (archive §10.4).</summary>
+/// <summary>Reads items without cluster locks, from the super block of a recent commit.</summary>
 /// <remarks>
-/// Roots, log trees and merge status come from one super block read, so that a delta is counted once. They are used for
-/// up to 5 s; a result is up to that old. Any number of callers, one reads at a time.
+/// The roots, log trees and merge status all come from one read of the super block, so each delta is counted exactly
+/// once. They are cached for up to 5 s, so results can be that old. Thread-safe; reads are serialized.
 /// </remarks>
 public sealed class WeakReader : IDisposable
 {
-    // A read may meet a write under way.
+    // A read of the super block can be torn by a concurrent write.
     private const int TornAttempts = 4;
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
 
@@ -57,12 +57,12 @@ public sealed class WeakReader : IDisposable
         return (error, isFound, total);
     }
 
-    /// <summary>Goes over items of one zone in key order.</summary>
-    /// <remarks>Blocks that were written anew meanwhile make the rest of the range come from newer roots.</remarks>
+    /// <summary>Scans the items of one zone in key order.</summary>
+    /// <remarks>If a block is reused during the scan, the rest of the range is read from newer roots.</remarks>
     /// <param name="first">First key.</param>
     /// <param name="last">Last key, inclusive.</param>
-    /// <param name="take">Gets each item; false ends the scan.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="take">Called for each item. Returning false ends the scan.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>None, Corrupt, Io, NoBuffers or Cancelled.</returns>
     public async ValueTask<FsError> ScanAsync(
         ItemKey first, ItemKey last, Func<ForestCursor, bool> take, CancellationToken cancellationToken)
@@ -79,7 +79,7 @@ public sealed class WeakReader : IDisposable
         }
     }
 
-    /// <summary>Reads the super block as it is now.</summary>
+    /// <summary>Reads the current super block.</summary>
     /// <returns>None and the super block; Corrupt, Io, Cancelled.</returns>
     public async ValueTask<(FsError Error, SuperBlock Super)> ReadSuperAsync(CancellationToken cancellationToken)
     {
@@ -95,7 +95,7 @@ public sealed class WeakReader : IDisposable
         }
     }
 
-    /// <summary>Makes the next read start from the super block as it is then.</summary>
+    /// <summary>Drops the cached roots, so that the next read starts from the current super block.</summary>
     public async ValueTask<FsError> InvalidateAsync(CancellationToken cancellationToken)
     {
         if (await _turn.EnterAsync(cancellationToken) != FsError.None)

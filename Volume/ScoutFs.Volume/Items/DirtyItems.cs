@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Items;
 
 /// <summary>A transaction's items in key order, copied when its commit began; reused from commit to commit.</summary>
-/// <remarks>Not thread safe; belongs to the commit.</remarks>
+/// <remarks>Not thread-safe; belongs to the commit.</remarks>
 public sealed class DirtyItems : IItemSource
 {
     private Entry[] _entries = new Entry[1024];

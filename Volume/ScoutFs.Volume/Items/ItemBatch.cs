@@ -4,7 +4,7 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Volume.Items;
 
 /// <summary>Items read from the forest, in key order; reused from one read to the next.</summary>
-/// <remarks>Not thread safe; belongs to one read at a time.</remarks>
+/// <remarks>Not thread-safe; belongs to one read at a time.</remarks>
 public sealed class ItemBatch
 {
     private ItemKey[] _keys = new ItemKey[64];
@@ -34,7 +34,7 @@ public sealed class ItemBatch
         _end = 0;
     }
 
-    /// <summary>Adds an item behind all others.</summary>
+    /// <summary>Appends an item.</summary>
     public void Add(in ItemKey key, ulong seq, ReadOnlySpan<byte> value)
     {
         if (Count == _keys.Length)

@@ -6,40 +6,39 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Items;
 
-/// <summary>What the item cache knows of a key.</summary>
+/// <summary>The result of looking up a key in the item cache.</summary>
 public enum ItemLookup
 {
-    /// <summary>It exists.</summary>
+    /// <summary>The item exists.</summary>
     Found,
 
-    /// <summary>It does not exist.</summary>
+    /// <summary>The item is known not to exist.</summary>
     Absent,
 
-    /// <summary>The forest must be asked.</summary>
+    /// <summary>A cache miss: the caller must read the forest.</summary>
     Unknown,
 }
 
 /// <summary>
-/// Items of the forest that the mount's locks cover, and the open transaction's changes (engine §4.4).
+/// Caches the forest items that the mount's locks cover, and holds the open transaction's changes.
 /// </summary>
 /// <remarks>
-/// <para>An ordered map in pages of 64 entries under an index of nodes of 64. It knows absence too: each entry says
-/// whether the gap between the entry before and itself is known to be empty, and a <i>marker</i> is an entry without an
-/// item that bounds a known gap. So "not there" costs no I/O, and dropping an entry costs no more than clearing one bit
-/// of its successor.</para>
-/// <para>There is no cache of inodes beside it: an inode is its item, found here.</para>
-/// <para><b>Invariants.</b> 1. Dirty entries are never dropped. 2. What is cached is never replaced by what was read.
-/// 3. A key that may have a version on disk is never forgotten when it is deleted: the entry stays as a deletion until
-/// the commit.</para>
-/// <para>Guarded by the mount's gate. Spans are valid until the next change. Lookups and changes of existing items
-/// allocate nothing; pages are reused.</para>
+/// <para>An ordered map with 64 entries per page and 64 children per index node. It also caches negative results: each
+/// entry records whether the gap between its predecessor and itself is known to be empty, and a <i>marker</i> is an
+/// entry without an item that bounds such a gap. A negative lookup therefore needs no I/O, and evicting an entry only
+/// requires clearing one bit in its successor.</para>
+/// <para>There is no separate inode cache: inodes are read from their items here.</para>
+/// <para><b>Invariants.</b> (1) Dirty entries are never evicted. (2) Items read from disk never replace cached entries.
+/// (3) Deleting a key that may have a version on disk keeps its entry, as a deletion, until the commit.</para>
+/// <para>Guarded by the mount lock. Returned spans are valid until the next change. Lookups and updates of existing
+/// items allocate nothing, and pages are reused.</para>
 /// </remarks>
 public sealed class ItemCache
 {
-    // Pages grow with their values, and keep what they have grown to.
+    // Limits the free list by bytes, because a page's value buffer grows and never shrinks.
     private const long MaxFreeBytes = 16 << 20;
 
-    // A split this close to the end of a page leaves the page full: the keys are probably ascending.
+    // An insertion this close to the end suggests ascending keys, so the split happens there and leaves the page full.
     private const int TailSlots = 8;
     private const int FingerBits = 6;
 
@@ -47,7 +46,7 @@ public sealed class ItemCache
     private readonly Stack<ItemPage> _freePages = new();
     private readonly List<ItemPage> _dirtyPages = [];
 
-    // The page that was last used for each kind of key: an operation alternates between a few such places.
+    // The most recently used page for each kind of key. An operation alternates between a few such positions.
     private readonly ItemPage?[] _fingers = new ItemPage?[1 << FingerBits];
     private long _changeStamp;
     private long _dirtyMemoryBytes;
@@ -69,21 +68,21 @@ public sealed class ItemCache
     /// <summary>Pages with dirty entries.</summary>
     public int DirtyPages => _dirtyPages.Count;
 
-    /// <summary>Bytes of the values of dirty entries, an upper bound.</summary>
+    /// <summary>An upper bound on the size of the dirty entries' values, in bytes.</summary>
     public long DirtyBytes { get; private set; }
 
-    /// <summary>Blind changes of the open transaction that may each lie far from all others on disk.</summary>
+    /// <summary>The open transaction's blind writes that may each land in a different leaf on disk.</summary>
     public int ScatteredCount { get; private set; }
 
-    /// <summary>Stays the same as long as every path of directories leads where it did; read without the gate,
-    /// too.</summary>
+    /// <summary>Changes whenever a directory path may resolve differently. May be read without the mount
+    /// lock.</summary>
     public long PathStamp => Volatile.Read(ref _pathStamp);
 
-    /// <summary>Stays the same as long as no item changes and no lock is given up; read without the gate, too.
-    /// </summary>
+    /// <summary>Changes whenever an item changes or a lock is released. May be read without the mount lock.</summary>
     public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
-    /// <summary>Notes that a directory has lost a name, or that there is more to say about one that had it.</summary>
+    /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or has gained metadata that affects
+    /// path resolution.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
 
     /// <summary>Looks a key up.</summary>
@@ -105,10 +104,10 @@ public sealed class ItemCache
         return ItemLookup.Found;
     }
 
-    /// <summary>Finds the first item from a key on.</summary>
+    /// <summary>Finds the first item in a key range.</summary>
     /// <param name="from">First key.</param>
     /// <param name="last">Last key, inclusive.</param>
-    /// <param name="key">The item's key; with Unknown, the key from which on the forest must be asked.</param>
+    /// <param name="key">The item's key or, on Unknown, the key at which to start reading the forest.</param>
     /// <param name="value">The item's value.</param>
     public ItemLookup Next(
         scoped in ItemKey from, scoped in ItemKey last, out ItemKey key, out ReadOnlySpan<byte> value)
@@ -167,7 +166,7 @@ public sealed class ItemCache
     /// <summary>Writes a version blindly, under a write-only lock.</summary>
     public void ForcePut(in ItemKey key, ulong seq, ReadOnlySpan<byte> value)
     {
-        // New entries of the index of inodes are those of the open transaction: neighbours.
+        // The open transaction's new inode index entries are adjacent, so they do not count as scattered.
         if (key.Zone != KeyZone.InodeIndex)
             ScatteredCount++;
         Write(key, seq, value, ItemState.Forced);
@@ -181,7 +180,7 @@ public sealed class ItemCache
         Write(key, seq, default, ItemState.Forced | ItemState.Deletion);
     }
 
-    /// <summary>Adds to a total, blindly; deltas of one transaction are added up (engine §4.5).</summary>
+    /// <summary>Blindly adds a delta to a total. Deltas within one transaction are summed.</summary>
     public void AddDelta(in ItemKey key, ulong seq, ulong total, ulong count)
     {
         _counters.AddGated(Counter.ItemDelta);
@@ -204,7 +203,7 @@ public sealed class ItemCache
         Write(key, seq, Disk.Bytes(in delta), ItemState.Forced | ItemState.Delta);
     }
 
-    /// <summary>Inserts what the forest holds in a range; what is cached already stays as it is.</summary>
+    /// <summary>Inserts a range of items read from the forest, leaving existing entries unchanged.</summary>
     /// <param name="start">First key of the range.</param>
     /// <param name="end">Last key, inclusive.</param>
     /// <param name="items">Items of the range in key order.</param>
@@ -217,7 +216,7 @@ public sealed class ItemCache
         if (end != start)
             PutBound(end, items, ref unused);
 
-        // Walk the entries from start to end; every gap that is not known gets its items and becomes known.
+        // Walk the entries from start to end. Fill each unknown gap with its items and mark it as known.
         bool isFound = TryLocate(start, out var page, out int index);
         Invariant.Require(isFound);
         var at = start;
@@ -251,10 +250,10 @@ public sealed class ItemCache
         }
     }
 
-    /// <summary>Forgets a range, which must have nothing dirty.</summary>
+    /// <summary>Invalidates a range, which must contain no dirty entries.</summary>
     public void Invalidate(in ItemKey start, in ItemKey end)
     {
-        // From now on other mounts may change what was known here.
+        // From now on, other mounts may change the items that were cached here.
         ChangePaths();
         NoteChange();
         _counters.AddGated(Counter.ItemInvalidate);
@@ -271,7 +270,7 @@ public sealed class ItemCache
     }
 
     /// <summary>
-    /// Copies the dirty entries in key order: readers may change pages while a commit goes through them.
+    /// Copies the dirty entries in key order. The commit needs a copy because readers may modify pages while it runs.
     /// </summary>
     public void CopyDirty(DirtyItems copy)
     {
@@ -295,7 +294,7 @@ public sealed class ItemCache
         _counters.AddGated(Counter.ItemWriteDirty, copy.Count);
     }
 
-    /// <summary>The open transaction is committed: dirty entries become clean, deletions and forced ones go.</summary>
+    /// <summary>Completes a commit: marks dirty entries clean and drops deletions and forced entries.</summary>
     public void CommitDone()
     {
         while (_dirtyPages.Count > 0)
@@ -321,10 +320,10 @@ public sealed class ItemCache
         ScatteredCount = 0;
     }
 
-    /// <summary>Drops clean pages that were not used lately, a few at a time, while they are over a limit.</summary>
-    /// <param name="limitBytes">Memory of pages without dirty entries, in bytes: were dirty ones counted, many of them
-    /// would leave no room for what the next operation has to know.</param>
-    /// <param name="maxSteps">Pages to look at: bounds the time taken.</param>
+    /// <summary>Incrementally evicts clean pages that were not used recently, while they exceed a limit.</summary>
+    /// <param name="limitBytes">The memory limit for clean pages, in bytes. Dirty pages are not counted, because they
+    /// could otherwise crowd out the items that the next operation needs.</param>
+    /// <param name="maxSteps">The maximum number of pages to examine, which bounds the latency.</param>
     public void Shrink(long limitBytes, int maxSteps)
     {
         for (; MemoryBytes - _dirtyMemoryBytes > limitBytes && maxSteps > 0; maxSteps--)
@@ -379,7 +378,7 @@ public sealed class ItemCache
         return finger = Descend(key);
     }
 
-    // Removing other pages can only widen the range of a page, so what is noted here holds until the page splits.
+    // Removing other pages can only widen a page's range, so the range recorded here is valid until the page splits.
     private ItemPage? Descend(in ItemKey key)
     {
         _counters.AddGated(Counter.ItemPageRbtreeWalk);
@@ -412,7 +411,7 @@ public sealed class ItemCache
         index = 0;
     }
 
-    // An entry at exactly this key: the item when there is one, else a marker.
+    // Ensures that there is an entry at exactly this key: the item if it exists, otherwise a marker.
     private void PutBound(in ItemKey key, ItemBatch items, ref int next)
     {
         bool hasSuccessor = TryLocate(key, out var page, out int index);
@@ -443,7 +442,7 @@ public sealed class ItemCache
     {
         NoteChange();
 
-        // One search: the successor that says what is known of the gap is right behind the place to insert at.
+        // One search suffices: the successor, which records whether the gap is known, follows the insertion point.
         var page = FindPage(key) ?? AddFirstPage(key);
         int index = page.LowerBound(key);
         if (index < page.Count && page.Slots[index].Key == key)
@@ -528,7 +527,7 @@ public sealed class ItemCache
         page.DirtyIndex = -1;
     }
 
-    // The key is known to be absent from now on.
+    // Records that the key is absent.
     private void Vanish(ItemPage page, int index)
     {
         if (page.Slots[index].Has(ItemState.Dirty))
@@ -549,7 +548,7 @@ public sealed class ItemCache
         ? page.Slots[index + 1].Has(ItemState.GapKnown)
         : page.Next is { } next && next.Slots[0].Has(ItemState.GapKnown);
 
-    // Nothing is known of the key from now on.
+    // Removes the entry and marks its key as unknown.
     private void RemoveEntry(ItemPage page, int index)
     {
         if (index + 1 < page.Count)
@@ -598,7 +597,7 @@ public sealed class ItemCache
         return page;
     }
 
-    // Ascending keys fill their pages: a key behind all others of the last page starts a new one.
+    // To keep pages full under ascending insertion, a key past the end of a page starts a new page.
     private ItemPage Split(ItemPage page, in ItemKey key, int index)
     {
         _counters.AddGated(Counter.ItemPageSplit);
@@ -631,7 +630,7 @@ public sealed class ItemCache
             var upper = new ItemNode();
             if (index == node.Count && node.Parent is not null)
             {
-                // Ascending keys fill nodes too.
+                // Keep index nodes full under ascending insertion, too.
                 upper.Insert(0, bound, right);
                 InsertChild(node.Parent, node, bound, upper);
                 return;

@@ -5,8 +5,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Items;
 
 /// <summary>An inner node of the item cache's index: up to 64 children, each with a lower bound of its keys.</summary>
-/// <remarks>Children are all <see cref="ItemPage"/> or all <see cref="ItemNode"/>. Guarded by the mount's
-/// gate.</remarks>
+/// <remarks>Children are all <see cref="ItemPage"/> or all <see cref="ItemNode"/>. Guarded by the mount lock.</remarks>
 internal sealed class ItemNode
 {
     /// <summary>Children in a full node.</summary>
@@ -21,10 +20,10 @@ internal sealed class ItemNode
     /// <summary>Children in use.</summary>
     public int Count;
 
-    /// <summary>Node above.</summary>
+    /// <summary>The parent node, or null for the root.</summary>
     public ItemNode? Parent;
 
-    /// <summary>Index of the child that a key belongs below.</summary>
+    /// <summary>The index of the child that covers a key.</summary>
     public int IndexFor(in ItemKey key)
     {
         int low = 1;
@@ -61,7 +60,7 @@ internal sealed class ItemNode
         Adopt(child);
     }
 
-    /// <summary>Takes a child out.</summary>
+    /// <summary>Removes a child.</summary>
     public void RemoveAt(int index)
     {
         Count--;

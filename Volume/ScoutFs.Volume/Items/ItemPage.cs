@@ -21,16 +21,16 @@ internal enum ItemState : ushort
     /// <summary>A version may be on disk, so that a deletion must be written.</summary>
     Persistent = 4,
 
-    /// <summary>No key between the entry before and this one exists.</summary>
+    /// <summary>No item exists between the previous entry and this one.</summary>
     GapKnown = 8,
 
-    /// <summary>The key does not exist; stands only to bound a known gap.</summary>
+    /// <summary>The key does not exist. The entry only bounds a known gap.</summary>
     Marker = 16,
 
-    /// <summary>Written blindly under a write-only lock: never read, forgotten after the commit.</summary>
+    /// <summary>Written blindly under a write-only lock. Never read, and dropped after the commit.</summary>
     Forced = 32,
 
-    /// <summary>A delta of a total, to be added to other deltas; forced.</summary>
+    /// <summary>A delta of a total, which is summed with other deltas. Always combined with Forced.</summary>
     Delta = 64,
 }
 
@@ -40,7 +40,7 @@ internal struct ItemSlot
     /// <summary>Key.</summary>
     public ItemKey Key;
 
-    /// <summary>Version, of dirty entries.</summary>
+    /// <summary>The item's seq. Meaningful only for dirty entries.</summary>
     public ulong Seq;
 
     /// <summary>Byte offset of the value in the page's values.</summary>
@@ -61,7 +61,7 @@ internal struct ItemSlot
 }
 
 /// <summary>A leaf of the item cache: up to 64 entries in key order and their values.</summary>
-/// <remarks>Guarded by the mount's gate. Pages are linked in key order, and dirty ones in a second list.</remarks>
+/// <remarks>Guarded by the mount lock. Pages are linked in key order, and dirty ones in a second list.</remarks>
 internal sealed class ItemPage
 {
     /// <summary>Entries in a full page.</summary>
@@ -78,7 +78,7 @@ internal sealed class ItemPage
     /// <summary>First key of a range that the index is known to route to this page.</summary>
     public ItemKey RouteStart;
 
-    /// <summary>End of that range, exclusive; the least key: no range is known.</summary>
+    /// <summary>The exclusive end of that range, or the minimum key if no range is known.</summary>
     public ItemKey RouteEnd;
 
     /// <summary>Entries in use.</summary>
@@ -87,28 +87,28 @@ internal sealed class ItemPage
     /// <summary>End of the used part of the values.</summary>
     public int ValueEnd;
 
-    /// <summary>Bytes of values before the end that belong to no entry any more.</summary>
+    /// <summary>The bytes before <c>ValueEnd</c> that no entry uses any longer.</summary>
     public int DeadBytes;
 
     /// <summary>Dirty entries.</summary>
     public int DirtyCount;
 
-    /// <summary>Used since the clock last passed.</summary>
+    /// <summary>Whether the page was used since the clock hand last passed it.</summary>
     public bool IsAccessed;
 
-    /// <summary>Page of smaller keys.</summary>
+    /// <summary>The previous page in key order.</summary>
     public ItemPage? Previous;
 
-    /// <summary>Page of greater keys.</summary>
+    /// <summary>The next page in key order.</summary>
     public ItemPage? Next;
 
-    /// <summary>Place in the cache's list of dirty pages, or -1.</summary>
+    /// <summary>The index in the cache's list of dirty pages, or -1.</summary>
     public int DirtyIndex = -1;
 
     /// <summary>Index node that holds this page.</summary>
     public ItemNode? Parent;
 
-    /// <summary>Memory it takes, in bytes.</summary>
+    /// <summary>The page's memory use in bytes.</summary>
     public int MemoryBytes => Values.Length + (Capacity * Unsafe.SizeOf<ItemSlot>()) + 224;
 
     /// <summary>The entry's value.</summary>
@@ -126,7 +126,7 @@ internal sealed class ItemPage
         int low = 0;
         int high = Count;
 
-        // New inodes, entries and index items come in ascending order.
+        // Fast path: new inodes, directory entries and index items arrive in ascending order.
         if (high > 0 && ItemKey.Compare(Slots[high - 1].Key, key) < 0)
             return high;
         while (low < high)
@@ -141,7 +141,7 @@ internal sealed class ItemPage
         return low;
     }
 
-    /// <summary>Makes place for an entry at an index and copies its value in; the page must not be full.</summary>
+    /// <summary>Inserts an entry at an index and copies its value. The page must not be full.</summary>
     public void Insert(int index, in ItemKey key, ulong seq, ItemState state, ReadOnlySpan<byte> value)
     {
         Invariant.Require(Count < Capacity);
@@ -188,7 +188,7 @@ internal sealed class ItemPage
         }
     }
 
-    /// <summary>Moves the entries from an index on to an empty page.</summary>
+    /// <summary>Moves the entries at and after an index to an empty page.</summary>
     public void MoveTail(int from, ItemPage target)
     {
         RouteEnd = default;
@@ -209,7 +209,7 @@ internal sealed class ItemPage
         target.IsAccessed = IsAccessed;
     }
 
-    /// <summary>Gives an empty page space for as many values as a full neighbour has.</summary>
+    /// <summary>Sizes an empty page's value buffer to match a full neighbor's values.</summary>
     public void ReserveLike(ItemPage full)
     {
         int bytes = full.ValueEnd - full.DeadBytes;
@@ -245,7 +245,7 @@ internal sealed class ItemPage
     private static byte[] NewValues(int bytes) =>
         GC.AllocateUninitializedArray<byte>((bytes + ValueGranuleBytes - 1) & -ValueGranuleBytes);
 
-    // Compacts when a quarter would come free, else grows to twice what is needed.
+    // Compacts if that leaves a quarter of the buffer free; otherwise grows it to twice the needed size.
     private void MakeRoom(int bytes)
     {
         int needed = ValueEnd - DeadBytes + bytes;

@@ -11,10 +11,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Items;
 
-/// <summary>Reads the part of the forest around a key, to fill the item cache (engine §4.3).</summary>
+/// <summary>Reads the forest items around a key, to fill the item cache.</summary>
 /// <remarks>
-/// Of fs_root and of every log tree whose bloom filter does not rule it out, the one leaf that covers the key is read;
-/// the result holds for the intersection of their ranges with the lock's. One read at a time.
+/// Reads the one leaf that covers the key from fs_root and from each log tree that its bloom filter does not exclude.
+/// The result is valid for the intersection of those leaves' ranges and the lock's range. Not thread-safe.
 /// </remarks>
 public sealed class LeafReader
 {
@@ -27,15 +27,15 @@ public sealed class LeafReader
     /// <summary>Creates a reader over the metadata device's cache.</summary>
     public LeafReader(BlockCache cache) => _cache = cache;
 
-    /// <summary>What was wrong, after Corrupt or Stale.</summary>
+    /// <summary>Describes the corruption after Corrupt or Stale.</summary>
     public Corruption Fault { get; private set; }
 
     /// <summary>Reads the items around a key.</summary>
     /// <param name="roots">Committed roots, not older than the lock's grant and the mount's last commit.</param>
     /// <param name="range">The lock's range, which contains the key.</param>
     /// <param name="key">Key to read around.</param>
-    /// <param name="items">Receives the items that exist between the returned keys, greatest seq of each.</param>
-    /// <param name="cancellationToken">Ends the wait for blocks.</param>
+    /// <param name="items">Receives the newest version of each item that exists in the returned range.</param>
+    /// <param name="cancellationToken">Cancels the wait for blocks.</param>
     /// <returns>None and the range; Stale when newer roots are needed; Corrupt, Io, NoBuffers, Cancelled.</returns>
     public async ValueTask<(FsError Error, ItemKey Start, ItemKey End)> ReadAsync(
         WireRoots roots, LockRange range, ItemKey key, ItemBatch items, CancellationToken cancellationToken)
@@ -76,7 +76,7 @@ public sealed class LeafReader
         }
     }
 
-    // The list of log trees changes with logs_root only.
+    // The list of log trees changes only when logs_root does.
     private async ValueTask<FsError> LoadLogsAsync(BtreeRoot logsRoot, CancellationToken cancellationToken)
     {
         if (_hasLogs && _logsRoot.Ref.SameAs(logsRoot.Ref))
@@ -151,7 +151,7 @@ public sealed class LeafReader
         }
     }
 
-    // Few leaves: the least key is found by looking at each.
+    // There are few leaves, so a linear search finds the smallest key.
     private void Merge(in ItemKey start, in ItemKey end, ItemBatch items)
     {
         foreach (var leaf in _leaves)

@@ -6,56 +6,58 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>One cluster lock as this mount holds it (cluster §7.4).</summary>
-/// <remarks>Guarded by the mount's gate.</remarks>
+/// <summary>This mount's state of one cluster lock.</summary>
+/// <remarks>Guarded by the mount lock.</remarks>
 public sealed class ClusterLock
 {
-    /// <summary>Users by mode.</summary>
+    /// <summary>The number of users, indexed by mode.</summary>
     internal InlineArray4<int> Users;
 
-    // Most locks never need one, and a mount keeps up to 100,000 of them.
+    // Allocated lazily: most locks are never invalidated, and a mount caches up to 100,000 locks.
     private Queue<(ulong RequestId, WireLock Message)>? _invalidations;
 
-    /// <summary>Completed at the next change that a waiter may have waited for.</summary>
+    /// <summary>Completed at the next state change that may unblock a waiter.</summary>
     internal TaskCompletionSource? Changed;
 
-    /// <summary>Those who wait for a mode; null: nobody.</summary>
+    /// <summary>The operations waiting for a mode, or null if there are none.</summary>
     internal List<LockWaiter>? Waiters;
 
-    /// <summary>Waiters that were granted the lock and have not come to use it yet.</summary>
+    /// <summary>The number of waiters that were granted the lock but have not yet woken up to use it.</summary>
     internal int PromisedCount;
 
-    /// <summary>A request of ours is with the leader.</summary>
+    /// <summary>Whether a request to the leader is outstanding.</summary>
     internal bool IsRequested;
 
-    /// <summary>An invalidation is being carried out.</summary>
+    /// <summary>Whether an invalidation is in progress.</summary>
     internal bool IsInvalidating;
 
-    /// <summary>Operations here came for it while it was being given up: they would have gone on with it.</summary>
+    /// <summary>Whether local operations requested the lock while it was being invalidated, which shows that it is
+    /// still needed.</summary>
     internal bool IsMissed;
 
-    /// <summary>Kept for operations here although another mount wants it.</summary>
+    /// <summary>Whether the lock is being retained for local operations although another mount wants it.</summary>
     internal bool IsKept;
 
-    /// <summary>An operation has used it since the last look, that it could not if the lock were given up.</summary>
+    /// <summary>Whether an operation has needed the mode that is being invalidated since the last poll.</summary>
     internal bool IsBusy;
 
-    /// <summary>How long it may be kept from the last grant on; zero: not at all.</summary>
+    /// <summary>How long after the last grant the lock may be retained; zero if it may not.</summary>
     internal TimeSpan KeptFor;
 
-    /// <summary>When it was granted or, while it is being given up, when that began.</summary>
+    /// <summary>The timestamp of the grant or, during an invalidation, of its start.</summary>
     internal long Since;
 
-    /// <summary>How long it took to give it up the last time.</summary>
+    /// <summary>The duration of the last invalidation.</summary>
     internal TimeSpan GivingUp;
 
-    /// <summary>Blocks of files that may still be moved under this grant to spare a commit.</summary>
+    /// <summary>The number of file data blocks that may still be relocated under this grant to avoid a
+    /// commit.</summary>
     internal int MovableBlocks;
 
-    /// <summary>What somebody outside the engine has under it; null: nothing.</summary>
+    /// <summary>The page cache's lease on this lock, or null.</summary>
     internal PageCacheLease? Loan;
 
-    /// <summary>Neighbours in the list of idle locks, least recently used first; null outside the list.</summary>
+    /// <summary>The lock's node in the LRU list of idle locks, or null if it is not in the list.</summary>
     internal LinkedListNode<ClusterLock>? IdleNode;
 
     /// <summary>Creates a lock that is not held.</summary>
@@ -67,41 +69,41 @@ public sealed class ClusterLock
     /// <summary>Mode that is granted now.</summary>
     public LockMode Mode { get; internal set; }
 
-    /// <summary>Mode that an invalidation under way takes away; Null when there is none.</summary>
+    /// <summary>The old mode during an invalidation; otherwise Null.</summary>
     public LockMode InvalidatingMode { get; internal set; }
 
     /// <summary>Seq of the last write grant; 0 under Read.</summary>
     public ulong WriteSeq { get; internal set; }
 
     /// <summary>
-    /// Grows whenever the lock becomes readable: what was learnt under a smaller one may be outdated.
+    /// Increases whenever the lock becomes readable. State cached under an older generation may be stale.
     /// </summary>
     public ulong RefreshGeneration { get; internal set; }
 
     /// <summary>
-    /// Count of grants of the mount when this lock became readable; roots read before may be too old.
+    /// The mount's grant count when this lock became readable. Roots that were read earlier may be too old.
     /// </summary>
     public ulong GrantStamp { get; internal set; }
 
     /// <summary>Last transaction in which a writer used the lock.</summary>
     public ulong DirtyTransSeq { get; internal set; }
 
-    /// <summary>Requests of the leader that are not answered yet, in order of arrival.</summary>
+    /// <summary>The leader's invalidation requests that await a response, in arrival order.</summary>
     internal Queue<(ulong RequestId, WireLock Message)> Invalidations => _invalidations ??= new();
 
-    /// <summary>How many of them there are.</summary>
+    /// <summary>The number of pending invalidation requests.</summary>
     internal int InvalidationCount => _invalidations?.Count ?? 0;
 
     /// <summary>Operations that use it now.</summary>
     public int CountUsers => Users[1] + Users[2] + Users[3];
 
-    /// <summary>Another mount waits until it is given up.</summary>
+    /// <summary>Whether another mount is waiting for this lock to be downgraded.</summary>
     public bool IsWantedElsewhere => IsInvalidating || InvalidationCount > 0;
 
-    /// <summary>Whether a few blocks of a file should be moved rather than overwritten: where nodes write by turns, a
-    /// commit for each turn is spared. Counts them.</summary>
-    /// <param name="blocks">How many.</param>
-    /// <param name="most">Most that may be moved at a time.</param>
+    /// <summary>Decides whether to relocate a few file data blocks instead of overwriting them, and charges them to
+    /// this grant's budget. When nodes take turns writing, relocation saves one commit per lock handoff.</summary>
+    /// <param name="blocks">The number of blocks.</param>
+    /// <param name="most">The maximum number of blocks to relocate at a time.</param>
     internal bool TryMove(ulong blocks, int most)
     {
         if (blocks > (ulong)Math.Min(most, MovableBlocks))
@@ -110,18 +112,19 @@ public sealed class ClusterLock
         return true;
     }
 
-    /// <summary>True while nobody uses it, wants it or takes it away.</summary>
+    /// <summary>True if the lock has no users, promised waiters, outstanding request or pending invalidation.</summary>
     internal bool IsIdle => CountUsers == 0
         && PromisedCount == 0 && !IsRequested && !IsInvalidating && InvalidationCount == 0;
 }
 
-/// <summary>One user to be of a lock.</summary>
+/// <summary>An operation that is waiting for a lock.</summary>
 /// <param name="mode">Mode that it needs.</param>
 internal sealed class LockWaiter(LockMode mode)
 {
     /// <summary>Mode that it needs.</summary>
     public LockMode Mode { get; } = mode;
 
-    /// <summary>A grant was for it: the lock is kept until it has used it.</summary>
+    /// <summary>Whether a grant satisfied this waiter. The lock is not invalidated until the waiter has used
+    /// it.</summary>
     public bool IsPromised { get; set; }
 }

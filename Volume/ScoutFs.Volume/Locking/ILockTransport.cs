@@ -3,10 +3,10 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>How a mount's lock messages reach its leader. Port of this layer, implemented by Cluster.</summary>
+/// <summary>Sends a mount's lock messages to the leader. Implemented by the Cluster layer.</summary>
 /// <remarks>
-/// Calls only queue; they never wait and never call back. Messages of one mount are delivered in the order of the
-/// calls (cluster §3.1 N1). Called with the mount's gate held. After isolation calls have no effect.
+/// Calls only queue a message; they never wait or call back. A mount's messages are delivered in call order. Called
+/// with the mount lock held. Calls have no effect after the mount is isolated.
 /// </remarks>
 public interface ILockTransport
 {
@@ -16,23 +16,23 @@ public interface ILockTransport
     /// <summary>Requests a mode; the grant arrives later at <see cref="ILockMessages.OnGrant"/>.</summary>
     void Request(in WireLock request);
 
-    /// <summary>Answers an invalidation that arrived at <see cref="ILockMessages.OnInvalidate"/>.</summary>
+    /// <summary>Responds to an invalidation that arrived at <see cref="ILockMessages.OnInvalidate"/>.</summary>
     void AnswerInvalidation(ulong requestId, in WireLock answer);
 
-    /// <summary>Answers <see cref="ILockMessages.OnRecover"/>; an empty answer ends the recovery.</summary>
+    /// <summary>Responds to <see cref="ILockMessages.OnRecover"/>. An empty response ends the recovery.</summary>
     void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks);
 }
 
 /// <summary>Lock messages that arrive at a mount, in the order in which the leader sent them.</summary>
-/// <remarks>Calls do not wait. Answers are given through <see cref="ILockTransport"/>, at once or later.</remarks>
+/// <remarks>Calls do not wait. Responses are sent through <see cref="ILockTransport"/>, immediately or later.</remarks>
 public interface ILockMessages
 {
     /// <summary>The mount's one outstanding request for this key has been granted.</summary>
     void OnGrant(in WireLock grant);
 
-    /// <summary>The leader wants the lock lowered to the message's new mode.</summary>
+    /// <summary>The leader requests a downgrade to the message's new mode.</summary>
     void OnInvalidate(ulong requestId, in WireLock request);
 
-    /// <summary>A new leader asks for up to 22 held locks from a key on.</summary>
+    /// <summary>A new leader requests up to 22 held locks, starting at a key.</summary>
     void OnRecover(ulong requestId, in ItemKey from);
 }

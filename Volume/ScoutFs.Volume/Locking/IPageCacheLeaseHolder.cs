@@ -2,14 +2,15 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>Somebody outside the engine who goes on using what it got under a lock, without asking again: the system's
-/// pages of mapped files. Port of this layer, implemented by front ends.</summary>
+/// <summary>A cache outside the engine that keeps using data read under a lock without reacquiring the lock: the OS
+/// page cache of mapped files. Implemented by the front ends.</summary>
 public interface IPageCacheLeaseHolder
 {
-    /// <summary>Another mount wants a lock: hands over what was changed under it, and drops the rest.</summary>
-    /// <remarks>Called without the mount's gate. Until it has completed every operation here may use the lock as it is,
-    /// and nobody can borrow it. So this may wait for writes to what the lock covers, but neither for a new loan nor
-    /// for other inodes. It throws nothing.</remarks>
+    /// <summary>Writes back the dirty pages under a lock and invalidates the rest, because another mount wants the
+    /// lock.</summary>
+    /// <remarks>Called without the mount lock. Until the task completes, local operations may use the lock in its
+    /// current mode, but no new lease is granted. The implementation may therefore wait for writes within the lock's
+    /// range, but not for a new lease or for other inodes. It must not throw.</remarks>
     /// <param name="range">What the lock covers.</param>
     Task GiveBackAsync(LockRange range);
 }

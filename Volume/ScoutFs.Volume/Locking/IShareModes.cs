@@ -5,11 +5,12 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>What opens do with a file, and what they let nobody else do; on the wire, never renumber.</summary>
+/// <summary>The access that opens have to a file and the access that they deny to others. Sent on the wire; never
+/// renumber.</summary>
 [Flags]
 public enum ShareBits : byte
 {
-    /// <summary>In nobody's way.</summary>
+    /// <summary>Conflicts with nothing.</summary>
     None = 0,
 
     /// <summary>Reads or executes.</summary>
@@ -30,34 +31,35 @@ public enum ShareBits : byte
     /// <summary>Excludes <see cref="Deletes"/> elsewhere.</summary>
     DeniesDeleting = 32,
 
-    /// <summary>Enough for any open.</summary>
+    /// <summary>All bits, which covers any open.</summary>
     All = 63,
 }
 
-/// <summary>What share modes apply to.</summary>
+/// <summary>Identifies the file or stream that share modes apply to.</summary>
 /// <param name="Ino">Inode.</param>
 /// <param name="Stream">Hash of an alternate stream's name; 0: the file itself.</param>
 public readonly record struct ShareKey(ulong Ino, uint Stream = 0);
 
-/// <summary>Some bits of one file.</summary>
+/// <summary>A claim of access and deny bits on one file.</summary>
 /// <param name="Key">The file.</param>
 /// <param name="Bits">The bits.</param>
 public readonly record struct ShareClaim(ShareKey Key, ShareBits Bits);
 
-/// <summary>Share modes of Windows between mounts (windows §7.4). Port of this layer, implemented by Cluster.</summary>
-/// <remarks>Claims of one mount never exclude each other: its system sees to that. Under a leader that keeps no share
-/// modes every claim succeeds. Any thread, also with the mount's gate held.</remarks>
+/// <summary>Enforces Windows share modes across mounts. Implemented by the Cluster layer.</summary>
+/// <remarks>Claims from the same mount never conflict here, because the local OS checks them. If the leader does not
+/// track share modes, every claim succeeds. Thread-safe; may be called with the mount lock held.</remarks>
 public interface IShareModes
 {
-    /// <summary>Begins a use, unless one on another mount conflicts with it.</summary>
-    /// <remarks>It may wait for the leader, and for mounts that had a conflicting use until they answer or are fenced;
-    /// never for a use to end.</remarks>
-    /// <returns>None: <see cref="Release"/> must follow; WouldBlock: a conflict; Isolated; Cancelled.</returns>
+    /// <summary>Acquires a claim unless it conflicts with a claim on another mount.</summary>
+    /// <remarks>May wait for the leader, and for mounts that had a conflicting claim to respond or be fenced. Never
+    /// waits for a claim to be released.</remarks>
+    /// <returns>None, after which the caller must call <see cref="Release"/>; WouldBlock on a conflict; Isolated;
+    /// Cancelled.</returns>
     ValueTask<FsError> AcquireAsync(ShareClaim claim, CancellationToken cancellationToken);
 
-    /// <summary>Begins a use of an inode in the step that creates it, while its lock is held.</summary>
+    /// <summary>Acquires a claim on an inode in the step that creates it, while its lock is held.</summary>
     void AcquireNew(ShareClaim claim);
 
-    /// <summary>Ends a use. Whoever asks afterwards, on any mount, is not refused because of it.</summary>
+    /// <summary>Releases a claim. No later request, on any mount, conflicts with it.</summary>
     void Release(ShareClaim claim);
 }

@@ -5,24 +5,24 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>Locks that several mounts want all the time (DESIGN.md, "A contended lock stays for a while").</summary>
+/// <summary>Briefly retains contended locks to reduce lock handoffs (docs/internals/locking.md).</summary>
 public sealed partial class LockClient
 {
-    // What timers can tell apart, and what others are made to wait at the most.
+    // The timer resolution, and the longest time for which a lock is retained while another mount waits.
     private static readonly TimeSpan MinKept = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MaxKept = TimeSpan.FromMilliseconds(20);
 
     // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
 
-    // Files are scattered by no more than this each time that a lock comes back which others had taken a moment ago.
+    // The relocation budget for each grant of a lock that was recently invalidated. It limits file fragmentation.
     private const int BlocksToMove = 64;
     private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
 
-    // Locks that others have taken, each until another one needs its place.
+    // A direct-mapped table of recently invalidated locks. A colliding lock replaces the entry.
     private readonly (ItemKey Key, long At)[] _taken = new (ItemKey, long)[64];
 
-    // At a grant. Others wait for twice as long at the most as they would without.
+    // Called on a grant. Retaining a lock for as long as its last handoff took at most doubles the other mounts' wait.
     private void AllowKeeping(ClusterLock clusterLock)
     {
         var timeout = clusterLock.GivingUp < MaxKept ? clusterLock.GivingUp : MaxKept;
@@ -66,7 +66,7 @@ public sealed partial class LockClient
         }
     }
 
-    // When another mount wants the lock.
+    // Called when another mount wants the lock.
     private void KeepWhileBusy(ClusterLock clusterLock)
     {
         if (clusterLock.IsKept || clusterLock.IsInvalidating
@@ -99,7 +99,8 @@ public sealed partial class LockClient
         }
     }
 
-    // After it was given up. Who waits for it need not wake up to ask for it.
+    // Called after an invalidation. Requests the lock again on behalf of its waiters, so that they need not wake up to
+    // do so.
     private void FetchBack(ClusterLock clusterLock)
     {
         TakenAt(clusterLock.Range.Start) = (clusterLock.Range.Start, _time.GetTimestamp());

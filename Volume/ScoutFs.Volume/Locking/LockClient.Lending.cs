@@ -5,22 +5,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>Locks on which somebody outside the engine relies (DESIGN.md, "Pages are lent").</summary>
+/// <summary>Leases locks to the OS page cache (docs/internals/locking.md).</summary>
 public sealed partial class LockClient
 {
-    // A program has to wake up and touch a page before it is taken away again, and one instruction may need several.
+    // The process must wake up and touch a page before it is invalidated again, and one instruction may need several
+    // pages.
     private static readonly TimeSpan MinLent = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>Locks that others wait for until a borrower has given back.</summary>
+    /// <summary>The number of locks whose invalidation is waiting for a lease holder.</summary>
     public int CountTakingBack { get; private set; }
 
-    /// <summary>Gets a lock, and keeps it from being lowered below a mode until a borrower has given back what it
-    /// fetches now; takes the gate itself.</summary>
+    /// <summary>Acquires a lock and leases it: the lock is not downgraded below the mode until the holder has flushed
+    /// and invalidated the pages that it is about to read. Takes the mount lock itself.</summary>
     /// <param name="range">What the lock covers.</param>
     /// <param name="mode">Read or Write.</param>
-    /// <param name="borrower">The same for all loans of a mount.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None with the loan, for <see cref="EndFetch"/>; Isolated or Cancelled.</returns>
+    /// <param name="borrower">The lease holder, which must be the same for all of a mount's leases.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None and the lease, which the caller passes to <see cref="EndFetch"/>; Isolated or Cancelled.</returns>
     public async ValueTask<(FsError Error, PageCacheLease? Loan)> LendAsync(
         LockRange range, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken)
     {
@@ -39,12 +40,13 @@ public sealed partial class LockClient
                     loan.Mode = Covers(loan.Mode, mode) ? loan.Mode : mode;
                     loan.FetchingCount++;
 
-                    // Whoever came while the lock was about to go may use it again, and the borrower may wait for him.
+                    // Operations that blocked on the pending invalidation may now use the lock again. Wake them,
+                    // because the lease holder may wait for them.
                     if (clusterLock.InvalidationCount > 0)
                         Wake(clusterLock);
                 }
 
-                // Nothing was changed so far.
+                // Nothing was modified yet, so keep the lock's dirty seq.
                 Release(clusterLock, mode, clusterLock.DirtyTransSeq);
                 if (isOpen)
                     return (FsError.None, loan);
@@ -55,9 +57,10 @@ public sealed partial class LockClient
         }
     }
 
-    /// <summary>The borrower has what it came for, or goes without; takes the gate itself.</summary>
-    /// <remarks>Until then it must wait for nothing but operations under this lock, and those for no other mount.
-    /// </remarks>
+    /// <summary>Reports that the lease holder has finished or abandoned its read. Takes the mount lock
+    /// itself.</summary>
+    /// <remarks>Until this call, the holder may wait only for operations under this lock, and those operations must not
+    /// wait for another mount.</remarks>
     public void EndFetch(PageCacheLease loan)
     {
         lock (_gate)
@@ -67,7 +70,8 @@ public sealed partial class LockClient
         }
     }
 
-    // Of a lock that is wanted elsewhere. It stays as it is meanwhile: giving back may take operations.
+    // Requires a pending invalidation. While a lease blocks it, the lock keeps its mode, because writeback may run
+    // operations.
     private static bool IsLoanInTheWay(ClusterLock clusterLock) => clusterLock.Loan is { } loan
         && !Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, loan.Mode);
 
@@ -87,7 +91,7 @@ public sealed partial class LockClient
         }
     }
 
-    // True: nobody fetches any more, and nobody will.
+    // Returns true once the lease is closed to new reads and none is in flight.
     private bool TryClose(PageCacheLease loan)
     {
         lock (_gate)

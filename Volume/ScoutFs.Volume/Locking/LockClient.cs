@@ -8,14 +8,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>The cluster locks of one mount (cluster §7.4, engine §4.6).</summary>
+/// <summary>Manages the cluster locks of one mount.</summary>
 /// <remarks>
-/// <para><b>Thread rule.</b> Every member is called with the mount's gate held, and only queues messages; except for
-/// <see cref="WaitAsync"/>, which takes the gate itself and is awaited without it.</para>
-/// <para><b>Invariants.</b> 1. A mode with users is never lowered below what they need. 2. At most one request of ours
-/// per lock is with the leader. 3. Invalidations of a lock are carried out and answered one by one, in order of
-/// arrival. 4. While one is carried out new users of the new mode may enter, others wait. 5. None begins before what
-/// was lent under the old mode is back.</para>
+/// <para><b>Threading.</b> Members are called with the mount lock held and only queue messages. The exception is
+/// <see cref="WaitAsync"/>, which takes the mount lock itself and must be awaited without it.</para>
+/// <para><b>Invariants.</b> (1) A lock is never downgraded below the mode that its users need. (2) Each lock has at
+/// most one outstanding request to the leader. (3) A lock's invalidations are processed and answered one at a time, in
+/// arrival order. (4) During an invalidation, new users of the new mode may enter, and all others wait. (5) An
+/// invalidation does not start until any page cache lease on the old mode has been returned.</para>
 /// </remarks>
 public sealed partial class LockClient : ILockMessages
 {
@@ -30,11 +30,11 @@ public sealed partial class LockClient : ILockMessages
     private ulong _refreshGeneration;
     private bool _isShutDown;
 
-    /// <summary>Creates the locks of a mount, none held.</summary>
-    /// <param name="gate">The mount's gate.</param>
-    /// <param name="transport">Way to the leader.</param>
-    /// <param name="invalidation">Called before a lock is lowered.</param>
-    /// <param name="idleLimit">Idle locks to keep, 32..100000.</param>
+    /// <summary>Creates a lock client that holds no locks.</summary>
+    /// <param name="gate">The mount lock.</param>
+    /// <param name="transport">The connection to the leader.</param>
+    /// <param name="invalidation">Called before a lock is downgraded.</param>
+    /// <param name="idleLimit">The number of idle locks to cache, 32..100000.</param>
     /// <param name="time">Clock.</param>
     /// <param name="counters">Counters of the node.</param>
     public LockClient(
@@ -57,20 +57,21 @@ public sealed partial class LockClient : ILockMessages
     /// <summary>Idle locks to keep, 32..100000; may change at any time.</summary>
     public int IdleLimit { get; set; }
 
-    /// <summary>Locks that are known, whatever their mode.</summary>
+    /// <summary>The number of cached locks, in any mode.</summary>
     public int Count => _locks.Count;
 
-    /// <summary>Operations that wait for a lock; any thread, for people.</summary>
+    /// <summary>The number of operations waiting for a lock. For diagnostics; may be read from any thread.</summary>
     public int WaitingCount { get; private set; }
 
-    /// <summary>Grants so far; orders root reads against grants.</summary>
+    /// <summary>The number of grants so far. Used to order reads of the roots relative to grants.</summary>
     public ulong GrantStamp { get; private set; }
 
     /// <summary>True after <see cref="Isolate"/>.</summary>
     public bool IsIsolated { get; private set; }
 
-    /// <summary>Uses a lock if it is granted in a sufficient mode, and nobody is taking that mode away.</summary>
-    /// <returns>True: one more user of <paramref name="mode"/>, to be given back by <see cref="Release"/>.</returns>
+    /// <summary>Acquires a lock if it is granted in a sufficient mode that is not being invalidated.</summary>
+    /// <returns>True if the caller is now a user of <paramref name="mode"/> and must call
+    /// <see cref="Release"/>.</returns>
     public bool TryAcquire(in LockRange range, LockMode mode, out ClusterLock clusterLock)
     {
         if (_locks.TryGetValue(range.Start, out clusterLock!) && Satisfies(clusterLock, mode))
@@ -83,11 +84,13 @@ public sealed partial class LockClient : ILockMessages
     }
 
     /// <summary>Finds a lock that is granted in a sufficient mode, without becoming its user.</summary>
-    /// <remarks>Enough for work that ends before the gate is left; else <see cref="Enter"/> it.</remarks>
+    /// <remarks>Sufficient for work that ends before the mount lock is released. Otherwise, call
+    /// <see cref="Enter"/>.</remarks>
     public bool TryFind(in LockRange range, LockMode mode, out ClusterLock clusterLock) =>
         _locks.TryGetValue(range.Start, out clusterLock!) && Satisfies(clusterLock, mode);
 
-    /// <summary>Becomes a user of a lock that <see cref="TryFind"/> found under the same hold of the gate.</summary>
+    /// <summary>Becomes a user of a lock that <see cref="TryFind"/> returned. The mount lock must have been held since
+    /// then.</summary>
     public void Enter(ClusterLock clusterLock, LockMode mode)
     {
         _counters.AddGated(Counter.LockLock);
@@ -95,10 +98,10 @@ public sealed partial class LockClient : ILockMessages
         Unlist(clusterLock);
     }
 
-    /// <summary>Notes a change that was made without becoming a user.</summary>
+    /// <summary>Records a change that the caller made without becoming a user.</summary>
     public static void NoteDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
 
-    /// <summary>Uses a lock, waiting for the leader if need be; takes the gate itself.</summary>
+    /// <summary>Acquires a lock, waiting for the leader if necessary. Takes the mount lock itself.</summary>
     /// <returns>None with the lock; Isolated or Cancelled.</returns>
     public ValueTask<(FsError Error, ClusterLock? Lock)> WaitAsync(
         LockRange range, LockMode mode, CancellationToken cancellationToken)
@@ -115,7 +118,7 @@ public sealed partial class LockClient : ILockMessages
         }
     }
 
-    /// <summary>Gives one use back.</summary>
+    /// <summary>Releases one use of a lock.</summary>
     /// <param name="clusterLock">The lock.</param>
     /// <param name="mode">Mode it was acquired in.</param>
     /// <param name="transSeq">The open transaction, which a writer may have dirtied.</param>
@@ -151,8 +154,8 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.IsRequested = false;
         AllowKeeping(clusterLock);
 
-        // The next invalidation may be right behind, and would take the lock away before those who waited for it have
-        // woken up; two mounts could pass it to and fro for ever.
+        // Reserve the lock for its waiters. Otherwise an invalidation right after the grant could take it before they
+        // wake up, and two mounts could livelock by passing it back and forth.
         foreach (var waiter in CollectionsMarshal.AsSpan(clusterLock.Waiters))
         {
             if (waiter.IsPromised || !Covers(mode, waiter.Mode))
@@ -193,7 +196,7 @@ public sealed partial class LockClient : ILockMessages
                 break;
             var clusterLock = _locks[key];
 
-            // The old mode while it is being taken away: its data may still be on the way (cluster §7.9 L8).
+            // Report the old mode during an invalidation, because changes made under it may not be committed yet.
             var mode = clusterLock.InvalidatingMode != LockMode.Null
                 ? clusterLock.InvalidatingMode
                 : clusterLock.Mode;
@@ -210,7 +213,7 @@ public sealed partial class LockClient : ILockMessages
     }
 
     /// <summary>
-    /// First phase of unmounting: no new users; invalidations are answered without flushing (cluster §1.2).
+    /// Starts the first phase of unmounting: rejects new users and answers invalidations without flushing.
     /// </summary>
     public void ShutDown()
     {
@@ -226,25 +229,25 @@ public sealed partial class LockClient : ILockMessages
         }
     }
 
-    /// <summary>The mount was cut off: every waiter ends with Isolated.</summary>
+    /// <summary>Marks the mount as isolated. Every waiter fails with Isolated.</summary>
     public void Isolate()
     {
         IsIsolated = true;
         WakeAll();
     }
 
-    /// <summary>All locks, in no order; under the gate.</summary>
+    /// <summary>All locks, unordered. The caller holds the mount lock.</summary>
     public IReadOnlyCollection<ClusterLock> All => _locks.Values;
 
-    /// <summary>Lists what is held, in no order, for tests that look for conflicts: of a lock that is being given up
-    /// the mode that it has until then.</summary>
+    /// <summary>Lists the held locks, unordered, for tests that check for conflicts. A lock that is being invalidated
+    /// is listed with its old mode.</summary>
     internal IEnumerable<(ItemKey Key, LockMode Mode)> ListHeld()
     {
         foreach (var (key, held) in _locks)
             yield return (key, held.InvalidatingMode == LockMode.Null ? held.Mode : held.InvalidatingMode);
     }
 
-    /// <summary>Sum of all users, for tests that look for leaks.</summary>
+    /// <summary>Counts the users of all locks, for tests that check for leaks.</summary>
     public int CountUsers()
     {
         int users = 0;
@@ -255,7 +258,7 @@ public sealed partial class LockClient : ILockMessages
 
     private static bool IsReadable(LockMode mode) => mode is LockMode.Read or LockMode.Write;
 
-    // While the leader waits for a lower mode, users that this mode does not admit must not enter any more.
+    // While a downgrade is pending, admit only users of the new mode, unless the lock is being retained or is leased.
     private static bool Satisfies(ClusterLock clusterLock, LockMode mode)
     {
         if (!Covers(clusterLock.Mode, mode))
@@ -276,7 +279,7 @@ public sealed partial class LockClient : ILockMessages
     private async ValueTask<(FsError Error, ClusterLock? Lock)> WaitSlowAsync(
         LockRange range, LockMode mode, CancellationToken cancellationToken)
     {
-        // Runs under the caller's hold of the gate until the first await, under its own from then on.
+        // The caller holds the mount lock until the first await. After that, this method takes it itself.
         var waiter = new LockWaiter(mode);
         var clusterLock = Want(range, waiter, out var changed);
         while (true)
@@ -315,7 +318,7 @@ public sealed partial class LockClient : ILockMessages
         }
     }
 
-    // Makes sure that the leader knows of the wish; the task completes when it is worth looking again.
+    // Registers a waiter and requests the mode if necessary. The changed task completes when the waiter should retry.
     private ClusterLock Want(in LockRange range, LockWaiter waiter, out Task changed)
     {
         var mode = waiter.Mode;
@@ -354,8 +357,8 @@ public sealed partial class LockClient : ILockMessages
             return;
         }
 
-        // An invalidation only lowers: after a change of leaders the new one may believe in a mode that we have given
-        // up meanwhile, and lower that (DEV-22).
+        // An invalidation must never raise the mode. After a leader change, the new leader may request a downgrade from
+        // a mode that this mount has already released.
         var mode = (LockMode)clusterLock.Invalidations.Peek().Message.NewMode;
         if (!Covers(clusterLock.Mode, mode))
             mode = LockMode.Null;
@@ -391,7 +394,7 @@ public sealed partial class LockClient : ILockMessages
         }
     }
 
-    // An idle lock that is still granted may be used again soon; one that is not is forgotten.
+    // Caches an idle lock that is still granted, because it may be reused soon. Frees one that is not granted.
     private void Settle(ClusterLock clusterLock)
     {
         if (!clusterLock.IsIdle || clusterLock.IdleNode is not null)
@@ -415,7 +418,7 @@ public sealed partial class LockClient : ILockMessages
         clusterLock.IdleNode = null;
     }
 
-    // One at a time: bulk release floods the leader (cluster §7.6).
+    // Releases one idle lock at a time, because a bulk release would flood the leader.
     private void ShrinkOne()
     {
         if (_locks.Count <= IdleLimit || _idle.First is not { } oldest)
@@ -424,7 +427,7 @@ public sealed partial class LockClient : ILockMessages
         Unlist(clusterLock);
         if (clusterLock.Mode == LockMode.Null)
         {
-            // Its waiter has given up.
+            // The lock's waiter was canceled.
             clusterLock.Changed = null;
             Settle(clusterLock);
             return;
@@ -471,7 +474,7 @@ public sealed partial class LockClient : ILockMessages
         _ = changed?.TrySetResult();
     }
 
-    // Start keys differ in few bits, far apart: cheaper than hashing all parts.
+    // Start keys differ in only a few, widely separated bits, so this is cheaper than hashing every field.
     private sealed class ByStartKey : IEqualityComparer<ItemKey>
     {
         public static readonly ByStartKey Instance = new();

@@ -1,6 +1,6 @@
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>Mode of a cluster lock; on the wire, never renumber (cluster §3.3).</summary>
+/// <summary>The mode of a cluster lock. Sent on the wire; never renumber.</summary>
 public enum LockMode : byte
 {
     /// <summary>Not held.</summary>
@@ -12,6 +12,6 @@ public enum LockMode : byte
     /// <summary>Items may be read and changed; held by one mount.</summary>
     Write = 2,
 
-    /// <summary>Versions may be written blindly, nothing read; shared with other write-only holders.</summary>
+    /// <summary>Items may be written blindly but not read; shared with other write-only holders.</summary>
     WriteOnly = 3,
 }

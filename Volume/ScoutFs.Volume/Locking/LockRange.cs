@@ -2,14 +2,14 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>Keys that one cluster lock covers; the start key is its name (engine §4.6, cluster §7.1).</summary>
-/// <param name="Start">First key, which also selects bloom bits: bit-exact.</param>
+/// <summary>The key range that one cluster lock covers. The start key identifies the lock.</summary>
+/// <param name="Start">The first key. It also selects the bloom bits, so it must match Linux scoutfs exactly.</param>
 /// <param name="End">Last key, inclusive.</param>
 public readonly record struct LockRange(ItemKey Start, ItemKey End)
 {
     private const ulong GroupMask = FormatConstants.LockGroupSize - 1;
 
-    /// <summary>The one lock that serialises renames between directories; covers no items.</summary>
+    /// <summary>The one lock that serializes renames between directories; covers no items.</summary>
     public static LockRange Rename { get; } =
         new(new ItemKey(KeyZone.Lock, 0, 4), new ItemKey(KeyZone.Lock, 0, 4));
 
@@ -32,7 +32,7 @@ public readonly record struct LockRange(ItemKey Start, ItemKey End)
         new ItemKey(
             KeyZone.Fs, ino | GroupMask, byte.MaxValue, ulong.MaxValue, ulong.MaxValue, byte.MaxValue));
 
-    /// <summary>1024 majors of an inode index.</summary>
+    /// <summary>A group of 1024 major values of an inode index.</summary>
     /// <param name="type"><see cref="KeyType.MetaSeq"/> or <see cref="KeyType.DataSeq"/>.</param>
     /// <param name="major">Any seq of the group.</param>
     public static LockRange InodeIndex(byte type, ulong major) => new(

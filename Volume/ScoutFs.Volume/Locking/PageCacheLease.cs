@@ -2,28 +2,29 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Locking;
 
-/// <summary>What a borrower has of one lock, from its first loan until all is given back.</summary>
-/// <remarks>Guarded by the mount's gate.</remarks>
+/// <summary>The page cache's lease on one cluster lock, from the first read until all its pages are flushed and
+/// invalidated.</summary>
+/// <remarks>Guarded by the mount lock.</remarks>
 public sealed class PageCacheLease
 {
-    /// <summary>Begins it.</summary>
+    /// <summary>Starts a lease.</summary>
     internal PageCacheLease(IPageCacheLeaseHolder borrower) => Borrower = borrower;
 
-    /// <summary>Who has it.</summary>
+    /// <summary>The lease holder.</summary>
     internal IPageCacheLeaseHolder Borrower { get; }
 
-    /// <summary>Greatest mode that it relies on.</summary>
+    /// <summary>The strongest mode that the cached pages rely on.</summary>
     internal LockMode Mode { get; set; }
 
-    /// <summary>Borrowers that are still fetching what they will keep.</summary>
+    /// <summary>The number of in-flight reads that will populate the page cache.</summary>
     internal int FetchingCount { get; set; }
 
-    /// <summary>When the first of them was done; null: none is.</summary>
+    /// <summary>The timestamp at which the first read finished, or null if none has.</summary>
     internal long? UsableSince { get; set; }
 
-    /// <summary>Completes when all is given back; null: nobody wants that yet.</summary>
+    /// <summary>Completes when the lease has been returned. Null until an invalidation revokes it.</summary>
     internal Task? Ended { get; set; }
 
-    /// <summary>Nothing more is lent.</summary>
+    /// <summary>Whether the lease rejects new reads.</summary>
     internal bool IsClosed { get; set; }
 }

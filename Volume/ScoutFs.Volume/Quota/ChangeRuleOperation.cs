@@ -6,10 +6,10 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Quota;
 
-/// <summary>Adds or deletes a quota rule (archive §9.14).</summary>
+/// <summary>Adds or deletes a quota rule.</summary>
 /// <param name="rule">The rule, compared as a whole.</param>
-/// <param name="isAdded">Add it; else delete it.</param>
-/// <param name="check">The mount's check, which forgets its rules.</param>
+/// <param name="isAdded">True to add the rule, false to delete it.</param>
+/// <param name="check">The mount's quota check, whose cached rules are invalidated.</param>
 public struct ChangeRuleOperation(QuotaRuleItem rule, bool isAdded, QuotaCheck check) : IOperation
 {
     /// <summary>None; Exists, NotFound, Invalid, Unsupported on a volume of format version 1.</summary>
@@ -41,7 +41,7 @@ public struct ChangeRuleOperation(QuotaRuleItem rule, bool isAdded, QuotaCheck c
                 break;
             }
 
-            // Another rule of this hash; between two of them one may have been deleted.
+            // A hash collision. Track the first unused collision number, which may be a gap left by a deleted rule.
             if (key == present)
                 key = Keys.QuotaRule(hash, present.Third + 1);
             at = present.Next();

@@ -6,15 +6,15 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Quota;
 
-/// <summary>A place in the listing of quota rules; agents keep it as two numbers.</summary>
-/// <param name="Hash">Hash of the rule there.</param>
-/// <param name="Collision">Which of the rules with this hash.</param>
+/// <summary>A position in the list of quota rules. Agents store it as two numbers.</summary>
+/// <param name="Hash">The hash of the rule at this position.</param>
+/// <param name="Collision">The collision number among rules with this hash.</param>
 public readonly record struct QuotaRulePosition(ulong Hash, ulong Collision);
 
-/// <summary>Lists quota rules in storage order (archive §9.14).</summary>
-/// <param name="from">First place.</param>
+/// <summary>Lists quota rules in storage order.</summary>
+/// <param name="from">The position at which to start.</param>
 /// <param name="rules">Receives up to <paramref name="limit"/> rules.</param>
-/// <param name="limit">Rules at most.</param>
+/// <param name="limit">The maximum number of rules.</param>
 public struct ListRulesOperation(QuotaRulePosition from, List<QuotaRuleItem> rules, int limit) : IOperation
 {
     private static readonly ItemKey Last = Keys.QuotaRule(ulong.MaxValue, ulong.MaxValue);
@@ -24,7 +24,7 @@ public struct ListRulesOperation(QuotaRulePosition from, List<QuotaRuleItem> rul
     /// <summary>None; Unsupported on a volume of format version 1, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The place behind the last rule.</summary>
+    /// <summary>The position after the last rule returned.</summary>
     public readonly QuotaRulePosition Next => new(_at.Second, _at.Third);
 
     /// <inheritdoc/>

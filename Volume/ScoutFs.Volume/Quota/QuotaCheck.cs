@@ -10,11 +10,11 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Quota;
 
-/// <summary>Enforces quota rules (archive §10.8).</summary>
+/// <summary>Enforces quota rules.</summary>
 /// <remarks>
-/// Rules are valid while the quota lock is held for reading; a change takes it for writing and so invalidates them on
-/// every mount. Verdicts are reused for 5 s: quotas enforce yesterday's sums, and overshooting is normal. Guarded by
-/// the gate.
+/// Cached rules are valid while the quota lock is held for reading. A rule change takes it for writing, which
+/// invalidates them on every mount. Verdicts are cached for 5 s and are based on totals that may be stale, so usage can
+/// overshoot a limit. Guarded by the mount lock.
 /// </remarks>
 public sealed class QuotaCheck : IQuotaCheck
 {
@@ -61,7 +61,7 @@ public sealed class QuotaCheck : IQuotaCheck
         return false;
     }
 
-    /// <summary>The rules were changed by this mount.</summary>
+    /// <summary>Invalidates the cached rules after this mount has changed them.</summary>
     public void Forget() => _rules = null;
 
     private bool LoadRules(OperationContext context, ClusterLock quotaLock, out FsError error)

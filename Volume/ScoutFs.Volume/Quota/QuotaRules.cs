@@ -5,13 +5,13 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Quota;
 
-/// <summary>The total that the winning rule compares, and with what.</summary>
+/// <summary>The total that the matching rule checks, and its limit.</summary>
 /// <param name="Total">Key of the total.</param>
-/// <param name="Limit">The operation fails at this.</param>
-/// <param name="ComparesCount">The count counts, not the sum.</param>
+/// <param name="Limit">The operation fails if the total is at or above this value.</param>
+/// <param name="ComparesCount">True if the limit applies to the total's count rather than its sum.</param>
 public readonly record struct QuotaLimit(ItemKey Total, ulong Limit, bool ComparesCount);
 
-/// <summary>A volume's quota rules, sorted so that the first that matches wins (archive §10.8).</summary>
+/// <summary>A volume's quota rules, sorted so that the first match takes precedence.</summary>
 /// <remarks>Immutable.</remarks>
 public sealed class QuotaRules
 {
@@ -49,7 +49,7 @@ public sealed class QuotaRules
         return true;
     }
 
-    /// <summary>Finds the rule that decides; false when none matches.</summary>
+    /// <summary>Finds the matching rule with the highest precedence. Returns false if none matches.</summary>
     public bool TryMatch(QuotaOp op, ulong project, uint uid, uint gid, out QuotaLimit limit)
     {
         foreach (ref readonly var rule in _rules.AsSpan())
@@ -91,7 +91,7 @@ public sealed class QuotaRules
         _ => gid,
     };
 
-    // The order in which rules win (format §10.11).
+    // Orders rules by precedence (format §10.11).
     private static int Compare(in QuotaRuleItem left, in QuotaRuleItem right)
     {
         int order = left.Prio.CompareTo(right.Prio);

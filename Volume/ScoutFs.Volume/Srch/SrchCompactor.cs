@@ -12,24 +12,24 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Srch;
 
-/// <summary>Does one srch compaction request for the leader (engine §11.4, cluster §10, format §12.2).</summary>
+/// <summary>Executes one srch compaction request from the leader (format §12.2).</summary>
 /// <remarks>
-/// <para>LOG sorts the entries of log files into one sorted file, in one request. SORTED merges sorted files, and
-/// DELETE frees the blocks of inputs, from the bottom up; both go on where an earlier request stopped, whoever did it.
-/// Equal entries cancel in pairs.</para>
-/// <para>Works in blocks of its own, taken from the request. Whatever goes wrong, there is an answer to send: one that
-/// says error makes the leader keep the request as it was.</para>
+/// <para>LOG sorts the entries of log files into one sorted file in a single request. SORTED merges sorted files, and
+/// DELETE frees the input files' blocks from the bottom up. Both resume where an earlier request stopped, even on
+/// another mount. Equal entries cancel in pairs.</para>
+/// <para>The compactor allocates only from the lists in the request and always produces a response to send. If the
+/// response has the error flag, the leader keeps the request unchanged.</para>
 /// </remarks>
 public sealed class SrchCompactor
 {
-    /// <summary>Dirty blocks after which a request is answered in part: 32 MiB.</summary>
+    /// <summary>The number of dirty blocks (32 MiB) at which a request is completed partially.</summary>
     public const int DefaultMaxDirtyBlocks = 512;
 
     private const byte KindFlags = SrchCompact.FlagLog | SrchCompact.FlagSorted | SrchCompact.FlagDelete;
     private const int MinInputs = 2;
     private const int ReadAheadBlocks = 2;
 
-    // Entries prepared for at a time, and the blocks that this, and lists, take at most.
+    // Entries prepared at a time, and the maximum number of blocks that they and the allocator lists need.
     private const int ChunkEntries = 2000;
     private const int ChunkBlocks = 24;
 
@@ -42,9 +42,11 @@ public sealed class SrchCompactor
     /// <summary>Creates a worker.</summary>
     /// <param name="meta">Metadata device, writable.</param>
     /// <param name="cache">Cache of the metadata device.</param>
-    /// <param name="prng">Source of block seqs; must not repeat any, as a second fork of one name would.</param>
+    /// <param name="prng">The source of block seqs. It must never repeat a seq, so do not fork it twice with the same
+    /// name.</param>
     /// <param name="maxDirtyBlocks">See <see cref="DefaultMaxDirtyBlocks"/>; fewer for tests.</param>
-    /// <param name="maxFreedBlocks">Blocks that a request deletes at most, besides what its list can take.</param>
+    /// <param name="maxFreedBlocks">The maximum number of blocks that one request frees. The freed list's capacity also
+    /// limits it.</param>
     public SrchCompactor(
         IBlockDevice meta,
         BlockCache cache,
@@ -59,9 +61,9 @@ public sealed class SrchCompactor
         _maxFreedBlocks = maxFreedBlocks;
     }
 
-    /// <summary>Does what a request asks for, or a part; the result is on the device when this returns.</summary>
-    /// <returns>The answer to send: with DONE when the phase is complete, with ERROR and otherwise unchanged when
-    /// something went wrong, which is returned besides.</returns>
+    /// <summary>Performs all or part of a request. On success, the result is durable when the call completes.</summary>
+    /// <returns>The response to send, with DONE set if the phase is complete. On failure, the unchanged request with
+    /// ERROR set, and the cause.</returns>
     public async ValueTask<(SrchCompact Compact, FsError Error, Corruption Fault)> RunAsync(
         SrchCompact request, CancellationToken cancellationToken)
     {
@@ -107,7 +109,8 @@ public sealed class SrchCompactor
         return (FsError.None, default, compact);
     }
 
-    // Sorted entries can take more blocks than unsorted ones, though hardly; no more than the list has.
+    // Sorted entries can need more blocks than unsorted ones, although that is unlikely. The avail list caps the
+    // number.
     private int CapacityFor(in SrchCompact compact)
     {
         if ((compact.Flags & SrchCompact.FlagLog) == 0)
@@ -187,7 +190,7 @@ public sealed class SrchCompactor
             var error = await inputs.StartAsync(cancellationToken);
             while (error == FsError.None && !isDone)
             {
-                // Room for the pending entry is kept, so that stopping needs none.
+                // Keep capacity reserved for the pending entry, so that stopping needs no further allocation.
                 if (log.PreparedEntries < 2)
                 {
                     if (IsToStop())
@@ -272,7 +275,8 @@ public sealed class SrchCompactor
             || _allocator.AvailableBlocks < ChunkBlocks
             || _allocator.FreeRoomBlocks < ChunkBlocks;
 
-        // Levels from the leaves up, each from left to right; nothing is changed, so the way down stays readable.
+        // Frees level by level from the leaves up, left to right. No block is modified, so the path from the root stays
+        // readable.
         private async ValueTask<(FsError Error, Corruption Fault, SrchCompactInput Input, bool IsFreed)> FreeFileAsync(
             SrchCompactInput input, CancellationToken cancellationToken)
         {
@@ -353,7 +357,7 @@ public sealed class SrchCompactor
         }
     }
 
-    /// <summary>The sorted inputs, each at the entry that is its next.</summary>
+    /// <summary>The sorted input files, each positioned at its next entry.</summary>
     private sealed class MergeInputs : IDisposable
     {
         private readonly SrchFileCursor[] _cursors;

@@ -6,17 +6,17 @@ using ScoutFs.Volume.Format;
 namespace ScoutFs.Volume.Srch;
 
 /// <summary>The encoding of srch entries relative to their predecessor in a block (format §12.1).</summary>
-/// <remarks>Pure, any thread, no allocation.</remarks>
+/// <remarks>Stateless, thread-safe and allocation-free.</remarks>
 public static class SrchEntryCodec
 {
-    /// <summary>Most bytes an entry can take.</summary>
+    /// <summary>The maximum encoded size of an entry in bytes.</summary>
     public const int MaxBytes = 26;
 
     /// <summary>Decodes one entry.</summary>
-    /// <param name="encoded">Starts at the entry; longer than the entry.</param>
-    /// <param name="previous">The entry before, all zero for the first of a block.</param>
+    /// <param name="encoded">The bytes starting at the entry; may extend past it.</param>
+    /// <param name="previous">The previous entry, or all zeros for the first entry of a block.</param>
     /// <param name="entry">The entry.</param>
-    /// <returns>Bytes it takes, or 0 when <paramref name="encoded"/> ends inside it.</returns>
+    /// <returns>The encoded size in bytes, or 0 if <paramref name="encoded"/> ends inside the entry.</returns>
     public static int Decode(ReadOnlySpan<byte> encoded, in SrchEntry previous, out SrchEntry entry)
     {
         entry = default;
@@ -37,9 +37,9 @@ public static class SrchEntryCodec
 
     /// <summary>Encodes one entry in as few bytes as possible.</summary>
     /// <param name="into">At least <see cref="MaxBytes"/> long.</param>
-    /// <param name="previous">The entry before, all zero for the first of a block.</param>
+    /// <param name="previous">The previous entry, or all zeros for the first entry of a block.</param>
     /// <param name="entry">The entry.</param>
-    /// <returns>Bytes it takes, 2..26.</returns>
+    /// <returns>The encoded size in bytes, 2..26.</returns>
     public static int Encode(Span<byte> into, in SrchEntry previous, in SrchEntry entry)
     {
         int at = 2;

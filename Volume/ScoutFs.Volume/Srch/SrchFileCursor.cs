@@ -10,8 +10,8 @@ namespace ScoutFs.Volume.Srch;
 
 /// <summary>Reads the entries of a committed srch file in the order in which they are stored.</summary>
 /// <remarks>
-/// Holds a lease on one leaf. Calls that answer <see cref="BtreeStatus.NeedBlock"/> change nothing: await
-/// <see cref="LoadAsync"/> and repeat them. One caller at a time; moving allocates nothing.
+/// Leases one leaf. A call that returns <see cref="BtreeStatus.NeedBlock"/> has no effect: await
+/// <see cref="LoadAsync"/> and retry it. Not thread-safe. Moving the cursor allocates nothing.
 /// </remarks>
 public sealed class SrchFileCursor : IDisposable
 {
@@ -42,7 +42,7 @@ public sealed class SrchFileCursor : IDisposable
         _readAheadBlocks = readAheadBlocks;
     }
 
-    /// <summary>The entry after Found.</summary>
+    /// <summary>The current entry, valid after Found.</summary>
     public ref readonly SrchEntry Entry => ref _entry;
 
     /// <summary>Logical block of the entry, as a compaction stores it.</summary>
@@ -51,19 +51,21 @@ public sealed class SrchFileCursor : IDisposable
     /// <summary>Byte offset of the entry in its block's encoding.</summary>
     public ulong EntryOffset => (ulong)_entryAt;
 
-    /// <summary>What was wrong after Corrupt.</summary>
+    /// <summary>Describes the corruption after Corrupt.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Why a block could not be had, after Corrupt.</summary>
+    /// <summary>The reason that a block could not be loaded, after Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Blocks of entries gone through since the file was chosen.</summary>
+    /// <summary>The number of leaves decoded since the file was selected.</summary>
     public int LeafCount { get; private set; }
 
-    /// <summary>Chooses a file and where in it to start.</summary>
+    /// <summary>Selects a file and a starting position.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="block">Logical block to start in; the number of blocks means the end.</param>
-    /// <param name="offset">Byte offset in the block's encoding where an entry starts or all end.</param>
+    /// <param name="block">The logical block in which to start. The file's block count means the end of the
+    /// file.</param>
+    /// <param name="offset">A byte offset in the block's encoded data, at the start of an entry or after the last
+    /// one.</param>
     public void SetFile(in SrchFile file, ulong block = 0, ulong offset = 0)
     {
         Release();
@@ -78,11 +80,12 @@ public sealed class SrchFileCursor : IDisposable
         _high = 0;
     }
 
-    /// <summary>Chooses a file and a range of entries; leaves without such entries are not decoded.</summary>
+    /// <summary>Selects a file and a range of entries. Leaves outside the range are not decoded.</summary>
     /// <param name="file">The file.</param>
-    /// <param name="isSorted">Entries ascend: the first leaf is searched for, and the range's end is the end.</param>
-    /// <param name="start">Least entry wanted.</param>
-    /// <param name="end">Greatest entry wanted.</param>
+    /// <param name="isSorted">True if the entries ascend. The cursor then finds the first leaf by binary search and
+    /// stops at the end of the range.</param>
+    /// <param name="start">The first entry of the range.</param>
+    /// <param name="end">The last entry of the range, inclusive.</param>
     public void SetFile(in SrchFile file, bool isSorted, in SrchEntry start, in SrchEntry end)
     {
         SetFile(file);
@@ -138,7 +141,7 @@ public sealed class SrchFileCursor : IDisposable
         return status == BtreeStatus.NeedBlock ? MoveNextSlowAsync(cancellationToken) : new(status);
     }
 
-    /// <summary>Loads the block that the last call missed; then repeat that call.</summary>
+    /// <summary>Loads the block that the last call needed. The caller then retries that call.</summary>
     /// <returns>None, or the error, which <see cref="Fault"/> describes.</returns>
     public async ValueTask<FsError> LoadAsync(CancellationToken cancellationToken)
     {
@@ -148,7 +151,7 @@ public sealed class SrchFileCursor : IDisposable
         return result.Error;
     }
 
-    /// <summary>Gives the leaf back and stays where it is.</summary>
+    /// <summary>Releases the lease on the leaf and keeps the position.</summary>
     public void Release()
     {
         if (!_leaf.IsHeld)
@@ -172,7 +175,8 @@ public sealed class SrchFileCursor : IDisposable
         }
     }
 
-    // Leases the next leaf that may have entries of the range and stands before the entry to go on with.
+    // Leases the next leaf that may contain entries in the range, and positions the cursor before the next entry to
+    // read.
     private BtreeStatus OpenLeaf()
     {
         if (!SrchRadix.IsShapeGood(_file))
@@ -197,7 +201,7 @@ public sealed class SrchFileCursor : IDisposable
         return BtreeStatus.End;
     }
 
-    // Bounds of leaves may be wider than their entries where pairs have been dropped, but they ascend.
+    // Binary search. A leaf's bounds can be wider than its entries after pairs were canceled, but they still ascend.
     private BtreeStatus SearchFirstLeaf()
     {
         while (_low < _high)
@@ -222,7 +226,7 @@ public sealed class SrchFileCursor : IDisposable
                     break;
                 }
 
-                // Empty leaves have no bounds: the next one decides.
+                // Empty leaves have no bounds, so probe the next leaf.
                 if (++probe == _high)
                 {
                     _high = middle;
@@ -266,7 +270,7 @@ public sealed class SrchFileCursor : IDisposable
         parent.Dispose();
     }
 
-    // Entries are relative to the one before, so the way to an offset is decoded.
+    // Entries are delta-encoded, so reaching an offset requires decoding all entries before it.
     private BtreeStatus SkipTo(in SrchLeafHeader leaf, ulong offset)
     {
         LeafCount++;

@@ -10,15 +10,17 @@ namespace ScoutFs.Volume.Srch;
 
 /// <summary>Appends entries to a srch file within one transaction, copy-on-write (format §12.1).</summary>
 /// <remarks>
-/// <para><see cref="PrepareAsync"/> waits for what appending needs: it makes the way to the file's last leaf dirty and
-/// sees to it that there are blocks for so many entries. <see cref="Append"/> then neither waits nor fails. What was
-/// prepared holds until the writer forgets its blocks; then a new instance goes on from <see cref="File"/>.</para>
-/// <para>Any order of entries makes a log file, ascending order a sorted one. Not thread safe: it belongs to the
-/// transaction of its writer and allocator, and while <see cref="PrepareAsync"/> runs nobody else may use them.</para>
+/// <para><see cref="PrepareAsync"/> does all the waiting: it dirties the path to the file's last leaf and checks that
+/// there are enough blocks for the given number of entries. <see cref="Append"/> then never waits or fails. The
+/// preparation is valid until the writer drops its dirty blocks; after that, create a new instance from
+/// <see cref="File"/>.</para>
+/// <para>Entries in any order form a log file, and ascending entries form a sorted file. Not thread-safe: the instance
+/// belongs to the transaction of its writer and allocator, which must not be used by anything else while
+/// <see cref="PrepareAsync"/> runs.</para>
 /// </remarks>
 public sealed class SrchLog
 {
-    // Entries that fit into a leaf, however long their encodings are.
+    // The number of entries that fit in a leaf even at the maximum encoded size.
     private const int MinLeafEntries = FormatConstants.SrchLastEntryStart / SrchEntryCodec.MaxBytes;
 
     private readonly BlockCache _cache;
@@ -27,7 +29,7 @@ public sealed class SrchLog
     private SrchFile _file;
     private BlockRef _tail;
 
-    /// <summary>Goes on with a file as it was committed last.</summary>
+    /// <summary>Opens a file for appending, starting from its last committed state.</summary>
     public SrchLog(BlockCache cache, BlockWriter writer, IBlockAllocator allocator, in SrchFile file)
     {
         _cache = cache;
@@ -36,20 +38,21 @@ public sealed class SrchLog
         _file = file;
     }
 
-    /// <summary>The file as of now; part of what the transaction commits.</summary>
+    /// <summary>The file's current state, which the transaction commits.</summary>
     public SrchFile File => _file;
 
     /// <summary>Entries that can be appended without preparing again.</summary>
     public int PreparedEntries { get; private set; }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Sees to it that entries can be appended.</summary>
-    /// <param name="entries">How many, at least 1.</param>
-    /// <param name="cancellationToken">Honoured while blocks are read.</param>
-    /// <returns>None; NoSpace when blocks, room for freed ones or buffers do not suffice; Corrupt, Stale, Io, NoBuffers
-    /// or Cancelled. After an error the file has the same entries, though perhaps in moved blocks.</returns>
+    /// <summary>Prepares to append entries.</summary>
+    /// <param name="entries">The number of entries, at least 1.</param>
+    /// <param name="cancellationToken">Checked while blocks are read.</param>
+    /// <returns>None; NoSpace if there are too few free blocks, freed list slots or buffers; Corrupt, Stale, Io,
+    /// NoBuffers or Cancelled. After an error, the file has the same entries, but some blocks may have been
+    /// copied.</returns>
     public async ValueTask<FsError> PrepareAsync(int entries, CancellationToken cancellationToken)
     {
         Invariant.Require(entries > 0);
@@ -58,7 +61,7 @@ public sealed class SrchLog
         if (!SrchRadix.IsShapeGood(_file))
             return Fail(CorruptionSite.SrchLogShape, _file.Ref.Blkno);
 
-        // New leaves with the parents above them, and the copies of the way to the last leaf.
+        // Count the new leaves, their parents, and the copies of the path to the last leaf.
         int leaves = (entries / MinLeafEntries) + 1;
         int blocks = leaves + (leaves / FormatConstants.SrchParentRefs) + (2 * SrchRadix.MaxHeight);
         if (_allocator.AvailableBlocks < blocks
@@ -104,7 +107,7 @@ public sealed class SrchLog
         _file.Entries = _file.Entries + 1;
     }
 
-    // Everything above is dirty already.
+    // Dirties one level of the path to the last leaf. All higher levels are already dirty.
     private async ValueTask<FsError> DirtyAsync(int level, CancellationToken cancellationToken)
     {
         ulong last = _file.Blocks - 1;

@@ -9,20 +9,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Srch;
 
-/// <summary>Gives the committed roots to search in; asked again when blocks turn out to be stale.</summary>
+/// <summary>Returns the committed roots to search. Called again if a block is found to be stale.</summary>
 public delegate ValueTask<(FsError Error, WireRoots Roots)> SrchRootsSource(CancellationToken cancellationToken);
 
-/// <summary>Finds the inodes that may have an xattr tagged srch (archive §10.5).</summary>
+/// <summary>Finds the inodes that may have a given xattr with the srch tag.</summary>
 /// <remarks>
-/// <para>Entries of sorted files, log files and open log trees toggle; what is left an odd number of times is a
-/// candidate. They are collected and cancelled in batches. When more candidates than the limit are left, the greatest
-/// are dropped and the end of the range comes down, so that memory is bounded and what is answered is complete up to
-/// there.</para>
-/// <para>One search at a time; instances are cheap.</para>
+/// <para>Entries in sorted files, log files and open log trees toggle: one that occurs an odd number of times is a
+/// candidate. Entries are collected and canceled in batches. If more candidates than the limit remain, the greatest are
+/// dropped and the end of the range is lowered. This bounds memory and keeps the result complete up to the new
+/// end.</para>
+/// <para>An instance runs one search at a time and is cheap to create.</para>
 /// </remarks>
 public sealed class SrchQuery
 {
-    /// <summary>Candidates the reference keeps at a time.</summary>
+    /// <summary>The default candidate limit, which matches Linux scoutfs.</summary>
     public const int DefaultCandidates = 1_000_000;
 
     private const int ReadAheadBlocks = 4;
@@ -38,7 +38,8 @@ public sealed class SrchQuery
     /// <summary>Creates a query.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="rootsSource">Where committed roots come from.</param>
-    /// <param name="maxCandidates">Most candidates to keep; twice as many entries, 16 bytes each, are held.</param>
+    /// <param name="maxCandidates">The candidate limit. Up to twice as many entries, 16 bytes each, are
+    /// buffered.</param>
     public SrchQuery(BlockCache cache, SrchRootsSource rootsSource, int maxCandidates = DefaultCandidates)
     {
         Invariant.Require(maxCandidates > 0);
@@ -47,18 +48,18 @@ public sealed class SrchQuery
         _maxCandidates = maxCandidates;
     }
 
-    /// <summary>What was wrong, after an error.</summary>
+    /// <summary>Describes the corruption after an error.</summary>
     public Corruption Fault { get; private set; }
 
-    /// <summary>Searches.</summary>
+    /// <summary>Searches a range of inode numbers for an xattr name.</summary>
     /// <param name="hash">Hash of the xattr's full name.</param>
     /// <param name="firstIno">First inode number wanted.</param>
     /// <param name="lastIno">Last inode number wanted, inclusive.</param>
-    /// <param name="inos">Gets the numbers, ascending, each once; emptied first.</param>
-    /// <param name="cancellationToken">Stops between blocks.</param>
+    /// <param name="inos">Cleared, then receives the distinct inode numbers in ascending order.</param>
+    /// <param name="cancellationToken">Checked between blocks.</param>
     /// <returns>
-    /// None, and whether the list reaches to <paramref name="lastIno"/> (else a search from behind its last number goes
-    /// on); Io when the same roots were stale twice; Corrupt, NoBuffers, Cancelled or what the source of roots said.
+    /// None, and whether the list is complete up to <paramref name="lastIno"/> (if not, search again after its last
+    /// number); Io if the same roots were stale twice; Corrupt, NoBuffers, Cancelled or an error from the roots source.
     /// </returns>
     public async ValueTask<(FsError Error, bool IsComplete)> SearchAsync(
         ulong hash, ulong firstIno, ulong lastIno, List<ulong> inos, CancellationToken cancellationToken)
@@ -89,7 +90,7 @@ public sealed class SrchQuery
             Cancel();
             if (_candidates.Count == 0 && _isEndLowered)
             {
-                // Everything up to the lowered end cancelled out later: what was dropped is beyond it.
+                // Later entries canceled every candidate up to the lowered end. Search the dropped range after it.
                 _cache.Counters.Add(Counter.SrchSearchRetryEmpty);
                 start = Next(_end);
                 continue;
@@ -120,7 +121,8 @@ public sealed class SrchQuery
         using var items = new BtreeCursor(_cache);
         using var entries = new SrchFileCursor(_cache, ReadAheadBlocks);
 
-        // Sorted files first: their candidates lower the end before the log files, which must be read whole.
+        // Read sorted files first, so that their candidates lower the end before the log files, which must be read in
+        // full.
         var error = await CollectFilesAsync(items, entries, roots.SrchRoot, KeyType.SrchSorted, cancellationToken);
         if (error == FsError.None)
             error = await CollectFilesAsync(items, entries, roots.SrchRoot, KeyType.SrchLog, cancellationToken);
@@ -174,7 +176,7 @@ public sealed class SrchQuery
     private async ValueTask<FsError> CollectFileAsync(
         SrchFileCursor entries, SrchFile file, bool isSorted, CancellationToken cancellationToken)
     {
-        // Bounds of files are hints, and only when they are in order and there.
+        // A file's bounds are only hints. Use them only if they are set and in order.
         bool hasBounds = SrchEntry.Compare(file.First, file.Last) <= 0 && file.Last != default;
         bool isOutside = SrchEntry.Compare(file.First, _end) > 0 || SrchEntry.Compare(file.Last, _start) < 0;
         if (file.Height == 0 || (hasBounds && isOutside))
@@ -215,7 +217,7 @@ public sealed class SrchQuery
         _isEndLowered = true;
     }
 
-    // Sorts, and leaves one of those that occur an odd number of times.
+    // Sorts the candidates and keeps one copy of each that occurs an odd number of times.
     private void Cancel()
     {
         _candidates.Sort();

@@ -6,13 +6,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Srch;
 
-/// <summary>The radix tree of blocks that a srch file is (format §12.1). Pure, any thread, no allocation.</summary>
+/// <summary>Helpers for the radix tree of a srch file (format §12.1). Stateless, thread-safe and
+/// allocation-free.</summary>
 internal static class SrchRadix
 {
-    /// <summary>Greatest height: more blocks than that have no number.</summary>
+    /// <summary>The maximum height, which is enough for every 64-bit logical block number.</summary>
     public const int MaxHeight = 7;
 
-    /// <summary>Height a file needs so that it can have a logical block.</summary>
+    /// <summary>The height that a file needs to contain a logical block.</summary>
     public static int HeightFor(ulong block)
     {
         if (block == 0)
@@ -52,13 +53,13 @@ internal static class SrchRadix
     public static ReadOnlySpan<BlockRef> Refs(ReadOnlySpan<byte> parent) =>
         Disk.Slice<BlockRef>(parent, Disk.SizeOf<BlockHeader>(), FormatConstants.SrchParentRefs);
 
-    /// <summary>The encoded bytes of a leaf, and all that may follow them.</summary>
+    /// <summary>The area of a leaf after its header: the encoded entries and the unused space.</summary>
     public static Span<byte> Encoded(Span<byte> leaf) => leaf[Disk.SizeOf<SrchLeafHeader>()..];
 
-    /// <summary>The encoded bytes of a leaf, and all that may follow them.</summary>
+    /// <summary>The area of a leaf after its header: the encoded entries and the unused space.</summary>
     public static ReadOnlySpan<byte> Encoded(ReadOnlySpan<byte> leaf) => leaf[Disk.SizeOf<SrchLeafHeader>()..];
 
-    /// <summary>Whether height, root and number of blocks fit together (I70).</summary>
+    /// <summary>Whether the file's height, root and block count are consistent.</summary>
     public static bool IsShapeGood(in SrchFile file)
     {
         if (file.Height == 0)
@@ -69,15 +70,15 @@ internal static class SrchRadix
             && file.Height >= HeightFor(file.Blocks - 1);
     }
 
-    /// <summary>Leases a block on the way to, or at, a logical block.</summary>
+    /// <summary>Leases the block at a given level on the path to a logical block.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="writer">Transaction whose dirty blocks are part of the file, or null.</param>
-    /// <param name="file">A file of good shape.</param>
+    /// <param name="file">A file that satisfies <c>IsShapeGood</c>.</param>
     /// <param name="block">Logical block, below <see cref="SrchFile.Blocks"/>.</param>
-    /// <param name="level">Level of the wanted block, 0: the leaf.</param>
-    /// <param name="lease">The block, with Found.</param>
-    /// <param name="needed">Block to load, with NeedBlock.</param>
-    /// <param name="neededMagic">Its type.</param>
+    /// <param name="level">The level of the block to lease; 0 for the leaf.</param>
+    /// <param name="lease">On Found, the block.</param>
+    /// <param name="needed">On NeedBlock, the block to load.</param>
+    /// <param name="neededMagic">The type of the block to load.</param>
     /// <returns>Found, NeedBlock, or Corrupt when a reference is missing.</returns>
     public static BtreeStatus TryLease(
         BlockCache cache,

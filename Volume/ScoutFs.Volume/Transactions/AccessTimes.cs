@@ -5,31 +5,33 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>Which reads move an inode's time of access.</summary>
+/// <summary>Determines which reads update an inode's atime.</summary>
 public enum AccessTimeRule
 {
-    /// <summary>The first after a change, and one a day: what Linux calls relatime.</summary>
+    /// <summary>The first read after a change, and otherwise one read per day (relatime).</summary>
     Relative,
 
-    /// <summary>Every read.</summary>
+    /// <summary>Every read (strictatime).</summary>
     Always,
 
-    /// <summary>None.</summary>
+    /// <summary>No read (noatime).</summary>
     Never,
 }
 
-/// <summary>Times of access that reads have moved and that no transaction has yet (engine §6.1).</summary>
+/// <summary>Holds the atime updates that are not yet part of any transaction.</summary>
 /// <remarks>
-/// <para>A read must not wait for a transaction, nor make one necessary. So the time stays here, and covers the one of
-/// the inode item, until something else changes the inode or the mount stores many of them together.</para>
-/// <para>An inode that another mount has changed since keeps what that one stored. Guarded by the mount's gate.</para>
+/// <para>A read must neither wait for a transaction nor require one. The new atime therefore stays in memory and
+/// overrides the one in the inode item, until another operation modifies the inode or the mount stores the pending
+/// atimes in a batch.</para>
+/// <para>If another mount has modified the inode since the read, the pending atime is discarded. Guarded by the mount
+/// lock.</para>
 /// </remarks>
 public sealed class AccessTimes
 {
-    /// <summary>So many are stored even if nothing else has changed.</summary>
+    /// <summary>This many pending atimes are stored even if nothing else has changed.</summary>
     public const int ManyInodes = 1 << 14;
 
-    // Reads move no more times until some are stored: bounds memory.
+    // Bounds memory. At this limit, reads of further inodes do not update atime until some pending ones are stored.
     private const int MaxInodes = 1 << 16;
 
     private const long DaySec = 86_400;
@@ -37,25 +39,25 @@ public sealed class AccessTimes
     private readonly Dictionary<ulong, (Timespec Time, ulong Version)> _times = [];
     private long _changeStamp;
 
-    /// <summary>Grows whenever a read moves a time; read without the gate, too.</summary>
+    /// <summary>Increases whenever a read updates an atime. May be read without the mount lock.</summary>
     public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
-    /// <summary>Which reads count.</summary>
+    /// <summary>Which reads update atime.</summary>
     public AccessTimeRule Rule { get; set; }
 
-    /// <summary>Listing a directory moves nothing.</summary>
+    /// <summary>Whether readdir leaves atime unchanged (nodiratime).</summary>
     public bool IgnoresDirectories { get; set; }
 
-    /// <summary>Inodes with a time here.</summary>
+    /// <summary>The number of inodes with a pending atime.</summary>
     public int Count => _times.Count;
 
-    /// <summary>Whether the time of access is older than a day, or not newer than the last change.</summary>
+    /// <summary>Whether the atime is at least a day old, or not newer than the mtime or ctime.</summary>
     public static bool IsDue(in InodeItem item, in Timespec now) => !IsAfter(item.Atime, item.Mtime)
         || !IsAfter(item.Atime, item.Ctime) || now.Sec.Value - item.Atime.Sec.Value >= DaySec;
 
-    /// <summary>Notes that an inode was read, if that moves its time.</summary>
+    /// <summary>Records a read, updating the inode's pending atime if the rule requires it.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="item">The inode, with the time that is in force.</param>
+    /// <param name="item">The inode, with any pending atime applied.</param>
     /// <param name="now">Time of the read.</param>
     public void Note(ulong ino, in InodeItem item, in Timespec now)
     {
@@ -72,7 +74,7 @@ public sealed class AccessTimes
         }
     }
 
-    /// <summary>Puts the time in force into an inode that was just read from its item.</summary>
+    /// <summary>Applies any pending atime to an inode that was just read from its item.</summary>
     public void Apply(ulong ino, ref InodeItem item)
     {
         if (_times.Count == 0 || !_times.TryGetValue(ino, out var noted))
@@ -83,17 +85,18 @@ public sealed class AccessTimes
             _ = _times.Remove(ino);
     }
 
-    /// <summary>Whether an inode has a time here.</summary>
+    /// <summary>Whether an inode has a pending atime.</summary>
     public bool Has(ulong ino) => _times.ContainsKey(ino);
 
-    /// <summary>The inode's item has the time in force now, or is gone.</summary>
+    /// <summary>Drops a pending atime after it was stored in the inode item or the inode was deleted.</summary>
     public void Forget(ulong ino)
     {
         if (_times.Count != 0)
             _ = _times.Remove(ino);
     }
 
-    /// <summary>Lists inodes with a time here, ascending: neighbours are stored together.</summary>
+    /// <summary>Lists the inodes with a pending atime in ascending order, so that adjacent inodes are stored
+    /// together.</summary>
     public ulong[] List()
     {
         ulong[] inos = [.. _times.Keys];

@@ -7,27 +7,28 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>Free data extents of the open transaction, in memory (engine §3.3).</summary>
+/// <summary>The open transaction's in-memory pool of free data extents.</summary>
 /// <remarks>
-/// Extents are taken from the mount's data_avail tree in pieces; what is left of them goes back before each commit.
-/// Guarded by the gate. As a need it refills itself.
+/// Extents are taken from the mount's data_avail tree in chunks, and the unused rest is returned before each commit.
+/// Guarded by the mount lock. Resolving it as a prerequisite refills the pool.
 /// </remarks>
 public sealed class DataSpace : IPrerequisite
 {
     /// <summary>Blocks of 4 KiB taken from the tree at a time: 128 MiB.</summary>
     public const ulong PieceBlocks = 32768;
 
-    /// <summary>More than one operation takes at a time; with less in memory another piece is fetched.</summary>
+    /// <summary>More blocks than one operation allocates at a time. Below this, a refill fetches another
+    /// chunk.</summary>
     public const ulong EnoughBlocks = 1024;
 
     private readonly Transaction _transaction;
     private readonly Counters _counters;
     private readonly List<FreeExtent> _free = [];
 
-    // All that was taken from the tree in this transaction, used since or not.
+    // Every extent taken from the tree in this transaction, whether or not it has been allocated since.
     private readonly ExtentSet _taken = new();
 
-    /// <summary>Creates the space of a transaction, empty.</summary>
+    /// <summary>Creates an empty pool for a transaction.</summary>
     internal DataSpace(Transaction transaction, Counters counters)
     {
         _transaction = transaction;
@@ -40,16 +41,16 @@ public sealed class DataSpace : IPrerequisite
     /// <summary>Free blocks in memory.</summary>
     public ulong FreeBlocks { get; private set; }
 
-    /// <summary>Blocks that files have taken since the last durable commit.</summary>
+    /// <summary>The number of blocks allocated to files since the last durable commit.</summary>
     internal long AllocatedBlocks { get; set; }
 
-    /// <summary>Takes blocks; fewer than wanted may come. Only with the transaction held.</summary>
+    /// <summary>Allocates up to the requested number of blocks. The caller must hold the transaction.</summary>
     /// <param name="want">Blocks of 4 KiB, at least 1.</param>
-    /// <param name="extent">What was taken.</param>
-    /// <returns>False when none are in memory: make this the operation's need.</returns>
+    /// <param name="extent">The allocated extent.</param>
+    /// <returns>False if the pool is empty. The operation then makes this instance its prerequisite.</returns>
     public bool TryTake(ulong want, out FreeExtent extent)
     {
-        // The commit goes through the extents without the gate.
+        // The commit enumerates the extents without the mount lock.
         Invariant.Require(!_transaction.IsCommitting);
         extent = default;
         if (_free.Count == 0)
@@ -67,7 +68,7 @@ public sealed class DataSpace : IPrerequisite
         return true;
     }
 
-    /// <summary>Gives back blocks that were taken in this transaction and never referred to.</summary>
+    /// <summary>Returns blocks that were allocated in this transaction and never referenced.</summary>
     public void GiveBack(in FreeExtent extent)
     {
         FreeBlocks += extent.Count;
@@ -78,14 +79,15 @@ public sealed class DataSpace : IPrerequisite
             _free.Add(extent);
     }
 
-    /// <summary>Whether blocks were free at the last commit: no file that a crash would leave has them.</summary>
+    /// <summary>Whether the blocks were free at the last commit, so that no file would reference them after a
+    /// crash.</summary>
     public bool IsNew(in FreeExtent extent) => _taken.Contains(extent);
 
     /// <inheritdoc/>
     public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
         _transaction.TakeDataAsync(cancellationToken);
 
-    /// <summary>A new transaction begins: what was left went back.</summary>
+    /// <summary>Resets the pool for a new transaction. The commit has returned the unused extents.</summary>
     internal void Begin()
     {
         _free.Clear();
@@ -101,6 +103,6 @@ public sealed class DataSpace : IPrerequisite
         FreeBlocks += extent.Count;
     }
 
-    /// <summary>What is left, to be given back by the commit.</summary>
+    /// <summary>The unused extents, which the commit returns to the tree.</summary>
     internal List<FreeExtent> Free => _free;
 }

@@ -4,13 +4,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>File data that a commit has to wait for. Port of this layer, implemented by Data.</summary>
+/// <summary>The file data writeback that a commit must wait for. Implemented by the Data layer.</summary>
 public interface IDataWriteback
 {
-    /// <summary>Memory of contents that are not durable yet, or were until a moment ago.</summary>
+    /// <summary>The memory used by file data that is not durable yet or has only just become durable.</summary>
     long MemoryBytes { get; }
 
-    /// <summary>Writes everything that was written to files before the call and makes it durable.</summary>
-    /// <returns>None; Isolated when contents are lost; else the first error, and the call may be repeated.</returns>
+    /// <summary>Writes back and flushes all file data that was written before the call.</summary>
+    /// <returns>None; Isolated if data was lost; otherwise the first error, after which the call may be
+    /// retried.</returns>
     ValueTask<FsError> FlushAsync(CancellationToken cancellationToken);
 }

@@ -5,13 +5,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>What a mount asks of its leader. Port of this layer, implemented by Cluster (cluster §5).</summary>
+/// <summary>The requests that a mount sends to the leader. Implemented by the Cluster layer.</summary>
 /// <remarks>
-/// <para>A call waits until some leader has answered: a lost leader is waited for, its successor gets the request
-/// again. Answers that reveal or depend on changed state come after the leader's commit. Calls end early only with
-/// Cancelled, which leaves open whether the leader acted, or Isolated, after which nothing is sent any more.</para>
-/// <para>Any thread may call, any number at a time, except that <see cref="GetLogTreesAsync"/> and
-/// <see cref="CommitLogTreesAsync"/> are made by the one transaction in turn.</para>
+/// <para>A call waits until a leader responds. If the leader is lost, the request is resent to its successor. A
+/// response that reveals or depends on changed state is sent only after the leader has committed that state. A call
+/// ends early only with Cancelled, in which case the leader may or may not have acted, or with Isolated, after which
+/// nothing more is sent.</para>
+/// <para>Thread-safe, with any number of calls in flight, except that only the mount's transaction calls
+/// <see cref="GetLogTreesAsync"/> and <see cref="CommitLogTreesAsync"/>, alternately.</para>
 /// </remarks>
 public interface ILeader
 {
@@ -19,36 +20,36 @@ public interface ILeader
     /// <returns>None; NoSpace, Io, Cancelled or Isolated.</returns>
     ValueTask<(FsError Error, LogTrees LogTrees)> GetLogTreesAsync(CancellationToken cancellationToken);
 
-    /// <summary>Commits the open transaction. Everything it refers to must be durable before.</summary>
+    /// <summary>Commits the open transaction. Everything that it references must already be durable.</summary>
     /// <returns>None; Io for a wrong rid or seq; NotFound; NoSpace; Cancelled or Isolated.</returns>
     ValueTask<FsError> CommitLogTreesAsync(LogTrees logTrees, CancellationToken cancellationToken);
 
-    /// <summary>Takes up to <paramref name="count"/> inode numbers; fewer may come, 0 when none are left.</summary>
+    /// <summary>Allocates up to <paramref name="count"/> inode numbers; 0 if none are left.</summary>
     ValueTask<(FsError Error, WireInodeRange Range)> AllocateInodesAsync(
         ulong count, CancellationToken cancellationToken);
 
-    /// <summary>The roots of the last commit.</summary>
+    /// <summary>Gets the roots of the last commit.</summary>
     ValueTask<(FsError Error, WireRoots Roots)> GetRootsAsync(CancellationToken cancellationToken);
 
-    /// <summary>The seq up to which every transaction is committed (cluster §6.3).</summary>
+    /// <summary>Gets the seq up to which every transaction is committed.</summary>
     ValueTask<(FsError Error, ulong Seq)> GetLastSeqAsync(CancellationToken cancellationToken);
 
-    /// <summary>Takes a srch compaction; its Nr is 0 when there is nothing to do.</summary>
+    /// <summary>Gets a srch compaction request. Its Nr is 0 if there is no work.</summary>
     ValueTask<(FsError Error, SrchCompact Compact)> GetSrchCompactAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns a srch compaction, with flag Done or Error as it went.</summary>
+    /// <summary>Reports the result of a srch compaction, including its Done or Error flag.</summary>
     ValueTask<FsError> CommitSrchCompactAsync(SrchCompact compact, CancellationToken cancellationToken);
 
-    /// <summary>Takes a log merge request; NotFound when there is nothing to do.</summary>
+    /// <summary>Gets a log merge request, or NotFound if there is no work.</summary>
     ValueTask<(FsError Error, LogMergeRequest Request)> GetLogMergeAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns a log merge request.</summary>
+    /// <summary>Reports the result of a log merge request.</summary>
     ValueTask<FsError> CommitLogMergeAsync(LogMergeComplete complete, CancellationToken cancellationToken);
 
-    /// <summary>Which inodes of a group other mounts have in use.</summary>
+    /// <summary>Gets the bitmap of a group's inodes that other mounts have in use.</summary>
     ValueTask<(FsError Error, WireOpenInoMap Map)> OpenInoMapAsync(ulong group, CancellationToken cancellationToken);
 
-    /// <summary>The volume's options.</summary>
+    /// <summary>Gets the volume options.</summary>
     ValueTask<(FsError Error, VolumeOptions Options)> GetVolumeOptionsAsync(CancellationToken cancellationToken);
 
     /// <summary>Sets the options whose bits are set.</summary>
@@ -59,9 +60,9 @@ public interface ILeader
     ValueTask<FsError> ClearVolumeOptionsAsync(VolumeOptions options, CancellationToken cancellationToken);
 
     /// <summary>Grows the volume.</summary>
-    /// <returns>None; Invalid when smaller than now, or beyond the device.</returns>
+    /// <returns>None; Invalid if a size is smaller than the current one or larger than the device.</returns>
     ValueTask<FsError> ResizeDevicesAsync(WireResize resize, CancellationToken cancellationToken);
 
-    /// <summary>Free and total counts of the last commit.</summary>
+    /// <summary>Gets the free and total counts as of the last commit.</summary>
     ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(CancellationToken cancellationToken);
 }

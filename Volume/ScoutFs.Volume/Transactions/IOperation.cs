@@ -5,38 +5,40 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>One file system operation, as attempts that never wait.</summary>
+/// <summary>One filesystem operation, run as a series of non-blocking attempts.</summary>
 /// <remarks>
-/// An attempt runs under the mount's gate. It looks up everything that it needs; when something is missing the context
-/// has noted what, and the attempt returns false having changed nothing. Once nothing is missing it makes its changes,
-/// in memory, where nothing can fail, and returns true. So no operation is ever half done.
+/// An attempt runs under the mount lock and first looks up everything that it needs. If something is missing, the
+/// context records it and the attempt returns false without changing anything. Otherwise the attempt applies its
+/// changes in memory, which cannot fail, and returns true. Operations are therefore atomic.
 /// </remarks>
 public interface IOperation
 {
-    /// <summary>How the operation ended; after an attempt that returned true. What waits end with, and NoSpace where
-    /// the transaction cannot be held, come from whoever runs it.</summary>
+    /// <summary>The operation's result, valid after an attempt returned true. The runner reports errors from waits, and
+    /// NoSpace if the transaction cannot be held.</summary>
     FsError Error { get; }
 
-    /// <summary>Tries the operation; false when the context's need must be met first.</summary>
+    /// <summary>Attempts the operation. Returns false if the prerequisite recorded in the context must be resolved
+    /// first.</summary>
     bool Attempt(OperationContext context);
 }
 
-/// <summary>Something an attempt may need that takes waiting: inode numbers, free data blocks, staged data.</summary>
+/// <summary>Something that an operation must wait for, such as inode numbers, free data blocks or staged
+/// data.</summary>
 public interface IPrerequisite
 {
-    /// <summary>Waits until another attempt is worth it; called without the gate.</summary>
-    /// <returns>None; else the operation ends with that error.</returns>
+    /// <summary>Waits until another attempt may succeed. Called without the mount lock.</summary>
+    /// <returns>None, or the error with which the operation fails.</returns>
     ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>A need that keeps something for the operation once it is met, until the operation has ended.</summary>
-/// <remarks>An operation that gives its locks back to wait for others gives this back, too, so that nobody waits in a
-/// circle. Waiting for the mount's own devices, for a commit or for room does not end it.</remarks>
+/// <summary>A prerequisite that, once resolved, holds a resource until the operation ends.</summary>
+/// <remarks>To avoid deadlock, an operation that releases its locks in order to wait also releases this resource.
+/// Waiting for the mount's own devices, a commit or buffer space does not release it.</remarks>
 public interface IHeldPrerequisite : IPrerequisite
 {
-    /// <summary>A lock that is kept for writing; null: none.</summary>
+    /// <summary>The cluster lock that the prerequisite holds for writing, or null.</summary>
     ClusterLock? Lock { get; }
 
-    /// <summary>Gives back what is kept, if anything. With the gate held.</summary>
+    /// <summary>Releases the resource, if it is held. Called with the mount lock held.</summary>
     void GiveBack();
 }

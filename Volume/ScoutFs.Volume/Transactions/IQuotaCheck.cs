@@ -2,7 +2,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>What a quota rule is about; on disk, never renumber (format §10.11).</summary>
+/// <summary>The kind of operation that a quota rule limits. Stored on disk; never renumber (format §10.11).</summary>
 public enum QuotaOp : byte
 {
     /// <summary>Creating an inode.</summary>
@@ -12,17 +12,18 @@ public enum QuotaOp : byte
     Data = 1,
 }
 
-/// <summary>Whether quota rules allow an operation. Port of this layer, implemented by Quota (archive §10.8).</summary>
+/// <summary>Checks whether the quota rules allow an operation. Implemented by the Quota layer.</summary>
 public interface IQuotaCheck
 {
-    /// <summary>Checks an operation; with the gate held, before the hold.</summary>
+    /// <summary>Checks an operation. Called with the mount lock held, before the operation holds the
+    /// transaction.</summary>
     /// <param name="context">The running operation.</param>
-    /// <param name="op">What it does.</param>
-    /// <param name="project">Project id that it counts for.</param>
-    /// <param name="uid">User.</param>
-    /// <param name="gid">Group.</param>
+    /// <param name="op">The kind of operation.</param>
+    /// <param name="project">The project ID to charge.</param>
+    /// <param name="uid">The UID to charge.</param>
+    /// <param name="gid">The GID to charge.</param>
     /// <param name="error">None, QuotaExceeded or Corrupt.</param>
-    /// <returns>False: return false from the attempt.</returns>
+    /// <returns>False if the attempt must return false and be retried.</returns>
     bool Check(
         OperationContext context, QuotaOp op, ulong project, uint uid, uint gid, out FsError error);
 }

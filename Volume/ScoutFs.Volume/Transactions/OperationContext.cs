@@ -8,8 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>What one running operation holds and lacks.</summary>
-/// <remarks>Pooled. Members are called by attempts, with the gate held, unless they say otherwise.</remarks>
+/// <summary>Tracks the locks that a running operation holds and the prerequisite that it is missing.</summary>
+/// <remarks>Pooled. Unless documented otherwise, members are called from attempts, with the mount lock held.</remarks>
 public sealed class OperationContext
 {
     private const int MaxLocks = 24;
@@ -41,7 +41,7 @@ public sealed class OperationContext
     /// <summary>The mounted volume.</summary>
     public VolumeConstants Volume => _runner.Volume;
 
-    /// <summary>Blocks of 4 KiB that the data device has.</summary>
+    /// <summary>The size of the data device in 4 KiB blocks.</summary>
     public ulong DataBlocks => _runner.DataBlocks;
 
     /// <summary>Counters of the node.</summary>
@@ -50,15 +50,15 @@ public sealed class OperationContext
     /// <summary>Quota rules of the volume; null where none are enforced.</summary>
     public IQuotaCheck? Quota => _runner.Quota;
 
-    /// <summary>Times of access that are in memory alone.</summary>
+    /// <summary>The pending atime updates.</summary>
     public AccessTimes AccessTimes => _runner.AccessTimes;
 
-    /// <summary>The item cache; changes only after <see cref="Hold"/>.</summary>
+    /// <summary>The item cache. An attempt may modify it only after <see cref="Hold"/>.</summary>
     public ItemCache Items => _runner.Items;
 
-    /// <summary>Uses a lock. False: return false from the attempt.</summary>
-    /// <remarks>Locks that must be waited for are taken in the mount's order, after all others were given
-    /// back (engine §4.7), so attempts may ask in any order.</remarks>
+    /// <summary>Acquires a cluster lock. If this returns false, the attempt must return false.</summary>
+    /// <remarks>Attempts may request locks in any order. If one requires a wait, the context releases all the others
+    /// and reacquires them in the global lock order.</remarks>
     public bool Lock(in LockRange range, LockMode mode, out ClusterLock clusterLock)
     {
         int found = -1;
@@ -79,7 +79,7 @@ public sealed class OperationContext
                 return true;
             }
 
-            // Asked for again in a greater mode.
+            // The lock was requested again in a stronger mode.
             if (!Covers(entry.Mode, mode))
             {
                 if (entry.Lock is not null && entry.IsCounted)
@@ -111,11 +111,11 @@ public sealed class OperationContext
         return false;
     }
 
-    /// <summary>Looks an item up. False: return false from the attempt.</summary>
+    /// <summary>Looks up an item. If this returns false, the attempt must return false.</summary>
     /// <param name="clusterLock">Lock that covers the key, for reading.</param>
     /// <param name="key">Key.</param>
     /// <param name="isFound">Whether the item exists.</param>
-    /// <param name="value">Its value, until the next change.</param>
+    /// <param name="value">The item's value, valid until the next change.</param>
     public bool Find(
         ClusterLock clusterLock, scoped in ItemKey key, out bool isFound, out ReadOnlySpan<byte> value)
     {
@@ -127,13 +127,13 @@ public sealed class OperationContext
         return false;
     }
 
-    /// <summary>Finds the first item from a key to another. False: return false from the attempt.</summary>
+    /// <summary>Finds the first item in a key range. If this returns false, the attempt must return false.</summary>
     /// <param name="clusterLock">Lock that covers both keys, for reading.</param>
     /// <param name="from">First key.</param>
     /// <param name="last">Last key, inclusive.</param>
     /// <param name="isFound">Whether there is an item.</param>
     /// <param name="key">Its key.</param>
-    /// <param name="value">Its value, until the next change.</param>
+    /// <param name="value">Its value, valid until the next change.</param>
     public bool Next(
         ClusterLock clusterLock,
         scoped in ItemKey from,
@@ -150,10 +150,10 @@ public sealed class OperationContext
         return false;
     }
 
-    /// <summary>Joins the open transaction; the last thing before changes. False: return false from the
-    /// attempt.</summary>
-    /// <param name="isAllocating">The changes take space: the operation ends with NoSpace when the volume is low on it
-    /// (engine §3.5).</param>
+    /// <summary>Joins the open transaction, as the last step before making changes. If this returns false, the attempt
+    /// must return false.</summary>
+    /// <param name="isAllocating">True if the changes consume space. The operation then fails with NoSpace if the
+    /// volume is low on metadata space.</param>
     public bool Hold(bool isAllocating)
     {
         var result = _runner.Transaction.TryHold(isAllocating);
@@ -163,21 +163,20 @@ public sealed class OperationContext
         return result == HoldResult.Held;
     }
 
-    /// <summary>Ends the operation with an error, before it has changed anything; the attempt then returns
-    /// false.</summary>
-    /// <remarks>For what is found damaged deep below the attempt.</remarks>
+    /// <summary>Fails the operation before it has changed anything. The attempt must then return false.</summary>
+    /// <remarks>Intended for corruption that is detected deep in the attempt's call stack.</remarks>
     public void Fail(FsError error) => _failure = error;
 
-    /// <summary>Notes a need of another kind; the attempt then returns false.</summary>
+    /// <summary>Records a custom prerequisite. The attempt must then return false.</summary>
     /// <param name="need">What to wait for.</param>
-    /// <param name="releasesLocks">Whether the locks are given back meanwhile.</param>
+    /// <param name="releasesLocks">Whether to release the operation's locks during the wait.</param>
     public void Need(IPrerequisite need, bool releasesLocks)
     {
         _need = need;
         _releasesLocks = releasesLocks;
     }
 
-    /// <summary>Version of an item that is changed under a lock (engine §4.5).</summary>
+    /// <summary>Returns the seq for an item that is modified under a lock.</summary>
     /// <param name="clusterLock">Lock that covers the item.</param>
     /// <param name="primary">For blind writes, the write lock that protects the change.</param>
     public ulong ItemSeq(ClusterLock clusterLock, ClusterLock? primary = null)
@@ -186,7 +185,7 @@ public sealed class OperationContext
         return primary is null ? seq : Math.Max(seq, primary.WriteSeq);
     }
 
-    /// <summary>Meets what the last attempt lacked; called without the gate.</summary>
+    /// <summary>Resolves the prerequisite that the last attempt was missing. Called without the mount lock.</summary>
     internal async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
     {
         if (_failure != FsError.None)
@@ -203,7 +202,7 @@ public sealed class OperationContext
         return await _need.ResolveAsync(cancellationToken);
     }
 
-    /// <summary>After an attempt that lacked something: keeps or gives back the locks. With the gate held.</summary>
+    /// <summary>Retains or releases the locks after an incomplete attempt. The caller holds the mount lock.</summary>
     internal void Pause()
     {
         if (_lacksLock || (_need is not null && _releasesLocks))
@@ -223,12 +222,12 @@ public sealed class OperationContext
         }
     }
 
-    /// <summary>Begins an operation. With the gate held.</summary>
-    /// <param name="borrowed">A lock that the caller uses for writing until the operation has ended, or null. Waiting
-    /// for it once more could last for ever: who wants it waits for the caller.</param>
+    /// <summary>Begins an operation. The caller holds the mount lock.</summary>
+    /// <param name="borrowed">A lock that the caller holds for writing until the operation ends, or null. Acquiring it
+    /// again could deadlock with an invalidation that is waiting for the caller.</param>
     internal void Begin(ClusterLock? borrowed) => _borrowed = borrowed;
 
-    /// <summary>Before the next attempt. With the gate held.</summary>
+    /// <summary>Resets the state for the next attempt. The caller holds the mount lock.</summary>
     internal void Resume()
     {
         _lacksLock = false;
@@ -240,7 +239,7 @@ public sealed class OperationContext
         _releasesLocks = false;
     }
 
-    /// <summary>After the operation: gives every lock back. With the gate held.</summary>
+    /// <summary>Ends the operation and releases all its locks. The caller holds the mount lock.</summary>
     internal void Finish()
     {
         for (int i = 0; i < _count; i++)
@@ -290,7 +289,7 @@ public sealed class OperationContext
         }
     }
 
-    // Everything that was asked for so far, in order; nothing is held when the first is waited for.
+    // Acquires all locks requested so far, in lock order. Only the borrowed lock is held when the first wait starts.
     private async ValueTask<FsError> TakeLocksAsync(CancellationToken cancellationToken)
     {
         Array.Sort(_entries, 0, _count, EntryOrder.Instance);
@@ -327,7 +326,7 @@ public sealed class OperationContext
             return order != 0 ? order : ItemKey.Compare(left.Range.Start, right.Range.Start);
         }
 
-        // Rename, inode groups, quota, totals, index of xattrs, orphans, inode index (engine §4.7).
+        // The lock order: rename, inode groups, quota, totals, xattr index, orphans, inode index.
         private static int Rank(byte zone) => zone switch
         {
             KeyZone.Lock => 0,

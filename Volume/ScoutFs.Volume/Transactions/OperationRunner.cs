@@ -10,19 +10,20 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>Runs operations: attempts under the gate, waits between them without it.</summary>
+/// <summary>Runs operations: makes attempts under the mount lock and releases it to wait between them.</summary>
 /// <remarks>
-/// <para>Any number of operations may run at a time, from any threads. An operation whose attempt succeeds at once
+/// <para>Thread-safe; any number of operations may run concurrently. An operation whose first attempt succeeds
 /// allocates nothing and completes synchronously.</para>
-/// <para>An attempt that throws may have changed half of what it was to change. The mount is cut off before the gate is
-/// left, so that no commit finds that, and the operation ends with Isolated.</para>
+/// <para>An attempt that throws may have applied only part of its changes. The runner isolates the mount before
+/// releasing the mount lock, so that no commit can persist them, and the operation fails with Isolated.</para>
 /// </remarks>
 public sealed class OperationRunner
 {
-    // Pages of the item cache looked at after an operation, more than one can add.
+    // Item cache pages examined for eviction after each operation: more than one operation can add.
     private const int ShrinkSteps = 16;
 
-    // Times that a read waits for room among the cached blocks; alone, it needs a few of them.
+    // The maximum number of times that a read waits for a block cache slot. Without contention, it needs only a few
+    // slots.
     private const int MaxWaits = 1000;
 
     private readonly BlockCache _cache;
@@ -30,7 +31,7 @@ public sealed class OperationRunner
     private readonly Stack<OperationContext> _contexts = new();
     private readonly Stack<(LeafReader Reader, ItemBatch Batch)> _readers = new();
 
-    // Guarded by Gate: roots, and the state of the mount that they are known to include.
+    // Guarded by Gate: the cached roots, and the grants and commits that they are known to include.
     private WireRoots _roots;
     private ulong _rootsGrantStamp;
     private ulong _rootsCommitStamp;
@@ -39,7 +40,7 @@ public sealed class OperationRunner
     /// <summary>Creates a runner; <see cref="Transaction"/> and <see cref="Locks"/> are set before the first
     /// operation.</summary>
     /// <param name="volume">The mounted volume.</param>
-    /// <param name="gate">The mount's gate.</param>
+    /// <param name="gate">The mount lock.</param>
     /// <param name="items">The item cache.</param>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="leader">The leader.</param>
@@ -58,13 +59,13 @@ public sealed class OperationRunner
     /// <summary>The mounted volume.</summary>
     public VolumeConstants Volume { get; }
 
-    /// <summary>The mount's gate: guards all state of the engine; never held across a wait.</summary>
+    /// <summary>The mount lock, which guards all engine state. It is never held across a wait.</summary>
     public Lock Gate { get; }
 
     /// <summary>The item cache.</summary>
     public ItemCache Items { get; }
 
-    /// <summary>Times of access that are in memory alone.</summary>
+    /// <summary>The pending atime updates.</summary>
     public AccessTimes AccessTimes { get; } = new();
 
     /// <summary>Counters of the node.</summary>
@@ -76,10 +77,12 @@ public sealed class OperationRunner
     /// <summary>The mount's transaction.</summary>
     public Transaction Transaction { get; set; } = null!;
 
-    /// <summary>Blocks of 4 KiB that the data device has; the volume may grow that far while it is mounted.</summary>
+    /// <summary>The size of the data device in 4 KiB blocks. The volume may grow to this size while it is
+    /// mounted.</summary>
     public ulong DataBlocks { get; set; } = ulong.MaxValue;
 
-    /// <summary>What operations wait for when there is no space; null: nothing.</summary>
+    /// <summary>The pending frees that operations wait for when there is no space; null to fail without
+    /// waiting.</summary>
     public IPendingFrees? Returns { get; set; }
 
     /// <summary>Quota rules of the volume; null where none are enforced.</summary>
@@ -90,9 +93,9 @@ public sealed class OperationRunner
 
     /// <summary>Runs an operation.</summary>
     /// <param name="operation">The operation.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="borrowed">A lock that the caller uses for writing, and goes on to use.</param>
-    /// <returns>The operation's own error, or that of a wait which failed, and the operation.</returns>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="borrowed">A lock that the caller holds for writing throughout the operation, or null.</param>
+    /// <returns>The operation's result or the error of a failed wait, and the operation's final state.</returns>
     public ValueTask<(FsError Error, T Operation)> RunAsync<T>(
         T operation, CancellationToken cancellationToken, ClusterLock? borrowed = null)
         where T : struct, IOperation
@@ -113,9 +116,10 @@ public sealed class OperationRunner
         return new((error != FsError.None ? error : operation.Error, operation));
     }
 
-    /// <summary>Runs an operation that only reads, in place, if it needs no wait. That saves the copies of the
-    /// operation that <see cref="RunAsync"/> makes.</summary>
-    /// <returns>True: it has ended, with its own error. False: call <see cref="RunAsync"/> with a new one.</returns>
+    /// <summary>Runs a read-only operation in place if it needs no wait. This avoids the struct copies that
+    /// <see cref="RunAsync"/> makes.</summary>
+    /// <returns>True if the operation finished and set its own result. If false, call <see cref="RunAsync"/> with a new
+    /// operation.</returns>
     public bool TryRead<T>(ref T operation)
         where T : struct, IOperation
     {
@@ -151,7 +155,7 @@ public sealed class OperationRunner
             if (error == FsError.Isolated)
                 Transaction.TellIsolated();
 
-            // Who borrows a lock is giving space back himself.
+            // A caller with a borrowed lock is itself freeing space, so it must not wait for pending frees.
             if (error != FsError.NoSpace || borrowed is not null || Returns is null
                 || !await Returns.WaitAsync(returned, cancellationToken))
             {
@@ -176,7 +180,7 @@ public sealed class OperationRunner
         }
     }
 
-    // With the gate held.
+    // The caller holds the mount lock.
     private OperationContext Begin(ClusterLock? borrowed)
     {
         if (!_contexts.TryPop(out var context))
@@ -185,7 +189,8 @@ public sealed class OperationRunner
         return context;
     }
 
-    // With the gate held. False: it lacks something. True: it has ended, with this error or its own.
+    // The caller holds the mount lock. Returns false if a prerequisite is missing, and true if the operation has ended,
+    // with error or its own result.
     private bool Attempt<T>(ref T operation, OperationContext context, ref FsError error)
         where T : struct, IOperation
     {
@@ -214,14 +219,14 @@ public sealed class OperationRunner
 
     private FsError Poison(Exception exception)
     {
-        Transaction.Poison("An operation met a broken invariant: " + exception);
+        Transaction.Poison("Internal error in a filesystem operation: " + exception);
         return FsError.Isolated;
     }
 
-    /// <summary>Reads the forest around a key into the item cache; called without the gate.</summary>
-    /// <param name="clusterLock">A used lock that covers the key, for reading.</param>
+    /// <summary>Reads the forest items around a key into the item cache. Called without the mount lock.</summary>
+    /// <param name="clusterLock">A readable lock that the caller holds and that covers the key.</param>
     /// <param name="key">Key.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     internal async ValueTask<FsError> FillAsync(
         ClusterLock clusterLock, ItemKey key, CancellationToken cancellationToken)
     {
@@ -263,7 +268,7 @@ public sealed class OperationRunner
                 continue;
             }
 
-            // The reader has given back all that it had.
+            // The reader has released all its leases, so waiting cannot deadlock.
             if (error == FsError.NoBuffers && ++waits < MaxWaits)
             {
                 error = await _cache.WaitForRoomAsync(cancellationToken);
@@ -278,7 +283,8 @@ public sealed class OperationRunner
                 if (Transaction.IsIsolated)
                     return FsError.Isolated;
 
-                // A commit that ended meanwhile may have made items clean and dropped them (engine §4.3 step 6).
+                // A commit finished during the read. Its items are now clean and may have been evicted, so the batch
+                // could bring back older versions.
                 if (Transaction.CommitStamp != commitStamp)
                 {
                     Counters.AddGated(Counter.ItemReadPagesBarrier);
@@ -292,7 +298,7 @@ public sealed class OperationRunner
         }
     }
 
-    /// <summary>Committed roots that include this mount's commits and are not older than a grant.</summary>
+    /// <summary>Gets committed roots that include this mount's commits and are no older than the given grant.</summary>
     internal async ValueTask<(FsError Error, WireRoots Roots)> RootsAsync(
         ulong grantStamp, CancellationToken cancellationToken)
     {

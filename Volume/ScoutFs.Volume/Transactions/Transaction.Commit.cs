@@ -12,14 +12,15 @@ using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>The commit (engine §5.4), step by step.</summary>
+/// <summary>The commit sequence.</summary>
 /// <remarks>
-/// <para>1. Hold writers off and let a fetch of data extents finish. 2. Sort dirty items, srch entries and free extents
-/// into the log's blocks. 3. Write file data and these blocks. 4. Flush both devices. 5. The leader's commit: from its
-/// super block write on, the transaction exists. 6. Items become clean. 7. Open the next transaction.</para>
-/// <para>Step 2 happens once: it is remembered in the blocks and the log record, so that repeating 3 to 5 after an
-/// error never adds a delta twice. 7 alone is repeated when it alone failed. An error in step 2 cannot be repaired:
-/// it isolates the mount, and its last committed transaction stands.</para>
+/// <para>(1) Block writers and wait for any in-flight refill of data extents. (2) Insert the dirty items, srch entries
+/// and free extents into the log's blocks. (3) Write the file data and those blocks. (4) Flush both devices. (5) Commit
+/// at the leader; the transaction is durable once the leader has written the super block. (6) Mark the items clean. (7)
+/// Open the next transaction.</para>
+/// <para>Step 2 runs only once. Its result is kept in the dirty blocks and the log record, so retrying steps 3 to 5
+/// after an error never adds a delta twice. If only step 7 fails, only step 7 is retried. An error in step 2 is
+/// unrecoverable: it isolates the mount, and the last committed transaction remains intact.</para>
 /// </remarks>
 public sealed partial class Transaction
 {
@@ -27,16 +28,17 @@ public sealed partial class Transaction
     private BtreeWriter? _trees;
     private ExtentAllocator? _extents;
 
-    // Of the running or the last commit: completed once it cannot be lost any more.
+    // Completed when the running (or most recent) commit is durable or has failed.
     private TaskCompletionSource<FsError> _durable = new();
     private bool _isStopped;
 
-    // A commit that began after the last one, say for a lock that is being given up, might never be answered: the
-    // farewell is on its way.
+    // Once stopped, do not start an empty commit (for example, for a lock invalidation). The farewell is in flight, so
+    // the leader might never respond.
     private bool HasNothingToCommit => TransSeq == 0 || (_isStopped && _running is null && IsClean);
 
-    /// <summary>Commits what was changed before the call; with or without the gate, await without it.</summary>
-    /// <returns>None; Isolated; Cancelled when only the wait was given up.</returns>
+    /// <summary>Commits all changes made before the call. May be called with the mount lock held, but must be awaited
+    /// without it.</summary>
+    /// <returns>None; Isolated; or Cancelled, which cancels only the wait and not the commit.</returns>
     public async ValueTask<FsError> CommitAsync(CancellationToken cancellationToken)
     {
         Task<FsError> running;
@@ -47,7 +49,7 @@ public sealed partial class Transaction
             if (HasNothingToCommit)
                 return FsError.None;
 
-            // Nothing was changed since a running one started.
+            // A running commit is sufficient, because nothing can have changed since it started.
             _running ??= RunCommitAsync();
             running = _running;
         }
@@ -55,9 +57,11 @@ public sealed partial class Transaction
         return await running.OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>Makes what was changed before the call durable; with or without the gate, await without it.</summary>
-    /// <remarks>Ends sooner than <see cref="CommitAsync"/>: the next transaction need not be open.</remarks>
-    /// <returns>None; Isolated; Cancelled when only the wait was given up.</returns>
+    /// <summary>Makes all changes made before the call durable. May be called with the mount lock held, but must be
+    /// awaited without it.</summary>
+    /// <remarks>Completes sooner than <see cref="CommitAsync"/>, because it does not wait for the next transaction to
+    /// open.</remarks>
+    /// <returns>None; Isolated; or Cancelled, which cancels only the wait and not the commit.</returns>
     public async ValueTask<FsError> SyncAsync(CancellationToken cancellationToken)
     {
         Task<FsError> durable;
@@ -74,7 +78,7 @@ public sealed partial class Transaction
         return await durable.OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>Fills <see cref="DataSpace"/> from the data_avail tree; without the gate.</summary>
+    /// <summary>Refills <see cref="DataSpace"/> from the data_avail tree. Called without the mount lock.</summary>
     internal async ValueTask<FsError> TakeDataAsync(CancellationToken cancellationToken)
     {
         Task<FsError>? running;
@@ -88,7 +92,7 @@ public sealed partial class Transaction
                 if (_dataSpace.FreeBlocks >= DataSpace.EnoughBlocks)
                     return FsError.None;
 
-                // One at a time, and never beside a commit, which waits for it.
+                // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
                 running = _taking ??= TakeOnceAsync();
             }
         }
@@ -109,7 +113,7 @@ public sealed partial class Transaction
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            Isolate("Taking free data extents met a broken invariant: " + exception);
+            Isolate("Internal error while allocating data extents: " + exception);
             return FsError.Isolated;
         }
         finally
@@ -119,12 +123,12 @@ public sealed partial class Transaction
         }
     }
 
-    // NoSpace; WouldBlock: a commit would bring more.
+    // Returns NoSpace if the volume is full, or WouldBlock if a commit could obtain more blocks.
     private async ValueTask<FsError> TakePieceAsync()
     {
         var avail = _log.DataAvail;
 
-        // A commit brings more unless the leader has no more, and what this mount freed comes back with it.
+        // A commit obtains more blocks unless the leader has none left and this mount has freed none.
         bool isLow = (avail.Flags.Value & AllocRoot.FlagLow) != 0
             && _freedData.Count == 0 && _log.DataFreed.TotalLen == 0UL;
         if (avail.TotalLen == 0UL)
@@ -148,7 +152,7 @@ public sealed partial class Transaction
 
         if (error == FsError.None)
             return isLow ? FsError.NoSpace : FsError.WouldBlock;
-        Isolate($"Free data extents of this mount cannot be read: {FsErrorTable.TextOf(error)}; {_extents.Fault}.");
+        Isolate($"Cannot read this mount's free data extents: {FsErrorTable.TextOf(error)}; {_extents.Fault}.");
         return FsError.Isolated;
     }
 
@@ -162,7 +166,7 @@ public sealed partial class Transaction
             return error;
         if (allocator is null)
         {
-            Isolate($"Metadata block lists of this mount cannot be read: {FsErrorTable.TextOf(error)}; {fault}.");
+            Isolate($"Cannot read this mount's metadata allocator lists: {FsErrorTable.TextOf(error)}; {fault}.");
             return FsError.Isolated;
         }
 
@@ -191,7 +195,7 @@ public sealed partial class Transaction
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            Isolate("A commit met a broken invariant: " + exception);
+            Isolate("Internal error during a commit: " + exception);
             error = FsError.Isolated;
         }
 
@@ -201,7 +205,7 @@ public sealed partial class Transaction
             _running = null;
             CommitCount++;
 
-            // Before somebody starts the next one, whose source this must not be.
+            // Complete it under the mount lock, before the next commit can replace _durable.
             _ = _durable.TrySetResult(error);
         }
 
@@ -213,7 +217,7 @@ public sealed partial class Transaction
         if (IsIsolated)
             return FsError.Isolated;
 
-        // File data goes to another device: neither waits for the other.
+        // File data goes to a different device, so the data and metadata writes run concurrently.
         bool hasBlocks = !IsClean;
         var (data, isLeft) = StartDataFlush();
         if (hasBlocks)
@@ -237,7 +241,7 @@ public sealed partial class Transaction
             {
                 OnSendingCommit();
 
-                // What keeps contents from their device says more than a leader who could not commit without them.
+                // Prefer the data writeback error: it is more specific than the leader's resulting commit failure.
                 error = await _leader.CommitLogTreesAsync(_log, CancellationToken.None);
                 if (error != FsError.Isolated)
                     error = (await data).Or(error);
@@ -280,8 +284,9 @@ public sealed partial class Transaction
         return FsError.Isolated;
     }
 
-    // A leader in this process can prepare its commit meanwhile: it waits for the contents before it writes the super
-    // block. It has to in any case when it has begun to commit what shows contents that could not be written.
+    // A leader in this process can prepare its commit during data writeback, because it waits for the data before it
+    // writes the super block. It must wait, regardless of size, if it has started to commit references to data that
+    // could not be written.
     private (Task<FsError> Data, bool IsLeft) StartDataFlush()
     {
         var data = _dataWriteback.FlushAsync(CancellationToken.None).AsTask();
@@ -301,7 +306,7 @@ public sealed partial class Transaction
         OnRetry?.Invoke(FsError.None);
     }
 
-    // On this thread, which has nothing else to do until they are durable.
+    // Blocks this thread, which has nothing else to do until the blocks are durable.
     private async ValueTask<FsError> WriteBlocksAsync()
     {
         var error = await _writer.WriteAllAsync(CancellationToken.None);
@@ -312,7 +317,7 @@ public sealed partial class Transaction
     {
         if (error == FsError.Isolated)
         {
-            Isolate("The leader or a device has cut this mount off.");
+            Isolate("This mount was fenced by the leader or rejected by a device.");
             return false;
         }
 
@@ -322,7 +327,7 @@ public sealed partial class Transaction
         return !IsIsolated;
     }
 
-    // Nothing else touches the writer, the allocator and the log record while this runs.
+    // Nothing else accesses the writer, the allocator or the log record while this runs.
     private async ValueTask<FsError> SortIntoBlocksAsync()
     {
         int needed;
@@ -347,8 +352,8 @@ public sealed partial class Transaction
         if (error != FsError.None)
         {
             Isolate(
-                $"A commit could not be prepared: {FsErrorTable.TextOf(error)}; {_trees?.Fault}{_extents?.Fault}. "
-                + "The last committed state stands; mount again.");
+                $"Cannot prepare a commit: {FsErrorTable.TextOf(error)}; {_trees?.Fault}{_extents?.Fault}. "
+                + "The last committed state is intact. Mount the volume again.");
             return FsError.Isolated;
         }
 
@@ -379,10 +384,11 @@ public sealed partial class Transaction
         return error;
     }
 
-    // Free blocks of the mount, those not reusable yet included: what a change of a tree takes from them, the tree has.
+    // The mount's free blocks, including those that are not yet reusable. A tree grows by exactly the amount that this
+    // drops.
     private long OwnedBlocks() => (long)(_allocator!.Avail.TotalNr.Value + _allocator.Freed.TotalNr.Value);
 
-    // Sets the bits of every lock range with dirty items (engine §4.3).
+    // Sets the bloom bits of every lock range that has dirty items.
     private async ValueTask<FsError> WriteBloomAsync()
     {
         var lease = default(Blocks.BlockLease);

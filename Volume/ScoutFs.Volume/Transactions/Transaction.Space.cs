@@ -19,17 +19,18 @@ public sealed partial class Transaction
     private bool _wantsData;
     private long _refillCount;
 
-    /// <summary>Grows when a transaction opens with more data blocks than the previous one left, or with the low flag
-    /// of metadata cleared. With or without the gate.</summary>
+    /// <summary>Increases when a transaction opens with more data blocks than the previous one left, or with the
+    /// metadata low flag cleared. May be read without the mount lock.</summary>
     internal long RefillCount => Interlocked.Read(ref _refillCount);
 
-    /// <summary>The mount has too few data blocks for the largest operation.</summary>
+    /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
     internal bool IsDataExhausted => _log.DataAvail.TotalLen < DataSpace.EnoughBlocks;
 
     /// <summary>Data blocks of 4 KiB that were freed since the last commit.</summary>
     internal long FreedDataBlocks => _freedDataBlocks;
 
-    /// <summary>The leader's counts plus this mount's uncommitted data blocks and inodes; without the gate.</summary>
+    /// <summary>Returns the leader's counts, adjusted for this mount's uncommitted data blocks and inodes. Called
+    /// without the mount lock.</summary>
     internal async ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(CancellationToken cancellationToken)
     {
         const int attempts = 3;
@@ -57,9 +58,9 @@ public sealed partial class Transaction
         }
     }
 
-    /// <summary>Commits, and has the leader collect data blocks from other mounts if this one has run out; without the
-    /// gate.</summary>
-    /// <returns>None, whether or not blocks came; Isolated; Cancelled.</returns>
+    /// <summary>Commits and, if this mount has run out of data blocks, asks the leader to reclaim some from other
+    /// mounts. Called without the mount lock.</summary>
+    /// <returns>None, whether or not blocks were granted; Isolated; Cancelled.</returns>
     internal async ValueTask<FsError> RequestSpaceAsync(CancellationToken cancellationToken)
     {
         long refills = RefillCount;
@@ -82,7 +83,7 @@ public sealed partial class Transaction
         return counts;
     }
 
-    // An exhausted allocator without the low flag is how every mount asks for blocks (docs/internals/protocol.md, "Free space").
+    // A mount requests blocks by committing an exhausted allocator without the low flag (docs/internals/protocol.md).
     private void OnSendingCommit()
     {
         lock (_gate)

@@ -10,48 +10,48 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Transactions;
 
-/// <summary>What <see cref="Transaction.TryHold"/> answers.</summary>
+/// <summary>The result of <see cref="Transaction.TryHold"/>.</summary>
 public enum HoldResult
 {
-    /// <summary>Changes may be made until the gate is left.</summary>
+    /// <summary>The caller may make changes until it releases the mount lock.</summary>
     Held,
 
-    /// <summary>After a commit.</summary>
+    /// <summary>The caller must retry after a commit.</summary>
     Again,
 
-    /// <summary>The volume has no room for changes that take space.</summary>
+    /// <summary>The volume has too little free space for the change.</summary>
     NoSpace,
 }
 
-/// <summary>The one open transaction of a mount (engine §5).</summary>
+/// <summary>The single open transaction of a mount.</summary>
 /// <remarks>
-/// <para>It collects the dirty items of the item cache, srch entries, data extents taken and freed, and file data.
-/// Changes are made by attempts under the gate (<see cref="TryHold"/>), so a commit never meets a half done one. All
-/// that it waits for is a fetch of free data extents under way.</para>
-/// <para>Until the commit nothing but the free data extents touches metadata blocks: the commit itself sorts the dirty
-/// items into the mount's log tree. So all copy-on-write happens in one place, one after the other.</para>
-/// <para><b>Thread rule.</b> Members are called with the gate held unless they say otherwise. The commit runs alone:
-/// while it does, no attempt changes anything.</para>
+/// <para>It collects the item cache's dirty items, srch entries, allocated and freed data extents, and file data.
+/// Attempts make their changes under the mount lock (<see cref="TryHold"/>), so a commit never sees a partial change.
+/// The only thing that a commit waits for before it starts is an in-flight refill of free data extents.</para>
+/// <para>Before the commit, only those refills modify metadata blocks. The commit itself inserts the dirty items into
+/// the mount's log tree, so all copy-on-write happens sequentially in one place.</para>
+/// <para><b>Threading.</b> Unless documented otherwise, members are called with the mount lock held. No attempt changes
+/// anything while a commit runs.</para>
 /// </remarks>
 public sealed partial class Transaction : IDisposable
 {
-    // Blocks that a commit needs besides those that grow with what is dirty: bloom, srch tail and parents, the two
-    // trees of data extents, allocator heads, paths.
+    // The fixed block overhead of a commit: the bloom block, the srch tail and its parents, the two data extent trees,
+    // the allocator heads and btree paths.
     private const int BaseBlocks = 96;
 
-    // Reasons for a commit before the interval: keeps memory and the commit's length bounded.
+    // Thresholds that force a commit before the interval expires, to bound memory use and commit latency.
     private const int MaxDirtyItems = 256 * 1024;
     private const long MaxDirtyBytes = 48 << 20;
 
-    // Scattered items dirty a leaf of 64 KiB each: memory of the writer that stays with the process.
+    // Each scattered item dirties a 64 KiB leaf, and the process keeps the memory that the writer has touched.
     private const int LikelyMaxBlocks = 1536;
 
-    // Leaves that a split makes are filled to a quarter at the least, counting what an item costs besides its value.
+    // A split leaves each leaf at least a quarter full, counting the per-item overhead.
     private const int MinLeafBytes = FormatConstants.LargeBlockBytes / 4;
     private const int ItemOverheadBytes = 64;
     private const int WriterBlocks = 8192;
 
-    // Contents that the leader of this node may wait for: others wait for its commits.
+    // The most file data that a leader in this process waits for during its commit, which delays other mounts.
     private const long MaxLeftBytes = 16 << 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
@@ -69,11 +69,11 @@ public sealed partial class Transaction : IDisposable
     private readonly ExtentSet _freedData = new();
     private readonly DataSpace _dataSpace;
 
-    // What the leader handed out, and what the commit will hand back.
+    // The log trees record that the leader granted and that the commit sends back.
     private LogTrees _log;
     private ListAllocator? _allocator;
 
-    // Metadata blocks that the log's item tree has, or more.
+    // An upper bound on the number of metadata blocks in the log's item tree.
     private long _logBlocks;
     private Task<FsError>? _running;
     private Task<FsError>? _taking;
@@ -102,69 +102,72 @@ public sealed partial class Transaction : IDisposable
         _dataSpace = new DataSpace(this, _counters);
     }
 
-    /// <summary>What the mount shares with a leader in its process; else null.</summary>
+    /// <summary>The flush pair shared with a leader in the same process, or null.</summary>
     public SharedFlushPair? WithLeader { get; init; }
 
     /// <summary>Seq of the open transaction; 0 before the first.</summary>
     public ulong TransSeq { get; private set; }
 
-    /// <summary>The mount's id; 0 before the first transaction.</summary>
+    /// <summary>The mount ID (rid); 0 before the first transaction.</summary>
     public ulong Rid => _log.Rid;
 
-    /// <summary>Grows with every commit whose items have become clean; reads from before may be outdated.</summary>
+    /// <summary>Increases whenever a commit marks its items clean. Forest reads that started earlier may be
+    /// stale.</summary>
     public ulong CommitStamp { get; private set; }
 
-    /// <summary>Grows with every change.</summary>
+    /// <summary>Increases with every change.</summary>
     public long ChangeCount { get; private set; }
 
-    /// <summary>Commits that have ended, for statistics.</summary>
+    /// <summary>The number of commits that have finished.</summary>
     public long CommitCount { get; private set; }
 
-    /// <summary>Memory of the blocks that the commit under way writes.</summary>
+    /// <summary>The memory used by the dirty blocks of the commit in progress.</summary>
     public long MemoryBytes => _writer.MemoryBytes;
 
-    /// <summary>Blocks by which a commit needed more than was kept for it, at the most: above 0 is a bug that cuts a
-    /// mount off once blocks are scarce.</summary>
+    /// <summary>The largest number of blocks by which a commit exceeded its reservation. A value above 0 is a bug that
+    /// would isolate the mount when blocks are scarce.</summary>
     public int OverrunBlocks { get; private set; }
 
-    /// <summary>A commit runs: nothing may be changed.</summary>
+    /// <summary>Whether a commit is running, during which nothing may be changed.</summary>
     public bool IsCommitting { get; private set; }
 
-    /// <summary>The mount was cut off, or found itself broken: nothing is changed or committed any more.</summary>
+    /// <summary>Whether the mount was fenced or has isolated itself after a fault. Nothing is changed or committed
+    /// afterward.</summary>
     public bool IsIsolated { get; private set; }
 
-    /// <summary>Free metadata blocks are scarce: what takes space is refused. With or without the gate.</summary>
+    /// <summary>Whether free metadata blocks are scarce, so that space-consuming operations are rejected. May be read
+    /// without the mount lock.</summary>
     public bool IsMetaLow => (_log.MetaAvail.Flags.Value & AllocRoot.FlagLow) != 0;
 
     /// <summary>Free data blocks that the leader has granted to this mount; approximate during a commit.</summary>
     public ulong GrantedDataBlocks => _log.DataAvail.TotalLen.Value + _dataSpace.FreeBlocks;
 
-    /// <summary>Why it was isolated, for messages.</summary>
+    /// <summary>The reason that the mount was isolated, for use in messages.</summary>
     public string IsolationReason { get; private set; } = "";
 
-    /// <summary>Why the running commit has failed so far; it is tried again. None: it has not. With or without the
-    /// gate.</summary>
+    /// <summary>The latest error of a commit that is being retried, or None. May be read without the mount
+    /// lock.</summary>
     public FsError RetryError { get; private set; }
 
     /// <summary>Free data blocks to allocate from.</summary>
     public DataSpace DataSpace => _dataSpace;
 
-    /// <summary>Nothing has changed: a commit would not make more room.</summary>
+    /// <summary>Whether nothing has changed, so that a commit would not free any capacity.</summary>
     internal bool IsClean => _items.DirtyCount == 0 && _allocator is null && _freedData.Count == 0
         && _srchEntries.Count == 0;
 
-    /// <summary>Called once, without the gate, when the mount is isolated.</summary>
+    /// <summary>Called once, without the mount lock, when the mount is isolated.</summary>
     public Action? OnIsolated { get; set; }
 
-    /// <summary>Called when the leader has closed the mount's log tree and given it another, with the gate held; must
-    /// not block.</summary>
+    /// <summary>Called with the mount lock held when the leader has finalized the mount's log tree and granted a new
+    /// one. Must not block.</summary>
     public Action? OnLogFinalized { get; set; }
 
-    /// <summary>Called each time that a commit failed and will be tried again, with the error; and with None when one
-    /// that had failed has succeeded. Without the gate; must not block.</summary>
+    /// <summary>Called with the error each time a commit fails and will be retried, and with None when a retry
+    /// succeeds. Called without the mount lock; must not block.</summary>
     public Action<FsError>? OnRetry { get; set; }
 
-    /// <summary>Opens the first transaction; without the gate.</summary>
+    /// <summary>Opens the first transaction. Called without the mount lock.</summary>
     public async ValueTask<FsError> OpenAsync(CancellationToken cancellationToken)
     {
         var (error, log) = await _leader.GetLogTreesAsync(cancellationToken);
@@ -175,7 +178,7 @@ public sealed partial class Transaction : IDisposable
         return FsError.None;
     }
 
-    /// <summary>Whether an attempt may change something now (engine §5.2).</summary>
+    /// <summary>Checks whether an attempt may make changes now.</summary>
     public HoldResult TryHold(bool isAllocating)
     {
         if (IsCommitting || TransSeq == 0 || IsIsolated)
@@ -196,30 +199,32 @@ public sealed partial class Transaction : IDisposable
         return IsClean ? HoldResult.NoSpace : HoldResult.Again;
     }
 
-    /// <summary>Waits for a commit that <see cref="TryHold"/> has asked for, or that has to include a change of then;
-    /// with or without the gate, await without it.</summary>
-    /// <param name="commitCount">What <see cref="CommitCount"/> was: if a commit has ended since, it was that.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>None; Isolated; Cancelled when only the wait was given up.</returns>
+    /// <summary>Waits for the commit that <see cref="TryHold"/> required, or that includes a change made at that time.
+    /// May be called with the mount lock held, but must be awaited without it.</summary>
+    /// <param name="commitCount">The value of <see cref="CommitCount"/> at that time. If a commit has finished since
+    /// then, the call returns immediately.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>None; Isolated; or Cancelled, which cancels only the wait and not the commit.</returns>
     public ValueTask<FsError> CommitSinceAsync(long commitCount, CancellationToken cancellationToken)
     {
         lock (_gate)
             return CommitCount != commitCount ? new(FsError.None) : CommitAsync(cancellationToken);
     }
 
-    /// <summary>Notes an entry for the srch log; entries toggle, so a removal is noted the same way.</summary>
+    /// <summary>Queues an entry for the srch log. Entries toggle, so a removal is recorded the same way.</summary>
     public void AddSrchEntry(in SrchEntry entry)
     {
         _counters.AddGated(Counter.SrchAddEntry);
         _srchEntries.Add(entry);
     }
 
-    /// <summary>Notes data blocks that no extent refers to any more.</summary>
+    /// <summary>Frees data blocks that are no longer referenced by any extent.</summary>
     public void FreeData(in FreeExtent extent)
     {
         _counters.AddGated(Counter.AllocFreeData);
 
-        // Files that are deleted together mostly lie together, and each extent costs the commit a change of two trees.
+        // Coalesce the extents: files deleted together are often adjacent, and the commit updates two indexes per
+        // extent.
         _freedData.Add(extent);
         _freedDataBlocks += (long)extent.Count;
     }
@@ -231,15 +236,16 @@ public sealed partial class Transaction : IDisposable
         _addedInodes += delta;
     }
 
-    /// <summary>Cuts the mount off: every operation and commit ends with Isolated. With or without the gate.</summary>
+    /// <summary>Isolates the mount: every operation and commit fails with Isolated. May be called with or without the
+    /// mount lock.</summary>
     public void Isolate(string reason)
     {
         Poison(reason);
         TellIsolated();
     }
 
-    /// <summary>Lets nothing be changed or committed from now on; with the gate held, so that no commit can find what
-    /// was left half done. <see cref="TellIsolated"/> follows, without the gate.</summary>
+    /// <summary>Forbids any further change or commit. Call it before releasing the mount lock, so that no commit can
+    /// see a partial change. Then call <see cref="TellIsolated"/> without the mount lock.</summary>
     internal void Poison(string reason)
     {
         lock (_gate)
@@ -252,7 +258,7 @@ public sealed partial class Transaction : IDisposable
         }
     }
 
-    /// <summary>Ends whatever waits, after <see cref="Poison"/>.</summary>
+    /// <summary>Invokes <c>OnIsolated</c> once after <see cref="Poison"/>, which wakes all waiters.</summary>
     internal void TellIsolated()
     {
         lock (_gate)
@@ -265,7 +271,8 @@ public sealed partial class Transaction : IDisposable
         OnIsolated?.Invoke();
     }
 
-    /// <summary>Waits for a commit or allocation under way, which are the last; without the gate.</summary>
+    /// <summary>Stops the transaction and waits for any commit or refill in progress. Called without the mount
+    /// lock.</summary>
     public async ValueTask StopAsync()
     {
         while (true)
@@ -296,7 +303,7 @@ public sealed partial class Transaction : IDisposable
 
     private int AvailableBlocks() => _allocator?.AvailableBlocks ?? (int)_log.MetaAvail.FirstNr.Value;
 
-    // A freed head that is nearly full is rotated when the allocator opens (engine §3.2).
+    // The allocator replaces a nearly full freed list head with an empty one when it opens.
     private int FreeRoomBlocks()
     {
         if (_allocator is not null)
@@ -305,15 +312,15 @@ public sealed partial class Transaction : IDisposable
         return room < ListAllocator.RotateBelowRoom ? FormatConstants.ListBlockEntries - 2 : room;
     }
 
-    // More than these a commit cannot need, whatever the trees look like.
+    // An upper bound on the blocks that a commit needs, regardless of the shape of the trees.
     private int NeededBlocks() => IsClean
         ? BaseBlocks / 4
         : BaseBlocks + NeededItemBlocks() + (2 * (_freedData.Count + _dataSpace.ExtentCount))
             + (_srchEntries.Count / 2048);
 
-    // A page's items lie in two leaves and change a parent, but of those written blindly each may lie in another leaf;
-    // or each block of the log is copied and split once, and new items fill new leaves. Many files made in a row change
-    // many pages and few blocks.
+    // Returns the smaller of two bounds. By pages: a page's items span two leaves and modify one parent, and each blind
+    // write may land in a different leaf. By log size: each log block is copied and split once, and new items fill new
+    // leaves. The second is tighter when many files are created in sequence, which dirties many pages but few blocks.
     private int NeededItemBlocks()
     {
         long byPages = (3L * _items.DirtyPages) + (2L * _items.ScatteredCount);
