@@ -47,7 +47,7 @@ public sealed class BlockCache : IDisposable
     private bool _isDisposed;
 
     // Non-null while a caller waits for a slot. Set under _latch; cleared without it.
-    private TaskCompletionSource<FsError>? _room;
+    private TaskCompletionSource<FsError>? _slotFreed;
 
     /// <summary>The memory used by cached blocks, in bytes.</summary>
     public long MemoryBytes
@@ -169,31 +169,31 @@ public sealed class BlockCache : IDisposable
             var result = await LoadAsync(blockRef, magic, cancellationToken);
             if (result.Error != FsError.NoBuffers)
                 return result;
-            if (await WaitForRoomAsync(cancellationToken) is var error and not FsError.None)
+            if (await WaitForSlotAsync(cancellationToken) is var error and not FsError.None)
                 return new BlockReadResult(error);
         }
     }
 
     /// <summary>Waits until a slot is neither leased nor loading. Another caller may take the slot first.</summary>
     /// <returns>None or Cancelled.</returns>
-    public async ValueTask<FsError> WaitForRoomAsync(CancellationToken cancellationToken)
+    public async ValueTask<FsError> WaitForSlotAsync(CancellationToken cancellationToken)
     {
         Task<FsError> waiting;
         lock (_latch)
         {
             Invariant.Require(!_isDisposed);
-            var room = Volatile.Read(ref _room);
-            if (room is null)
+            var slotFreed = Volatile.Read(ref _slotFreed);
+            if (slotFreed is null)
             {
-                room = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
+                slotFreed = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
 
                 // Publish the waiter before scanning the slots, so that a lease released after the scan wakes it.
-                _ = Interlocked.Exchange(ref _room, room);
+                _ = Interlocked.Exchange(ref _slotFreed, slotFreed);
             }
 
-            if (HasRoom())
+            if (HasFreeSlot())
                 return FsError.None;
-            waiting = room.Task;
+            waiting = slotFreed.Task;
         }
 
         return await waiting.OrCancelledAsync(cancellationToken);
@@ -292,13 +292,13 @@ public sealed class BlockCache : IDisposable
     }
 
     /// <summary>Wakes the callers that wait for a slot, because one may have become free.</summary>
-    internal void NotifyRoom()
+    internal void NotifySlotFreed()
     {
-        if (Volatile.Read(ref _room) is not null)
-            Interlocked.Exchange(ref _room, null)?.SetResult(FsError.None);
+        if (Volatile.Read(ref _slotFreed) is not null)
+            Interlocked.Exchange(ref _slotFreed, null)?.SetResult(FsError.None);
     }
 
-    private bool HasRoom()
+    private bool HasFreeSlot()
     {
         foreach (var slot in _slots)
         {
@@ -397,7 +397,7 @@ public sealed class BlockCache : IDisposable
             BlocksRead++;
             slot.IsLoading = false;
             _ = _loads.Remove(blockRef.Blkno);
-            NotifyRoom();
+            NotifySlotFreed();
             if (_isDisposed)
             {
                 // Readahead completed after Dispose, which left this slot to be freed here.

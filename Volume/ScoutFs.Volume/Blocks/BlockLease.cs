@@ -62,7 +62,7 @@ public struct BlockLease : IDisposable
         if (_block is null)
             return;
         if (Interlocked.Decrement(ref _block.LeaseCount) == 0)
-            _block.Cache?.NotifyRoom();
+            _block.Cache?.NotifySlotFreed();
         _block = null;
     }
 }

@@ -21,7 +21,7 @@ public sealed class BlockWriter : IDisposable
 {
     // Blocks per I/O request (1 MiB) and requests in flight (enough to keep a disk busy).
     private const int MaxVector = 16;
-    private const int MaxUnderWay = 4;
+    private const int MaxInFlight = 4;
 
     // Constant after construction.
     private readonly IBlockDevice _device;
@@ -33,7 +33,7 @@ public sealed class BlockWriter : IDisposable
     private readonly Dictionary<ulong, CachedBlock> _dirty;
     private readonly List<ulong> _order = [];
     private readonly List<ReadOnlyMemory<byte>> _lastVector = [];
-    private readonly Queue<Task<FsError>> _underWay = [];
+    private readonly Queue<Task<FsError>> _inFlight = [];
 
     /// <summary>Creates a writer.</summary>
     /// <param name="device">Metadata device, writable.</param>
@@ -145,12 +145,12 @@ public sealed class BlockWriter : IDisposable
             if (isLast)
                 result = await _device.Blocking.WriteAsync(offset, vector, cancellationToken);
             else
-                _underWay.Enqueue(_device.WriteAsync(offset, vector, cancellationToken).AsTask());
-            if (_underWay.Count == MaxUnderWay)
-                result = await _underWay.Dequeue();
+                _inFlight.Enqueue(_device.WriteAsync(offset, vector, cancellationToken).AsTask());
+            if (_inFlight.Count == MaxInFlight)
+                result = await _inFlight.Dequeue();
         }
 
-        while (_underWay.TryDequeue(out var write))
+        while (_inFlight.TryDequeue(out var write))
         {
             var error = await write;
             result = result == FsError.None ? error : result;

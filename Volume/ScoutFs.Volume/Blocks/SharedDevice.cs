@@ -28,7 +28,7 @@ public sealed class SharedDevice
 
     // Guarded by _latch, as is all User state: the sequence numbers of in-flight flushes, and a signal for the next
     // completion.
-    private readonly List<long> _underWay = [];
+    private readonly List<long> _inFlight = [];
     private TaskCompletionSource? _ended;
     private long _started;
     private long _failures;
@@ -57,7 +57,7 @@ public sealed class SharedDevice
         lock (_latch)
         {
             user.Begun++;
-            user.UnderWay++;
+            user.InFlight++;
             user.Since ??= _failures;
         }
     }
@@ -65,11 +65,11 @@ public sealed class SharedDevice
     private void EndWrite(User user)
     {
         lock (_latch)
-            user.UnderWay--;
+            user.InFlight--;
     }
 
     // Handles a flush by the first user of a pair by deferring it to the second.
-    private FsError Leave(SharedFlushPair pair)
+    private FsError Defer(SharedFlushPair pair)
     {
         lock (_latch)
         {
@@ -77,7 +77,7 @@ public sealed class SharedDevice
             bool isLost = IsLost(mark);
             if (isLost)
                 _ = Settle(pair.FirstUser, mark, FsError.Io);
-            pair.State = isLost ? PairState.Lost : PairState.Left;
+            pair.State = isLost ? PairState.Lost : PairState.Deferred;
             return isLost ? FsError.Io : FsError.None;
         }
     }
@@ -87,18 +87,18 @@ public sealed class SharedDevice
         IBlockDevice device, User user, SharedFlushPair? pair, CancellationToken cancellationToken)
     {
         Mark mark;
-        Mark left;
+        Mark deferred;
         long number;
         lock (_latch)
         {
             if (pair is { State: PairState.Lost })
                 return FsError.Io;
             mark = MarkOf(user);
-            left = pair is { State: PairState.Left } ? MarkOf(pair.FirstUser) : default;
-            if (IsLost(mark) || IsLost(left))
-                return SettleBoth(user, mark, pair, left, FsError.Io);
+            deferred = pair is { State: PairState.Deferred } ? MarkOf(pair.FirstUser) : default;
+            if (IsLost(mark) || IsLost(deferred))
+                return SettleBoth(user, mark, pair, deferred, FsError.Io);
             number = ++_started;
-            _underWay.Add(number);
+            _inFlight.Add(number);
         }
 
         var error = FsError.Io;
@@ -117,10 +117,10 @@ public sealed class SharedDevice
             Task ended;
             lock (_latch)
             {
-                if (error == FsError.None && (IsLost(mark) || IsLost(left)))
+                if (error == FsError.None && (IsLost(mark) || IsLost(deferred)))
                     error = FsError.Io;
-                if (error != FsError.None || (mark.Since is null && left.Since is null) || !IsAnyUnderWay(last))
-                    return SettleBoth(user, mark, pair, left, error);
+                if (error != FsError.None || (mark.Since is null && deferred.Since is null) || !IsAnyInFlight(last))
+                    return SettleBoth(user, mark, pair, deferred, error);
                 _ended ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 ended = _ended.Task;
             }
@@ -136,7 +136,7 @@ public sealed class SharedDevice
         long last;
         lock (_latch)
         {
-            _ = _underWay.Remove(number);
+            _ = _inFlight.Remove(number);
             _failures += error == FsError.None ? 0 : 1;
             last = _started;
             ended = _ended;
@@ -159,27 +159,27 @@ public sealed class SharedDevice
 
     // The result of the second user's flush also applies to the writes that the first user had deferred when it
     // started.
-    private static FsError SettleBoth(User user, in Mark mark, SharedFlushPair? pair, in Mark left, FsError error)
+    private static FsError SettleBoth(User user, in Mark mark, SharedFlushPair? pair, in Mark deferred, FsError error)
     {
-        if (left.Since is not null)
+        if (deferred.Since is not null)
         {
-            _ = Settle(pair!.FirstUser, left, error);
+            _ = Settle(pair!.FirstUser, deferred, error);
             if (error != FsError.None)
                 pair.State = PairState.Lost;
-            else if (pair.FirstUser.Begun == left.Begun)
+            else if (pair.FirstUser.Begun == deferred.Begun)
                 pair.State = PairState.Flushed;
         }
 
         return Settle(user, mark, error);
     }
 
-    private Mark MarkOf(User user) => new(user.Since, user.UnderWay == 0 ? user.Begun : -1, _failures);
+    private Mark MarkOf(User user) => new(user.Since, user.InFlight == 0 ? user.Begun : -1, _failures);
 
     private bool IsLost(in Mark mark) => mark.Since is { } since && since != _failures;
 
-    private bool IsAnyUnderWay(long last)
+    private bool IsAnyInFlight(long last)
     {
-        foreach (long number in _underWay)
+        foreach (long number in _inFlight)
         {
             if (number <= last)
                 return true;
@@ -206,7 +206,7 @@ public sealed class SharedDevice
         public long Begun;
 
         /// <summary>The number of writes in flight.</summary>
-        public int UnderWay;
+        public int InFlight;
     }
 
     /// <summary>The device as one user sees it.</summary>
@@ -283,7 +283,7 @@ public sealed class SharedDevice
         {
             if (_pair is null)
                 return _shared.FlushAsync(_device, _user, null, cancellationToken);
-            return _pair.FirstUser == _user ? new(_shared.Leave(_pair)) : FlushBothAsync(_pair, cancellationToken);
+            return _pair.FirstUser == _user ? new(_shared.Defer(_pair)) : FlushBothAsync(_pair, cancellationToken);
         }
 
         public ValueTask<FsError> DiscardAsync(

@@ -52,7 +52,7 @@ internal enum PairState
     Flushed,
 
     /// <summary>The flush is deferred to the second user.</summary>
-    Left,
+    Deferred,
 
     /// <summary>A failed flush may have lost the writes.</summary>
     Lost,

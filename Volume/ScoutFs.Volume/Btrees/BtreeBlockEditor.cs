@@ -44,7 +44,7 @@ internal readonly ref struct BtreeBlockEditor
     public static bool IsWorthCompactingAt(int totalItemBytes) => totalItemBytes * 100 / FillBytes < 80;
 
     /// <summary>Initializes an empty block at a level, preserving the common block header.</summary>
-    public static void Initialise(Span<byte> block, int level)
+    public static void Initialize(Span<byte> block, int level)
     {
         var header = Disk.Ref<BlockHeader>(block);
         block.Clear();

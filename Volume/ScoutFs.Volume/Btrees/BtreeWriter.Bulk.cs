@@ -174,7 +174,7 @@ public sealed partial class BtreeWriter
     private BtreeBlockEditor CreateSibling(BtreeBlockEditor block, scoped ref BlockRef siblingRef)
     {
         var bytes = _writer.Create(ref siblingRef, BlockMagic.Btree, _allocator);
-        BtreeBlockEditor.Initialise(bytes, block.View.Level);
+        BtreeBlockEditor.Initialize(bytes, block.View.Level);
         return new BtreeBlockEditor(bytes);
     }
 }

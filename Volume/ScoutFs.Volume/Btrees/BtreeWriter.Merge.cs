@@ -18,7 +18,7 @@ public sealed partial class BtreeWriter
 {
     private enum MergeOutcome
     {
-        GoOn,
+        Continue,
         NeedsJoin,
         Failed,
     }
@@ -76,7 +76,7 @@ public sealed partial class BtreeWriter
             ReleaseLeases();
             if (outcome == MergeOutcome.Failed)
                 return (FsError.Corrupt, root, false);
-            if (outcome == MergeOutcome.GoOn)
+            if (outcome == MergeOutcome.Continue)
                 continue;
 
             _ = TryPeekKey(source, out key);
@@ -143,7 +143,7 @@ public sealed partial class BtreeWriter
         bool isDeletion = (item.Flags & BtreeItem.FlagDeletion) != 0;
         if (isDeletion && IsLeafToJoin(root, item.Key))
             return MergeOutcome.NeedsJoin;
-        int valueBytes = isDeletion ? NoRoom : item.Value.Length;
+        int valueBytes = isDeletion ? NoValue : item.Value.Length;
         var leaf = DescendToInsert(ref root, item.Key, valueBytes, run >= RunItems, out var leafEnd);
         int next = leaf.View.LowerBound(item.Key);
         int previous = next == 0 ? leaf.View.Last() : leaf.View.Previous(next);
@@ -187,7 +187,7 @@ public sealed partial class BtreeWriter
             else if (isThere)
             {
                 if (leaf.View.Item(next).ValLen != item.Value.Length && !leaf.HasRoom(item.Value.Length))
-                    return MergeOutcome.GoOn;
+                    return MergeOutcome.Continue;
                 _counters.Add(Counter.BtreeMergeUpdate);
                 leaf.Update(next, item.Seq, item.Flags, item.Value);
                 previous = next;
@@ -196,7 +196,7 @@ public sealed partial class BtreeWriter
             else
             {
                 if (!leaf.HasRoom(item.Value.Length))
-                    return MergeOutcome.GoOn;
+                    return MergeOutcome.Continue;
                 _counters.Add(Counter.BtreeMergeInsert);
                 previous = leaf.InsertBetween(previous, next, item.Key, item.Seq, item.Flags, item.Value);
             }
@@ -205,12 +205,12 @@ public sealed partial class BtreeWriter
             source.Advance();
             run++;
             if (!source.TryPeek(out item))
-                return MergeOutcome.GoOn;
+                return MergeOutcome.Continue;
             Invariant.Require(last < item.Key);
             if (item.Key > leafEnd)
             {
                 run = 0;
-                return MergeOutcome.GoOn;
+                return MergeOutcome.Continue;
             }
 
             if (next != 0 && leaf.View.Item(next).Key < item.Key)

@@ -21,7 +21,7 @@ namespace ScoutFs.Volume.Btrees;
 public sealed partial class BtreeWriter : IDisposable
 {
     // A value length that reserves no space, used when the item is about to be removed.
-    private const int NoRoom = -1;
+    private const int NoValue = -1;
 
     private readonly BlockCache _cache;
     private readonly Counters _counters;
@@ -246,7 +246,7 @@ public sealed partial class BtreeWriter : IDisposable
         if (root.Height == 0)
         {
             var leaf = _writer.Create(ref root.Ref, BlockMagic.Btree, _allocator);
-            BtreeBlockEditor.Initialise(leaf, 0);
+            BtreeBlockEditor.Initialize(leaf, 0);
             root.Height = 1;
         }
 
@@ -260,7 +260,7 @@ public sealed partial class BtreeWriter : IDisposable
             bool hasRoom = level == 0
                 ? block.HasRoom(valueBytes) || block.HasValueOfLength(key, valueBytes)
                 : block.HasRoom(Disk.SizeOf<BlockRef>());
-            hasRoom |= valueBytes == NoRoom;
+            hasRoom |= valueBytes == NoValue;
             if (!hasRoom)
             {
                 if (block.IsWorthCompacting)
@@ -295,7 +295,7 @@ public sealed partial class BtreeWriter : IDisposable
     {
         var child = root.Ref;
         var bytes = _writer.Create(ref root.Ref, BlockMagic.Btree, _allocator);
-        BtreeBlockEditor.Initialise(bytes, root.Height);
+        BtreeBlockEditor.Initialize(bytes, root.Height);
         root.Height++;
         var editor = new BtreeBlockEditor(bytes);
         editor.Insert(ItemKey.Max, 0, 0, Disk.Bytes(in child));

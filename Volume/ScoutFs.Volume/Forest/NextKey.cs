@@ -23,7 +23,7 @@ public static class NextKey
         BlockCache cache, ForestRoots roots, ItemKey from, CancellationToken cancellationToken)
     {
         cache.Counters.Add(Counter.ForestRootsNextHint);
-        var least = ItemKey.Max;
+        var min = ItemKey.Max;
         using var cursor = new BtreeCursor(cache);
         foreach (var source in roots.Sources)
         {
@@ -31,10 +31,10 @@ public static class NextKey
             var status = await cursor.SeekAsync(from, cancellationToken);
             if (status == BtreeStatus.Corrupt)
                 return (cursor.Error, default);
-            if (status == BtreeStatus.Found && cursor.Key < least)
-                least = cursor.Key;
+            if (status == BtreeStatus.Found && cursor.Key < min)
+                min = cursor.Key;
         }
 
-        return (FsError.None, least);
+        return (FsError.None, min);
     }
 }

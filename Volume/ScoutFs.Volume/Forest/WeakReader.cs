@@ -23,7 +23,7 @@ public sealed class WeakReader : IDisposable
     private readonly BlockCache _cache;
     private readonly TimeProvider _time;
     private readonly BlockPool _pool = new(1);
-    private readonly AsyncMutex _turn = new();
+    private readonly AsyncMutex _mutex = new();
     private ForestRoots? _roots;
     private (BlockRef Fs, BlockRef Logs) _refs;
     private long _rootsTime;
@@ -67,15 +67,15 @@ public sealed class WeakReader : IDisposable
     public async ValueTask<FsError> ScanAsync(
         ItemKey first, ItemKey last, Func<ForestCursor, bool> take, CancellationToken cancellationToken)
     {
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return FsError.Cancelled;
         try
         {
-            return await ScanAloneAsync(first, last, take, cancellationToken);
+            return await ScanLockedAsync(first, last, take, cancellationToken);
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 
@@ -83,32 +83,32 @@ public sealed class WeakReader : IDisposable
     /// <returns>None and the super block; Corrupt, Io, Cancelled.</returns>
     public async ValueTask<(FsError Error, SuperBlock Super)> ReadSuperAsync(CancellationToken cancellationToken)
     {
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return (FsError.Cancelled, default);
         try
         {
-            return await ReadSuperAloneAsync(cancellationToken);
+            return await ReadSuperLockedAsync(cancellationToken);
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
     }
 
     /// <summary>Drops the cached roots, so that the next read starts from the current super block.</summary>
     public async ValueTask<FsError> InvalidateAsync(CancellationToken cancellationToken)
     {
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return FsError.Cancelled;
         _roots = null;
-        _turn.Leave();
+        _mutex.Leave();
         return FsError.None;
     }
 
     /// <inheritdoc/>
     public void Dispose() => _pool.Dispose();
 
-    private async ValueTask<FsError> ScanAloneAsync(
+    private async ValueTask<FsError> ScanLockedAsync(
         ItemKey first, ItemKey last, Func<ForestCursor, bool> take, CancellationToken cancellationToken)
     {
         var at = first;
@@ -146,7 +146,7 @@ public sealed class WeakReader : IDisposable
         if (_roots is not null && _time.GetElapsedTime(_rootsTime) < MaxAge)
             return FsError.None;
         long now = _time.GetTimestamp();
-        var (error, super) = await ReadSuperAloneAsync(cancellationToken);
+        var (error, super) = await ReadSuperLockedAsync(cancellationToken);
         if (error != FsError.None)
             return error;
         _refs = (super.FsRoot.Ref, super.LogsRoot.Ref);
@@ -156,7 +156,7 @@ public sealed class WeakReader : IDisposable
         return error;
     }
 
-    private async ValueTask<(FsError Error, SuperBlock Super)> ReadSuperAloneAsync(CancellationToken cancellationToken)
+    private async ValueTask<(FsError Error, SuperBlock Super)> ReadSuperLockedAsync(CancellationToken cancellationToken)
     {
         var block = _pool.TryRent()!;
         try

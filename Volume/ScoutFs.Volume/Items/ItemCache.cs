@@ -81,7 +81,7 @@ public sealed class ItemCache
     /// <summary>Changes whenever an item changes or a lock is released. May be read without the mount lock.</summary>
     public long ChangeStamp => Volatile.Read(ref _changeStamp);
 
-    /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or has gained metadata that affects
+    /// <summary>Advances <c>PathStamp</c>, because a directory has lost its name or had an xattr change that may affect
     /// path resolution.</summary>
     public void ChangePaths() => Volatile.Write(ref _pathStamp, _pathStamp + 1);
 
@@ -160,7 +160,7 @@ public sealed class ItemCache
         if (page.Slots[index].Has(ItemState.Persistent))
             Write(key, seq, default, ItemState.Deletion);
         else
-            Vanish(page, index);
+            MarkAbsent(page, index);
     }
 
     /// <summary>Writes a version blindly, under a write-only lock.</summary>
@@ -309,7 +309,7 @@ public sealed class ItemCache
                 if (slot.Has(ItemState.Forced))
                     RemoveEntry(page, i);
                 else if (slot.Has(ItemState.Deletion))
-                    Vanish(page, i);
+                    MarkAbsent(page, i);
                 else
                     slot.State |= ItemState.Persistent;
             }
@@ -528,7 +528,7 @@ public sealed class ItemCache
     }
 
     // Records that the key is absent.
-    private void Vanish(ItemPage page, int index)
+    private void MarkAbsent(ItemPage page, int index)
     {
         if (page.Slots[index].Has(ItemState.Dirty))
             Clean(page, index);

@@ -103,10 +103,10 @@ public sealed class ClusterLock
     /// <summary>Decides whether to relocate a few file data blocks instead of overwriting them, and charges them to
     /// this grant's budget. When nodes take turns writing, relocation saves one commit per lock handoff.</summary>
     /// <param name="blocks">The number of blocks.</param>
-    /// <param name="most">The maximum number of blocks to relocate at a time.</param>
-    internal bool TryMove(ulong blocks, int most)
+    /// <param name="max">The maximum number of blocks to relocate at a time.</param>
+    internal bool TryMove(ulong blocks, int max)
     {
-        if (blocks > (ulong)Math.Min(most, MovableBlocks))
+        if (blocks > (ulong)Math.Min(max, MovableBlocks))
             return false;
         MovableBlocks -= (int)blocks;
         return true;

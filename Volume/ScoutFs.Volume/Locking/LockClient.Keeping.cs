@@ -17,7 +17,7 @@ public sealed partial class LockClient
 
     // The relocation budget for each grant of a lock that was recently invalidated. It limits file fragmentation.
     private const int BlocksToMove = 64;
-    private static readonly TimeSpan Lately = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RecentWindow = TimeSpan.FromSeconds(1);
 
     // A direct-mapped table of recently invalidated locks. A colliding lock replaces the entry.
     private readonly (ItemKey Key, long At)[] _taken = new (ItemKey, long)[64];
@@ -30,8 +30,8 @@ public sealed partial class LockClient
         clusterLock.IsMissed = false;
         clusterLock.Since = _time.GetTimestamp();
         var (key, at) = TakenAt(clusterLock.Range.Start);
-        bool isFoughtFor = key == clusterLock.Range.Start && at != 0 && _time.GetElapsedTime(at) < Lately;
-        clusterLock.MovableBlocks = isFoughtFor ? BlocksToMove : 0;
+        bool isContended = key == clusterLock.Range.Start && at != 0 && _time.GetElapsedTime(at) < RecentWindow;
+        clusterLock.MovableBlocks = isContended ? BlocksToMove : 0;
     }
 
     private ref (ItemKey Key, long At) TakenAt(in ItemKey key) =>
@@ -101,7 +101,7 @@ public sealed partial class LockClient
 
     // Called after an invalidation. Requests the lock again on behalf of its waiters, so that they need not wake up to
     // do so.
-    private void FetchBack(ClusterLock clusterLock)
+    private void RequestAgain(ClusterLock clusterLock)
     {
         TakenAt(clusterLock.Range.Start) = (clusterLock.Range.Start, _time.GetTimestamp());
         var wanted = LockMode.Null;

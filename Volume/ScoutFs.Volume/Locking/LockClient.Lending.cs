@@ -10,7 +10,7 @@ public sealed partial class LockClient
 {
     // The process must wake up and touch a page before it is invalidated again, and one instruction may need several
     // pages.
-    private static readonly TimeSpan MinLent = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan MinLeaseTime = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The number of locks whose invalidation is waiting for a lease holder.</summary>
     public int CountTakingBack { get; private set; }
@@ -72,10 +72,10 @@ public sealed partial class LockClient
 
     // Requires a pending invalidation. While a lease blocks it, the lock keeps its mode, because writeback may run
     // operations.
-    private static bool IsLoanInTheWay(ClusterLock clusterLock) => clusterLock.Loan is { } loan
+    private static bool IsBlockedByLease(ClusterLock clusterLock) => clusterLock.Loan is { } loan
         && !Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, loan.Mode);
 
-    private async Task TakeBackAsync(ClusterLock clusterLock, PageCacheLease loan)
+    private async Task RevokeLeaseAsync(ClusterLock clusterLock, PageCacheLease loan)
     {
         CountTakingBack++;
         await Task.Yield();
@@ -96,7 +96,7 @@ public sealed partial class LockClient
     {
         lock (_gate)
         {
-            loan.IsClosed |= loan.UsableSince is { } since && _time.GetElapsedTime(since) >= MinLent;
+            loan.IsClosed |= loan.UsableSince is { } since && _time.GetElapsedTime(since) >= MinLeaseTime;
             return loan.IsClosed && loan.FetchingCount == 0;
         }
     }

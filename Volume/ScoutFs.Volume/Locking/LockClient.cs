@@ -270,7 +270,7 @@ public sealed partial class LockClient : ILockMessages
         }
 
         clusterLock.IsBusy = true;
-        return clusterLock.IsKept || IsLoanInTheWay(clusterLock);
+        return clusterLock.IsKept || IsBlockedByLease(clusterLock);
     }
 
     private static bool Covers(LockMode granted, LockMode wanted) =>
@@ -281,7 +281,7 @@ public sealed partial class LockClient : ILockMessages
     {
         // The caller holds the mount lock until the first await. After that, this method takes it itself.
         var waiter = new LockWaiter(mode);
-        var clusterLock = Want(range, waiter, out var changed);
+        var clusterLock = AddWaiter(range, waiter, out var changed);
         while (true)
         {
             bool isCancelled = await changed.OrCancelledAsync(cancellationToken) != FsError.None;
@@ -313,13 +313,13 @@ public sealed partial class LockClient : ILockMessages
 
                 if (TryAcquire(range, mode, out var granted))
                     return (FsError.None, granted);
-                clusterLock = Want(range, waiter, out changed);
+                clusterLock = AddWaiter(range, waiter, out changed);
             }
         }
     }
 
     // Registers a waiter and requests the mode if necessary. The changed task completes when the waiter should retry.
-    private ClusterLock Want(in LockRange range, LockWaiter waiter, out Task changed)
+    private ClusterLock AddWaiter(in LockRange range, LockWaiter waiter, out Task changed)
     {
         var mode = waiter.Mode;
         if (!_locks.TryGetValue(range.Start, out var clusterLock))
@@ -351,9 +351,9 @@ public sealed partial class LockClient : ILockMessages
             return;
         }
 
-        if (IsLoanInTheWay(clusterLock))
+        if (IsBlockedByLease(clusterLock))
         {
-            clusterLock.Loan!.Ended ??= TakeBackAsync(clusterLock, clusterLock.Loan);
+            clusterLock.Loan!.Ended ??= RevokeLeaseAsync(clusterLock, clusterLock.Loan);
             return;
         }
 
@@ -389,7 +389,7 @@ public sealed partial class LockClient : ILockMessages
             clusterLock.GivingUp = _time.GetElapsedTime(clusterLock.Since);
             Answer(requestId, message, to);
             StartInvalidation(clusterLock);
-            FetchBack(clusterLock);
+            RequestAgain(clusterLock);
             Settle(clusterLock);
         }
     }

@@ -200,11 +200,11 @@ public sealed class SrchCompactor
                         return (error, log.Fault, compact);
                 }
 
-                isDone = !inputs.TryFindLeast(out int least);
+                isDone = !inputs.TryFindMin(out int min);
                 if (isDone)
                     break;
-                var entry = inputs.Entry(least);
-                error = await inputs.AdvanceAsync(least, cancellationToken);
+                var entry = inputs.Entry(min);
+                error = await inputs.AdvanceAsync(min, cancellationToken);
                 count++;
                 if (hasPending && entry == pending)
                 {
@@ -280,7 +280,7 @@ public sealed class SrchCompactor
         private async ValueTask<(FsError Error, Corruption Fault, SrchCompactInput Input, bool IsFreed)> FreeFileAsync(
             SrchCompactInput input, CancellationToken cancellationToken)
         {
-            if (!SrchRadix.IsShapeGood(input.File))
+            if (!SrchRadix.HasValidShape(input.File))
             {
                 var fault = new Corruption(CorruptionSite.SrchDeleteShape, input.File.Ref.Blkno);
                 return (FsError.Corrupt, fault, input, false);
@@ -399,16 +399,16 @@ public sealed class SrchCompactor
             return _cursors[input].Error;
         }
 
-        public bool TryFindLeast(out int least)
+        public bool TryFindMin(out int min)
         {
-            least = -1;
+            min = -1;
             for (int i = 0; i < _cursors.Length; i++)
             {
-                if (!_isAtEnd[i] && (least < 0 || SrchEntry.Compare(Entry(i), Entry(least)) < 0))
-                    least = i;
+                if (!_isAtEnd[i] && (min < 0 || SrchEntry.Compare(Entry(i), Entry(min)) < 0))
+                    min = i;
             }
 
-            return least >= 0;
+            return min >= 0;
         }
 
         public void StorePositions(ref SrchCompact compact)

@@ -179,7 +179,7 @@ public sealed class SrchFileCursor : IDisposable
     // read.
     private BtreeStatus OpenLeaf()
     {
-        if (!SrchRadix.IsShapeGood(_file))
+        if (!SrchRadix.HasValidShape(_file))
             return Fail(CorruptionSite.SrchCursorShape, _file.Ref.Blkno);
         var status = SearchFirstLeaf();
         if (status != BtreeStatus.Found)

@@ -58,7 +58,7 @@ public sealed class SrchLog
         Invariant.Require(entries > 0);
         if (PreparedEntries >= entries)
             return FsError.None;
-        if (!SrchRadix.IsShapeGood(_file))
+        if (!SrchRadix.HasValidShape(_file))
             return Fail(CorruptionSite.SrchLogShape, _file.Ref.Blkno);
 
         // Count the new leaves, their parents, and the copies of the path to the last leaf.

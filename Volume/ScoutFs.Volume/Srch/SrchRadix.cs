@@ -60,7 +60,7 @@ internal static class SrchRadix
     public static ReadOnlySpan<byte> Encoded(ReadOnlySpan<byte> leaf) => leaf[Disk.SizeOf<SrchLeafHeader>()..];
 
     /// <summary>Whether the file's height, root and block count are consistent.</summary>
-    public static bool IsShapeGood(in SrchFile file)
+    public static bool HasValidShape(in SrchFile file)
     {
         if (file.Height == 0)
             return file.Ref.IsNone && file.Blocks == 0;
@@ -73,7 +73,7 @@ internal static class SrchRadix
     /// <summary>Leases the block at a given level on the path to a logical block.</summary>
     /// <param name="cache">Cache of the metadata device.</param>
     /// <param name="writer">Transaction whose dirty blocks are part of the file, or null.</param>
-    /// <param name="file">A file that satisfies <c>IsShapeGood</c>.</param>
+    /// <param name="file">A file that satisfies <c>HasValidShape</c>.</param>
     /// <param name="block">Logical block, below <see cref="SrchFile.Blocks"/>.</param>
     /// <param name="level">The level of the block to lease; 0 for the leaf.</param>
     /// <param name="lease">On Found, the block.</param>

@@ -112,7 +112,7 @@ public sealed class OperationRunner
         if (!hasEnded)
             return RunSlowAsync(operation, context, borrowed, cancellationToken);
         if (error == FsError.Isolated)
-            Transaction.TellIsolated();
+            Transaction.NotifyIsolated();
         return new((error != FsError.None ? error : operation.Error, operation));
     }
 
@@ -153,7 +153,7 @@ public sealed class OperationRunner
             if (!hasEnded)
                 continue;
             if (error == FsError.Isolated)
-                Transaction.TellIsolated();
+                Transaction.NotifyIsolated();
 
             // A caller with a borrowed lock is itself freeing space, so it must not wait for pending frees.
             if (error != FsError.NoSpace || borrowed is not null || Returns is null
@@ -271,7 +271,7 @@ public sealed class OperationRunner
             // The reader has released all its leases, so waiting cannot deadlock.
             if (error == FsError.NoBuffers && ++waits < MaxWaits)
             {
-                error = await _cache.WaitForRoomAsync(cancellationToken);
+                error = await _cache.WaitForSlotAsync(cancellationToken);
                 if (error == FsError.None)
                     continue;
             }

@@ -219,7 +219,7 @@ public sealed partial class Transaction
 
         // File data goes to a different device, so the data and metadata writes run concurrently.
         bool hasBlocks = !IsClean;
-        var (data, isLeft) = StartDataFlush();
+        var (data, isDeferred) = StartDataFlush();
         if (hasBlocks)
         {
             var error = await SortIntoBlocksAsync();
@@ -233,7 +233,7 @@ public sealed partial class Transaction
         while (true)
         {
             var error = hasBlocks ? await WriteBlocksAsync() : FsError.None;
-            if (!isLeft || error != FsError.None)
+            if (!isDeferred || error != FsError.None)
                 error = error.Or(await data);
             if (IsIsolated)
                 return FsError.Isolated;
@@ -251,7 +251,7 @@ public sealed partial class Transaction
                 break;
             if (!await DelayRetryAsync(error))
                 return FsError.Isolated;
-            (data, isLeft) = StartDataFlush();
+            (data, isDeferred) = StartDataFlush();
         }
 
         lock (_gate)
@@ -287,12 +287,12 @@ public sealed partial class Transaction
     // A leader in this process can prepare its commit during data writeback, because it waits for the data before it
     // writes the super block. It must wait, regardless of size, if it has started to commit references to data that
     // could not be written.
-    private (Task<FsError> Data, bool IsLeft) StartDataFlush()
+    private (Task<FsError> Data, bool IsDeferred) StartDataFlush()
     {
         var data = _dataWriteback.FlushAsync(CancellationToken.None).AsTask();
         if (WithLeader is null)
             return (data, false);
-        bool isSoon = _dataWriteback.MemoryBytes <= MaxLeftBytes;
+        bool isSoon = _dataWriteback.MemoryBytes <= MaxDeferredBytes;
         if (isSoon || !WithLeader.AreOthersDurable)
             WithLeader.Others = data;
         return (data, isSoon);

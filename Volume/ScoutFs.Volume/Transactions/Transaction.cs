@@ -52,7 +52,7 @@ public sealed partial class Transaction : IDisposable
     private const int WriterBlocks = 8192;
 
     // The most file data that a leader in this process waits for during its commit, which delays other mounts.
-    private const long MaxLeftBytes = 16 << 20;
+    private const long MaxDeferredBytes = 16 << 20;
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
@@ -77,7 +77,7 @@ public sealed partial class Transaction : IDisposable
     private long _logBlocks;
     private Task<FsError>? _running;
     private Task<FsError>? _taking;
-    private bool _mustTellIsolated;
+    private bool _mustNotifyIsolated;
 
     /// <summary>Creates a transaction that is not open yet.</summary>
     public Transaction(
@@ -195,7 +195,7 @@ public sealed partial class Transaction : IDisposable
             return HoldResult.Held;
         }
 
-        CountPutOff(needed);
+        CountDeferral(needed);
         return IsClean ? HoldResult.NoSpace : HoldResult.Again;
     }
 
@@ -241,11 +241,11 @@ public sealed partial class Transaction : IDisposable
     public void Isolate(string reason)
     {
         Poison(reason);
-        TellIsolated();
+        NotifyIsolated();
     }
 
     /// <summary>Forbids any further change or commit. Call it before releasing the mount lock, so that no commit can
-    /// see a partial change. Then call <see cref="TellIsolated"/> without the mount lock.</summary>
+    /// see a partial change. Then call <see cref="NotifyIsolated"/> without the mount lock.</summary>
     internal void Poison(string reason)
     {
         lock (_gate)
@@ -254,18 +254,18 @@ public sealed partial class Transaction : IDisposable
                 return;
             IsIsolated = true;
             IsolationReason = reason;
-            _mustTellIsolated = true;
+            _mustNotifyIsolated = true;
         }
     }
 
     /// <summary>Invokes <c>OnIsolated</c> once after <see cref="Poison"/>, which wakes all waiters.</summary>
-    internal void TellIsolated()
+    internal void NotifyIsolated()
     {
         lock (_gate)
         {
-            if (!_mustTellIsolated)
+            if (!_mustNotifyIsolated)
                 return;
-            _mustTellIsolated = false;
+            _mustNotifyIsolated = false;
         }
 
         OnIsolated?.Invoke();
@@ -289,7 +289,7 @@ public sealed partial class Transaction : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _writer.Dispose();
 
-    private void CountPutOff(int neededBlocks)
+    private void CountDeferral(int neededBlocks)
     {
         bool isAvailLow = neededBlocks > AvailableBlocks();
         bool isFreedHigh = neededBlocks > FreeRoomBlocks();
