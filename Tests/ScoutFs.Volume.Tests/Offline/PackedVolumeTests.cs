@@ -208,7 +208,8 @@ public sealed class PackedVolumeTests
 
         Assert.That(thrown!.Error, Is.EqualTo(FsError.Corrupt));
         Assert.That(
-            thrown.Message, Does.Contain($"an extent of {count} blocks at block {block} is out of order or out of range"));
+            thrown.Message,
+            Does.Contain($"an extent of {count} blocks at block {block} is out of order or out of range"));
     }
 
     [Test]

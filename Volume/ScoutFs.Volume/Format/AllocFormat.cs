@@ -23,7 +23,7 @@ public struct AllocRoot
     [At(12)]
     public Le32 Pad;
 
-    /// <summary>Tree with two items an extent, zones 36 and 40.</summary>
+    /// <summary>Btree with two items per extent, in zones 36 and 40.</summary>
     [At(16)]
     public BtreeRoot Root;
 }
@@ -51,7 +51,7 @@ public struct AllocListHead
 }
 
 /// <summary>Start of a list block; an array of <see cref="FormatConstants.ListBlockEntries"/> blknos follows.</summary>
-/// <remarks>Valid are the entries Start..Start+Nr-1; anything else in the array is undefined (format §8.2).</remarks>
+/// <remarks>Entries Start..Start+Nr-1 are valid. The rest of the array is undefined (format §8.2).</remarks>
 [OnDisk(56)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct AllocListBlock

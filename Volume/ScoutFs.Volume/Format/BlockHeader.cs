@@ -17,15 +17,15 @@ public struct BlockHeader
     [At(4)]
     public Le32 Magic;
 
-    /// <summary>The volume's random id, the same in every block.</summary>
+    /// <summary>The volume's random ID, identical in every block.</summary>
     [At(8)]
     public Le64 Fsid;
 
-    /// <summary>Version of this block: random for large blocks, equals the reference's seq; 1 from mkfs.</summary>
+    /// <summary>Block version, matching the seq in references to it. Random for large blocks; mkfs writes 1.</summary>
     [At(16)]
     public Le64 Seq;
 
-    /// <summary>Own location in the block's own unit (4 KiB or 64 KiB).</summary>
+    /// <summary>The block's own number, in units of its size (4 KiB or 64 KiB).</summary>
     [At(24)]
     public Le64 Blkno;
 }

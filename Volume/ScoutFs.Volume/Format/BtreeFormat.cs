@@ -37,7 +37,7 @@ public struct BtreeBlockHeader
     [At(38)]
     public Le16 MidFreeLen;
 
-    /// <summary>0: leaf.</summary>
+    /// <summary>Level in the tree; 0 for a leaf.</summary>
     [At(40)]
     public byte Level;
 
@@ -63,7 +63,7 @@ public struct AvlNode
     [At(4)]
     public Le16 Right;
 
-    /// <summary>1 in a leaf node.</summary>
+    /// <summary>Height of the subtree; 1 for a node without children.</summary>
     [At(6)]
     public byte Height;
 
@@ -77,10 +77,10 @@ public struct AvlNode
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct BtreeItem
 {
-    /// <summary>Bit of <see cref="Flags"/>: the key does not exist in this version (format §7.7).</summary>
+    /// <summary>Bit of <see cref="Flags"/>: this version deletes the key (format §7.7).</summary>
     public const byte FlagDeletion = 1;
 
-    /// <summary>Links in key order.</summary>
+    /// <summary>Links in the block's AVL tree.</summary>
     [At(0)]
     public AvlNode Node;
 

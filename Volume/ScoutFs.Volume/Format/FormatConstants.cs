@@ -3,10 +3,10 @@ namespace ScoutFs.Volume.Format;
 /// <summary>Sizes, limits and magic numbers of the volume format. All of them are on disk: never change one.</summary>
 public static class FormatConstants
 {
-    /// <summary>Bytes of a small block: file contents, super block, quorum blocks (format §1).</summary>
+    /// <summary>Size of a small block in bytes: file data, super block, quorum blocks (format §1).</summary>
     public const int SmallBlockBytes = 4096;
 
-    /// <summary>Bytes of a large block: all other metadata (format §1).</summary>
+    /// <summary>Size of a large block in bytes: all other metadata (format §1).</summary>
     public const int LargeBlockBytes = 65536;
 
     /// <summary>Small blkno of the super block on both devices (format §2).</summary>
@@ -24,34 +24,34 @@ public static class FormatConstants
     /// <summary>First data blkno that may be allocated (format §2).</summary>
     public const ulong FirstDataBlkno = 64;
 
-    /// <summary>Lowest format version read and written here (format §16).</summary>
+    /// <summary>Lowest supported format version (format §16).</summary>
     public const ulong MinFormatVersion = 1;
 
-    /// <summary>Greatest format version read and written here (format §16).</summary>
+    /// <summary>Highest supported format version (format §16).</summary>
     public const ulong MaxFormatVersion = 2;
 
     /// <summary>Inode number of the root directory (format §10.1).</summary>
     public const ulong RootIno = 1;
 
-    /// <summary>First inode number that mkfs leaves to be handed out (format §15).</summary>
+    /// <summary>First inode number that is allocated after mkfs (format §15).</summary>
     public const ulong FirstFreeIno = 1024;
 
     /// <summary>Inodes of one lock group, and majors of one index lock group (format §9.4).</summary>
     public const ulong LockGroupSize = 1024;
 
-    /// <summary>Greatest length of an item's value in bytes; also of one xattr or symlink part (format §7.1).</summary>
+    /// <summary>Maximum length of an item value, and of an xattr or symlink part, in bytes (format §7.1).</summary>
     public const int MaxValueBytes = 896;
 
-    /// <summary>Greatest height of a btree (format §7.1).</summary>
+    /// <summary>Maximum height of a btree (format §7.1).</summary>
     public const int MaxBtreeHeight = 20;
 
-    /// <summary>Greatest length of a name in a directory in bytes (format §10.2).</summary>
+    /// <summary>Maximum length of a directory entry's name in bytes (format §10.2).</summary>
     public const int MaxNameBytes = 255;
 
-    /// <summary>Greatest length of a symlink's target in bytes, including the stored NUL (format §10.4).</summary>
+    /// <summary>Maximum length of a symlink's target in bytes, including the stored NUL (format §10.4).</summary>
     public const int MaxSymlinkBytes = 4096;
 
-    /// <summary>Greatest length of an xattr's value in bytes (format §10.5).</summary>
+    /// <summary>Maximum length of an xattr's value in bytes (format §10.5).</summary>
     public const int MaxXattrValueBytes = 65535;
 
     /// <summary>Blknos in one block of an allocator list (format §8.2).</summary>
@@ -60,13 +60,13 @@ public static class FormatConstants
     /// <summary>References in one srch parent block (format §12.1).</summary>
     public const int SrchParentRefs = 4094;
 
-    /// <summary>Greatest byte of the encoded area of a srch leaf at which an entry may start (format §12.1).</summary>
+    /// <summary>Last offset in the encoded area of a srch leaf at which an entry may start (format §12.1).</summary>
     public const int SrchLastEntryStart = 65398;
 
     /// <summary>Bits of a bloom block's bitmap (format §9.3).</summary>
     public const int BloomBits = 523968;
 
-    /// <summary>Data zones that a log trees item can tell apart (format §9.1).</summary>
+    /// <summary>Number of data allocation zones that a log trees item can track (format §9.1).</summary>
     public const int DataZones = 1024;
 
     /// <summary>Slots of volume options; only option 0 exists (format §4).</summary>
@@ -125,7 +125,7 @@ public static class KeyZone
     /// <summary>Everything that belongs to one inode.</summary>
     public const byte Fs = 16;
 
-    /// <summary>Names of locks that no item has; never stored.</summary>
+    /// <summary>Names of locks that cover no items; never stored.</summary>
     public const byte Lock = 20;
 
     /// <summary>Log trees items, in logs_root only.</summary>
@@ -146,10 +146,10 @@ public static class KeyZone
     /// <summary>Status of the running log merge.</summary>
     public const byte MergeStatus = 44;
 
-    /// <summary>Key ranges that a log merge has yet to do.</summary>
+    /// <summary>Key ranges that remain to be merged.</summary>
     public const byte MergeRange = 48;
 
-    /// <summary>Log merge requests handed out.</summary>
+    /// <summary>Outstanding log merge requests.</summary>
     public const byte MergeRequest = 52;
 
     /// <summary>Log merge completions not yet spliced in.</summary>
@@ -201,9 +201,9 @@ public static class KeyType
     /// <summary>Sorted srch file (zone 32).</summary>
     public const byte SrchSorted = 8;
 
-    /// <summary>Srch compaction nobody works on (zone 32).</summary>
+    /// <summary>Srch compaction that is not assigned to a client (zone 32).</summary>
     public const byte SrchPending = 12;
 
-    /// <summary>Srch compaction that a client works on (zone 32).</summary>
+    /// <summary>Srch compaction in progress on a client (zone 32).</summary>
     public const byte SrchBusy = 16;
 }

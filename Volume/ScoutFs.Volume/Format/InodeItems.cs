@@ -18,7 +18,7 @@ public struct InodeItem
     /// <summary>Bit of <see cref="Flags"/>: extents at or past the size must still be freed.</summary>
     public const uint FlagTruncate = 1;
 
-    /// <summary>Bit of <see cref="Flags"/>, since version 2: contents and most attributes are immutable.</summary>
+    /// <summary>Bit of <see cref="Flags"/>, since version 2: file data and most attributes are immutable.</summary>
     public const uint FlagRetention = 2;
 
     /// <summary>Files: bytes. Symlinks: target with NUL. Directories: sum of name lengths. Others 0.</summary>
@@ -29,43 +29,43 @@ public struct InodeItem
     [At(8)]
     public Le64 MetaSeq;
 
-    /// <summary>Seq of the last transaction that changed contents or size.</summary>
+    /// <summary>Seq of the last transaction that changed the file data or size.</summary>
     [At(16)]
     public Le64 DataSeq;
 
-    /// <summary>Incremented at each change of contents; 0 for new files.</summary>
+    /// <summary>Incremented on each change of the file data; 0 for new files.</summary>
     [At(24)]
     public Le64 DataVersion;
 
-    /// <summary>4 KiB blocks with contents on the device.</summary>
+    /// <summary>Number of 4 KiB blocks whose data is on the device.</summary>
     [At(32)]
     public Le64 OnlineBlocks;
 
-    /// <summary>4 KiB blocks whose contents are archived elsewhere.</summary>
+    /// <summary>Number of 4 KiB blocks whose data is offline.</summary>
     [At(40)]
     public Le64 OfflineBlocks;
 
-    /// <summary>Position that the directory's next entry gets, from 2.</summary>
+    /// <summary>Position of the directory's next new entry, starting at 2.</summary>
     [At(48)]
     public Le64 NextReaddirPos;
 
-    /// <summary>Id that the next xattr gets, from 0.</summary>
+    /// <summary>ID of the next new xattr, starting at 0.</summary>
     [At(56)]
     public Le64 NextXattrId;
 
-    /// <summary>Counts changes of the inode.</summary>
+    /// <summary>Change counter of the inode.</summary>
     [At(64)]
     public Le64 Version;
 
-    /// <summary>Directories: 2 + subdirectories. Others: entries. 0: unlinked, an orphan item exists.</summary>
+    /// <summary>Link count; for directories, 2 + subdirectories. If 0, an orphan item exists.</summary>
     [At(72)]
     public Le32 Nlink;
 
-    /// <summary>Owner.</summary>
+    /// <summary>UID of the owner.</summary>
     [At(76)]
     public Le32 Uid;
 
-    /// <summary>Group.</summary>
+    /// <summary>GID of the group.</summary>
     [At(80)]
     public Le32 Gid;
 
@@ -81,23 +81,23 @@ public struct InodeItem
     [At(92)]
     public Le32 Flags;
 
-    /// <summary>Last access.</summary>
+    /// <summary>Last access time.</summary>
     [At(96)]
     public Timespec Atime;
 
-    /// <summary>Last change of the inode.</summary>
+    /// <summary>Last inode change time.</summary>
     [At(112)]
     public Timespec Ctime;
 
-    /// <summary>Last change of contents.</summary>
+    /// <summary>Last data modification time.</summary>
     [At(128)]
     public Timespec Mtime;
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time.</summary>
     [At(144)]
     public Timespec Crtime;
 
-    /// <summary>Project id, since version 2.</summary>
+    /// <summary>Project ID, since version 2.</summary>
     [At(160)]
     public Le64 Proj;
 }
@@ -166,7 +166,7 @@ public enum DirentType : byte
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct DirentHeader
 {
-    /// <summary>Target.</summary>
+    /// <summary>Inode number of the target.</summary>
     [At(0)]
     public Le64 Ino;
 
@@ -210,7 +210,7 @@ public struct XattrHeader
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct DataExtentItem
 {
-    /// <summary>Bit of <see cref="Flags"/>: contents are archived elsewhere.</summary>
+    /// <summary>Bit of <see cref="Flags"/>: the data has been released and exists only in the archive.</summary>
     public const byte FlagOffline = 1;
 
     /// <summary>Bit of <see cref="Flags"/>: allocated, reads as zeros.</summary>
@@ -259,27 +259,27 @@ public struct QuotaRuleItem
     [At(0)]
     public QuotaNameValues NameVal;
 
-    /// <summary>Operation fails at this total or count.</summary>
+    /// <summary>The operation fails once the total or count reaches this value.</summary>
     [At(24)]
     public Le64 Limit;
 
-    /// <summary>Greater wins.</summary>
+    /// <summary>Priority. Of the matching rules, the one with the highest priority applies.</summary>
     [At(32)]
     public byte Prio;
 
-    /// <summary>0: inode creation, 1: data allocation.</summary>
+    /// <summary>Operation to limit. 0: inode creation, 1: data allocation.</summary>
     [At(33)]
     public byte Op;
 
-    /// <summary>1: compare the count.</summary>
+    /// <summary>1: compare the limit with the count instead of the total.</summary>
     [At(34)]
     public byte RuleFlags;
 
-    /// <summary>0 literal, 1 project id, 2 uid, 3 gid.</summary>
+    /// <summary>Source of each name: 0 literal, 1 project ID, 2 UID, 3 GID.</summary>
     [At(35)]
     public Pad3 NameSource;
 
-    /// <summary>1: select.</summary>
+    /// <summary>For each name, 1: match only inodes whose attribute equals the value.</summary>
     [At(38)]
     public Pad3 NameFlags;
 

@@ -8,14 +8,14 @@ namespace ScoutFs.Volume.Format;
 
 /// <summary>Key of an item, 32 bytes (format §6.1).</summary>
 /// <remarks>
-/// Order of comparison: zone, first, type, second, third, fourth, each unsigned. Storage order differs from it, so the
-/// bytes are never compared directly. Keys are hashed including their padding, which is therefore always zero.
+/// Keys compare by zone, first, type, second, third and fourth, all unsigned. The storage order is different, so the
+/// bytes are never compared directly. Hashes include the padding, which must therefore be zero.
 /// </remarks>
 [OnDisk(32)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct ItemKey : IEquatable<ItemKey>, IComparable<ItemKey>
 {
-    /// <summary>Second most significant part, after the zone: mostly an inode number.</summary>
+    /// <summary>Second most significant part, after the zone; usually an inode number.</summary>
     [At(0)]
     public Le64 First;
 
@@ -54,10 +54,10 @@ public struct ItemKey : IEquatable<ItemKey>, IComparable<ItemKey>
         Fourth = fourth;
     }
 
-    /// <summary>The least key: all zero.</summary>
+    /// <summary>The smallest key: all zero.</summary>
     public static ItemKey Min => default;
 
-    /// <summary>The greatest key: every part all ones, padding zero.</summary>
+    /// <summary>The largest key: every part all ones, padding zero.</summary>
     public static ItemKey Max => new(
         byte.MaxValue, ulong.MaxValue, byte.MaxValue, ulong.MaxValue, ulong.MaxValue, byte.MaxValue);
 
@@ -82,7 +82,7 @@ public struct ItemKey : IEquatable<ItemKey>, IComparable<ItemKey>
         return left.Fourth.CompareTo(right.Fourth);
     }
 
-    /// <summary>The next greater key; the greatest key wraps to the least (format §6.1).</summary>
+    /// <summary>The next larger key; the largest key wraps to the smallest (format §6.1).</summary>
     public readonly ItemKey Next()
     {
         var key = this;
@@ -103,7 +103,7 @@ public struct ItemKey : IEquatable<ItemKey>, IComparable<ItemKey>
         return key;
     }
 
-    /// <summary>The next smaller key; the least key wraps to the greatest (format §6.1).</summary>
+    /// <summary>The next smaller key; the smallest key wraps to the largest (format §6.1).</summary>
     public readonly ItemKey Previous()
     {
         var key = this;
@@ -137,7 +137,7 @@ public struct ItemKey : IEquatable<ItemKey>, IComparable<ItemKey>
     public override readonly int GetHashCode() =>
         HashCode.Combine(Zone, First.Value, Type, Second.Value, Third.Value, Fourth);
 
-    /// <summary>Notation of the format document: zone.first.type.second.third.fourth, decimal.</summary>
+    /// <summary>Formats the key as zone.first.type.second.third.fourth, in decimal.</summary>
     public override readonly string ToString() => string.Create(
         CultureInfo.InvariantCulture,
         $"{Zone}.{First.Value}.{Type}.{Second.Value}.{Third.Value}.{Fourth}");

@@ -2,7 +2,7 @@ using System.Numerics;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>Makes the keys of every item kind from their meaning (format §6.2), one function each.</summary>
+/// <summary>Builds the key for each kind of item (format §6.2).</summary>
 public static class Keys
 {
     /// <summary>Inode index item by meta_seq.</summary>

@@ -8,11 +8,11 @@ namespace ScoutFs.Volume.Format;
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct LogMergeStatus
 {
-    /// <summary>Where the next range is looked for.</summary>
+    /// <summary>Key at which the search for the next range starts.</summary>
     [At(0)]
     public ItemKey NextRangeKey;
 
-    /// <summary>Request items.</summary>
+    /// <summary>Number of request items.</summary>
     [At(32)]
     public Le64 NrRequests;
 
@@ -20,12 +20,12 @@ public struct LogMergeStatus
     [At(40)]
     public Le64 NrComplete;
 
-    /// <summary>Inputs are the finalized log trees with a smaller finalize_seq.</summary>
+    /// <summary>Seq of the merge. Its inputs are the finalized log trees with a smaller finalize_seq.</summary>
     [At(48)]
     public Le64 Seq;
 }
 
-/// <summary>Part of the key space that the merge has yet to do (format §13.2), zone 48.</summary>
+/// <summary>A key range that remains to be merged (format §13.2), zone 48.</summary>
 [OnDisk(64)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct LogMergeRange
@@ -39,7 +39,7 @@ public struct LogMergeRange
     public ItemKey End;
 }
 
-/// <summary>A merge request handed to a client (format §13.2), zone 52, key (rid, seq).</summary>
+/// <summary>A merge request assigned to a client (format §13.2), zone 52, key (rid, seq).</summary>
 [OnDisk(208)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct LogMergeRequest
@@ -59,7 +59,7 @@ public struct LogMergeRequest
     [At(64)]
     public BtreeRoot LogsRoot;
 
-    /// <summary>Destination.</summary>
+    /// <summary>Root of the destination tree.</summary>
     [At(88)]
     public BtreeRoot Root;
 
@@ -75,7 +75,7 @@ public struct LogMergeRequest
     [At(176)]
     public Le64 InputSeq;
 
-    /// <summary>Client, as in the key.</summary>
+    /// <summary>The client's rid, as in the key.</summary>
     [At(184)]
     public Le64 Rid;
 
@@ -89,7 +89,7 @@ public struct LogMergeRequest
 }
 
 /// <summary>A finished merge request (format §13.2), zone 56, key (seq).</summary>
-/// <remarks>Not yet spliced into fs_root while a list has blocks; then its root shares blocks with fs_root.</remarks>
+/// <remarks>While either list has blocks, the result is not yet spliced in and shares blocks with fs_root.</remarks>
 [OnDisk(208)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct LogMergeComplete
@@ -108,7 +108,7 @@ public struct LogMergeComplete
     [At(32)]
     public AllocListHead MetaFreed;
 
-    /// <summary>Result.</summary>
+    /// <summary>Root of the merged tree.</summary>
     [At(64)]
     public BtreeRoot Root;
 
@@ -124,7 +124,7 @@ public struct LogMergeComplete
     [At(152)]
     public ItemKey Remain;
 
-    /// <summary>Client.</summary>
+    /// <summary>The client's rid.</summary>
     [At(184)]
     public Le64 Rid;
 
@@ -136,7 +136,7 @@ public struct LogMergeComplete
     [At(200)]
     public Le64 Flags;
 
-    /// <summary>True once the result has been put in place in fs_root.</summary>
+    /// <summary>True once the result has been spliced into fs_root.</summary>
     public readonly bool IsSpliced => MetaAvail.Ref.IsNone && MetaFreed.Ref.IsNone;
 }
 
@@ -145,11 +145,11 @@ public struct LogMergeComplete
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct LogMergeFreeing
 {
-    /// <summary>The tree.</summary>
+    /// <summary>Root of the tree being freed.</summary>
     [At(0)]
     public BtreeRoot Root;
 
-    /// <summary>Progress: children whose key is smaller are freed with everything below.</summary>
+    /// <summary>Progress: subtrees with a smaller key have been freed.</summary>
     [At(24)]
     public ItemKey Key;
 

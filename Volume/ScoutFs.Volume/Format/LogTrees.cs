@@ -11,7 +11,7 @@ public struct ZoneBitmap
     private byte _element0;
 }
 
-/// <summary>Log trees item: what a mount owns (format §9.1).</summary>
+/// <summary>Log trees item: the structures that a mount owns (format §9.1).</summary>
 /// <remarks>Key (rid, nr) in logs_root. Each mount has one open item; older finalized ones may remain.</remarks>
 [OnDisk(472)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
@@ -64,7 +64,7 @@ public struct LogTrees
     [At(416)]
     public Le64 GetTransSeq;
 
-    /// <summary>Seq of the last committed transaction; less than the above while one is open.</summary>
+    /// <summary>Seq of the last committed transaction; less than get_trans_seq while one is open.</summary>
     [At(424)]
     public Le64 CommitTransSeq;
 
@@ -76,7 +76,7 @@ public struct LogTrees
     [At(440)]
     public Le64 FinalizeSeq;
 
-    /// <summary>Mount's id, as in the key.</summary>
+    /// <summary>The mount's rid, as in the key.</summary>
     [At(448)]
     public Le64 Rid;
 
@@ -91,8 +91,8 @@ public struct LogTrees
     /// <summary>True when nothing more will be written to this tree.</summary>
     public readonly bool IsFinalized => (Flags.Value & FlagFinalized) != 0;
 
-    /// <summary>Whether the tree is an input of a log merge: it was finalized when that began.</summary>
-    /// <param name="mergeSeq">Seq of the merge's status; 0 while no merge runs, which has no inputs.</param>
+    /// <summary>Whether the tree is an input of a log merge, that is, was finalized before the merge began.</summary>
+    /// <param name="mergeSeq">Seq of the merge status item, or 0 if no merge is running.</param>
     public readonly bool IsInputOf(ulong mergeSeq) => IsFinalized && FinalizeSeq < mergeSeq;
 }
 
@@ -126,7 +126,7 @@ public struct MountedClient
     [At(32)]
     public byte Flags;
 
-    /// <summary>Linux may leave garbage here.</summary>
+    /// <summary>Padding. Linux scoutfs may leave garbage here.</summary>
     [At(33)]
     public Pad7 Pad;
 }

@@ -8,14 +8,14 @@ namespace ScoutFs.Volume.Format;
 /// <summary>Hash H of a name in a directory, the second part of its entry's key (format §11.2).</summary>
 /// <remarks>
 /// The upper half is a fingerprint of bits spread evenly over the name, which keeps similar names near each other; the
-/// lower half is FNV-1a. Contract: pure, any thread, no allocation.
+/// lower half is FNV-1a. Thread-safe; does not allocate.
 /// </remarks>
 public static class NameHash
 {
     /// <summary>Up to this length the fingerprint is the name's first bits, without gaps (step 1).</summary>
     private const int MaxDenseBytes = 7;
 
-    /// <summary>Greatest step at which the eight fingerprint bits of a group lie within one 64 bit word.</summary>
+    /// <summary>Largest step at which the eight fingerprint bits of a group fit in one 64-bit word.</summary>
     private const int MaxWordStep = 8;
 
     /// <summary>By step 1..8: the highest bit of a big-endian word and every step-th after it, eight in all.</summary>
@@ -41,22 +41,22 @@ public static class NameHash
             return first;
         }
 
-        // 8 * length / 32 bits: the division may round down, so the last bytes of a name may have no part. Eight
-        // fingerprint bits are spread over exactly step bytes, a group; there are four.
+        // The step is 8 * length / 32 bits. The division may round down, so the last bytes of a name may not
+        // contribute. Each of the four groups spreads eight fingerprint bits over exactly step bytes.
         int step = name.Length / 4;
         return step <= MaxWordStep && Bmi2.X64.IsSupported
             ? FingerprintByWord(name, step)
             : FingerprintByGroups(name, step);
     }
 
-    /// <summary>Small steps, where the CPU can extract bits: one group at a time.</summary>
+    /// <summary>For small steps on CPUs with PEXT: extracts one group at a time.</summary>
     private static uint FingerprintByWord(ReadOnlySpan<byte> name, int step)
     {
         ulong mask = StepMasks[step];
         ulong fingerprint = 0;
         for (int group = 0; group < 4 * step; group += step)
         {
-            // Near the end the word is read earlier, which is still inside the name, and shifted up.
+            // Near the end, read the word from an earlier offset to stay inside the name, and shift it left.
             int at = Math.Min(group, name.Length - sizeof(ulong));
             ulong word = BinaryPrimitives.ReadUInt64BigEndian(name[at..]) << (8 * (group - at));
             fingerprint = (fingerprint << 8) | Bmi2.X64.ParallelBitExtract(word, mask);

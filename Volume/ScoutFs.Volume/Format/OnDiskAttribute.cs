@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>Marks a struct whose bytes are on disk (and on the wire). A test proves size and offsets.</summary>
+/// <summary>Marks a struct that is stored on disk or sent on the wire. A test verifies size and offsets.</summary>
 [AttributeUsage(AttributeTargets.Struct)]
 public sealed class OnDiskAttribute : Attribute
 {

@@ -7,7 +7,7 @@ namespace ScoutFs.Volume.Format;
 /// <summary>Events of a quorum block, by index; values are on disk, never renumber (format §5).</summary>
 public enum QuorumEventKind
 {
-    /// <summary>The quorum service of a mount started on the slot.</summary>
+    /// <summary>A mount's quorum service started in this slot.</summary>
     Begin = 0,
 
     /// <summary>The member's persistent election term changed.</summary>
@@ -16,13 +16,13 @@ public enum QuorumEventKind
     /// <summary>The member won the election of its term; its server has not started yet.</summary>
     Elect = 2,
 
-    /// <summary>Its server is up and every earlier leader has been fenced.</summary>
+    /// <summary>The member's server is running, and every earlier leader has been fenced.</summary>
     Fence = 3,
 
-    /// <summary>Its server of the term has stopped.</summary>
+    /// <summary>The member's server for this term has stopped.</summary>
     Stop = 4,
 
-    /// <summary>The quorum service ended cleanly.</summary>
+    /// <summary>The quorum service shut down cleanly.</summary>
     End = 5,
 }
 
@@ -35,7 +35,7 @@ public struct QuorumEvent
     [At(0)]
     public Le64 WriteNr;
 
-    /// <summary>Mount that wrote it.</summary>
+    /// <summary>Rid of the mount that wrote the event.</summary>
     [At(8)]
     public Le64 Rid;
 
@@ -51,14 +51,14 @@ public struct QuorumEvent
     [At(32)]
     public Le32 Nsec;
 
-    /// <summary>Zero, or the mark of a node of this product; Linux neither sets nor reads it.</summary>
+    /// <summary>Zero, or the marker of a user-mode node. Linux scoutfs neither sets nor reads it.</summary>
     [At(36)]
     public Le32 Pad;
 
-    /// <summary>The mark of a mount of this product. It depends on the mount, since Linux may leave the mark of an
-    /// earlier user of the slot in place.</summary>
-    /// <param name="rid">The mount.</param>
-    /// <param name="isAlone">It has the volume alone, and neither hears nor answers other nodes.</param>
+    /// <summary>Computes the marker of a user-mode mount. It depends on the rid, because Linux scoutfs may leave the
+    /// marker of the slot's previous user in place.</summary>
+    /// <param name="rid">The mount's rid.</param>
+    /// <param name="isAlone">Whether the mount is standalone and exchanges no messages with other nodes.</param>
     public static uint MarkOf(ulong rid, bool isAlone)
     {
         uint mark = (uint)((rid * 0x9e3779b97f4a7c15) >> 32) | 2;

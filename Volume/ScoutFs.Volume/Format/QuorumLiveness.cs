@@ -4,17 +4,17 @@ using System.Linq;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>Tells from quorum blocks which members may still live (format §5).</summary>
+/// <summary>Determines from the quorum blocks which members may still be running (format §5).</summary>
 /// <remarks>
-/// <para>A member that died leaves a block that says it has begun and not ended, and only the next mount of the same
-/// slot may write that block. A leader's FENCE of a later term speaks for it: a member that lives hears of that term
-/// and writes it into its own block. One that can hear nothing has an item among the mounted clients, until it was
-/// fenced.</para>
-/// <para>Contract: pure, any thread.</para>
+/// <para>A member that crashes leaves a block with a BEGIN but no END, and only the next mount in the same slot may
+/// write that block. A leader's FENCE event of a later term shows that the member is dead, because a running member
+/// would have learned of that term and written it to its own block. A member that cannot receive messages keeps its
+/// mounted client item until it is fenced.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 public static class QuorumLiveness
 {
-    /// <summary>The greatest term of a block's events; 0: it was never used.</summary>
+    /// <summary>Returns the highest term of a block's events, or 0 if the block was never used.</summary>
     public static ulong MaxTerm(in QuorumBlock block)
     {
         ulong max = 0;
@@ -27,20 +27,20 @@ public static class QuorumLiveness
         return max;
     }
 
-    /// <summary>The last term whose leader had all earlier ones fenced; 0: none.</summary>
-    /// <param name="blocks">Of all configured slots.</param>
+    /// <summary>Returns the latest term whose leader has fenced all earlier leaders, or 0 if there is none.</summary>
+    /// <param name="blocks">The blocks of all configured slots.</param>
     public static ulong FencedTerm(IEnumerable<QuorumBlock> blocks) => blocks
         .Select(block => block.Events[(int)QuorumEventKind.Fence].Term.Value)
         .DefaultIfEmpty()
         .Max();
 
-    /// <summary>Whether the last mount of a slot has neither ended cleanly nor is known dead.</summary>
+    /// <summary>Whether the slot's last mount was neither cleanly unmounted nor is known to be dead.</summary>
     /// <param name="block">The slot's block.</param>
     /// <param name="fencedTerm">See <see cref="FencedTerm"/>.</param>
     public static bool MayLive(in QuorumBlock block, ulong fencedTerm) =>
         IsTaken(block) && MaxTerm(block) >= fencedTerm;
 
-    /// <summary>Whether the last mount of a slot has not ended cleanly.</summary>
+    /// <summary>Whether the slot's last mount has not been cleanly unmounted.</summary>
     public static bool IsTaken(in QuorumBlock block) =>
         block.Events[(int)QuorumEventKind.Begin].WriteNr.Value > block.Events[(int)QuorumEventKind.End].WriteNr.Value;
 }

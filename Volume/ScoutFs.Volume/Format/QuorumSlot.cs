@@ -4,20 +4,20 @@ using System.Linq;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>One configured quorum member: its slot and where the others reach it (format §4).</summary>
+/// <summary>A configured quorum member: its slot and network address (format §4).</summary>
 /// <param name="Nr">Slot, 0..14.</param>
 /// <param name="Address">IPv4 address as an integer: 127.0.0.1 is 0x7f000001.</param>
 /// <param name="Port">1..65535.</param>
 public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
 {
-    /// <summary>The address as people write it.</summary>
+    /// <summary>The address in dotted-decimal notation.</summary>
     public string AddressText => TextOf(Address);
 
-    /// <summary>Notation of the tools, <c>0: 10.0.0.1:5000</c>.</summary>
+    /// <summary>Formats the slot as the tools print it: <c>0: 10.0.0.1:5000</c>.</summary>
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"{Nr}: {AddressText}:{Port}");
 
-    /// <summary>An IPv4 address as people write it.</summary>
+    /// <summary>Formats an IPv4 address in dotted-decimal notation.</summary>
     public static string TextOf(uint address) => string.Create(
         CultureInfo.InvariantCulture,
         $"{address >> 24}.{(address >> 16) & 255}.{(address >> 8) & 255}.{address & 255}");
@@ -64,8 +64,8 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
         return (ushort)mask;
     }
 
-    /// <summary>Checks a configuration (format §4, archive §12.3).</summary>
-    /// <returns>Null, or what is wrong, as a sentence.</returns>
+    /// <summary>Validates a configuration (format §4).</summary>
+    /// <returns>An error message, or null if the configuration is valid.</returns>
     public static string? FaultOf(IReadOnlyList<QuorumSlot> slots)
     {
         if (slots.Count == 0)
@@ -91,7 +91,7 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
             + $"{first.AddressText}:{first.Port}.";
     }
 
-    /// <summary>The configuration of checked slots.</summary>
+    /// <summary>Builds the on-disk configuration from validated slots.</summary>
     internal static QuorumConfig ConfigOf(IReadOnlyList<QuorumSlot> slots, ulong version)
     {
         var config = new QuorumConfig { Version = version };
@@ -108,7 +108,7 @@ public readonly record struct QuorumSlot(int Nr, uint Address, ushort Port)
         return config;
     }
 
-    // 0.0.0.0, 224.0.0.0/4 and 255.255.255.255 reach nobody in particular.
+    // 0.0.0.0, 224.0.0.0/4 and 255.255.255.255 do not identify a single host.
     private static bool IsUnicast(uint address) =>
         address is not 0 and not uint.MaxValue && address >> 28 != 0xe;
 }

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>Says that an inode may have an xattr tagged srch (format §12). Order: hash, ino, id.</summary>
+/// <summary>Records that an inode may have an xattr tagged srch (format §12). Sorted by hash, ino, id.</summary>
 [OnDisk(24)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct SrchEntry : IEquatable<SrchEntry>
@@ -18,7 +18,7 @@ public struct SrchEntry : IEquatable<SrchEntry>
     [At(8)]
     public Le64 Ino;
 
-    /// <summary>Id of the xattr.</summary>
+    /// <summary>ID of the xattr.</summary>
     [At(16)]
     public Le64 Id;
 
@@ -64,11 +64,11 @@ public struct SrchEntry : IEquatable<SrchEntry>
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct SrchFile
 {
-    /// <summary>Least entry; a hint, see format §12.1.</summary>
+    /// <summary>Smallest entry; only a hint (format §12.1).</summary>
     [At(0)]
     public SrchEntry First;
 
-    /// <summary>Greatest entry; a hint.</summary>
+    /// <summary>Largest entry; only a hint.</summary>
     [At(24)]
     public SrchEntry Last;
 
@@ -76,7 +76,7 @@ public struct SrchFile
     [At(48)]
     public BlockRef Ref;
 
-    /// <summary>Leaves, dense from logical block 0.</summary>
+    /// <summary>Number of leaves, which are consecutive from logical block 0.</summary>
     [At(64)]
     public Le64 Blocks;
 
@@ -84,7 +84,7 @@ public struct SrchFile
     [At(72)]
     public Le64 Entries;
 
-    /// <summary>0: no blocks, 1: the root is the only leaf.</summary>
+    /// <summary>Height of the tree. 0: no blocks, 1: the root is the only leaf.</summary>
     [At(80)]
     public byte Height;
 
@@ -102,11 +102,11 @@ public struct SrchLeafHeader
     [At(0)]
     public BlockHeader Header;
 
-    /// <summary>Least entry of the block.</summary>
+    /// <summary>Smallest entry of the block.</summary>
     [At(32)]
     public SrchEntry First;
 
-    /// <summary>Greatest entry of the block.</summary>
+    /// <summary>Largest entry of the block.</summary>
     [At(56)]
     public SrchEntry Last;
 
@@ -118,7 +118,7 @@ public struct SrchLeafHeader
     [At(104)]
     public Le32 EntryNr;
 
-    /// <summary>Used bytes of the encoding.</summary>
+    /// <summary>Total size of the encoded entries in bytes.</summary>
     [At(108)]
     public Le32 EntryBytes;
 }
@@ -180,7 +180,7 @@ public struct SrchCompact
     [At(64)]
     public Le64 Id;
 
-    /// <summary>Inputs, 4; readers accept 2..4.</summary>
+    /// <summary>Number of inputs. Written as 4; readers accept 2..4.</summary>
     [At(72)]
     public byte Nr;
 
@@ -192,7 +192,7 @@ public struct SrchCompact
     [At(74)]
     public Pad6 Pad;
 
-    /// <summary>File being written; DELETE: a copy of what was inserted.</summary>
+    /// <summary>The output file. DELETE: a copy of the file item that was inserted.</summary>
     [At(80)]
     public SrchFile Out;
 

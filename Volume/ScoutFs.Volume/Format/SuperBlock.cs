@@ -6,8 +6,8 @@ namespace ScoutFs.Volume.Format;
 
 /// <summary>An address of a quorum slot or client (format §4). Family 0: none.</summary>
 /// <remarks>
-/// Only IPv4 is used. The bytes after the IPv4 form may hold anything in volumes made by Linux; they are kept when a
-/// super block is rewritten.
+/// Only IPv4 is used. In volumes created by Linux scoutfs, the bytes after the IPv4 form may hold anything. They are
+/// preserved when a super block is rewritten.
 /// </remarks>
 [OnDisk(32)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
@@ -34,7 +34,7 @@ public struct InetAddress
     [At(4)]
     public Le32 Addr;
 
-    /// <summary>Zero for IPv4, but see remarks.</summary>
+    /// <summary>Zero for IPv4, but Linux scoutfs may leave garbage here.</summary>
     [At(8)]
     public InetRest Rest;
 }
@@ -58,7 +58,7 @@ public struct InetAddressArray
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct QuorumConfig
 {
-    /// <summary>1 at mkfs, one more at each change.</summary>
+    /// <summary>Set to 1 by mkfs and incremented on each change.</summary>
     [At(0)]
     public Le64 Version;
 
@@ -74,7 +74,7 @@ public struct VolumeOptionValues
     private Le64 _element0;
 }
 
-/// <summary>Options that every mount of the volume follows (format §4).</summary>
+/// <summary>Options that apply to every mount of the volume (format §4).</summary>
 [OnDisk(520)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct VolumeOptions
@@ -114,8 +114,9 @@ public struct UuidBytes
 
 /// <summary>Super block: the first 1488 bytes of small block 16 of both devices, then zeros (format §4).</summary>
 /// <remarks>
-/// The only mutable fixed location besides the quorum blocks. The server writes the metadata device's copy at each
-/// commit; the data device's copy stays as mkfs (or an offline tool) wrote it and serves identification only.
+/// Apart from the quorum blocks, this is the only metadata block that is overwritten in place. The server writes the
+/// metadata device's copy at each commit. The data device's copy only identifies the device and stays as mkfs or an
+/// offline tool wrote it.
 /// </remarks>
 [OnDisk(1488)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
@@ -144,15 +145,15 @@ public struct SuperBlock
     [At(56)]
     public UuidBytes Uuid;
 
-    /// <summary>Greatest sequence number issued by the server at the last commit.</summary>
+    /// <summary>Highest sequence number that the server had issued at the last commit.</summary>
     [At(72)]
     public Le64 Seq;
 
-    /// <summary>Next inode number that the server will hand out.</summary>
+    /// <summary>Next inode number that the server will allocate.</summary>
     [At(80)]
     public Le64 NextIno;
 
-    /// <summary>Inodes in fs_root; the deltas of all log trees items complete it.</summary>
+    /// <summary>Number of inodes in fs_root. Add the deltas of all log trees items for the total.</summary>
     [At(88)]
     public Le64 InodeCount;
 
@@ -168,7 +169,7 @@ public struct SuperBlock
     [At(112)]
     public QuorumConfig QuorumConfig;
 
-    /// <summary>Free metadata extents, unit 64 KiB: one tree serves allocation, the other takes freed ones.</summary>
+    /// <summary>Free metadata extents, unit 64 KiB. One tree serves allocations; the other receives frees.</summary>
     [At(600)]
     public AllocRootPair MetaAlloc;
 
@@ -196,7 +197,7 @@ public struct SuperBlock
     [At(896)]
     public BtreeRoot LogMerge;
 
-    /// <summary>One item a mounted client.</summary>
+    /// <summary>One item per mounted client.</summary>
     [At(920)]
     public BtreeRoot MountedClients;
 

@@ -4,13 +4,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Format;
 
-/// <summary>Commands of frames between a mount and its leader; on the wire, never renumber (cluster §3.3).</summary>
+/// <summary>Commands of the frames between a mount and its leader. Values are on the wire; never renumber.</summary>
 public enum WireCommand : byte
 {
     /// <summary>First frame of a connection.</summary>
     Greeting = 0,
 
-    /// <summary>Asks for a range of inode numbers.</summary>
+    /// <summary>Requests a range of inode numbers.</summary>
     AllocInodes = 1,
 
     /// <summary>Opens the mount's next transaction.</summary>
@@ -19,34 +19,34 @@ public enum WireCommand : byte
     /// <summary>Commits the mount's open transaction.</summary>
     CommitLogTrees = 3,
 
-    /// <summary>Leader to mount: commit soon.</summary>
+    /// <summary>Leader to mount: requests a commit.</summary>
     SyncLogTrees = 4,
 
-    /// <summary>Asks for the committed roots.</summary>
+    /// <summary>Requests the committed roots.</summary>
     GetRoots = 5,
 
-    /// <summary>Asks for the seq up to which everything is committed.</summary>
+    /// <summary>Requests the seq up to which all transactions are committed.</summary>
     GetLastSeq = 6,
 
-    /// <summary>Mount: requests a lock. Leader: asks to give one up.</summary>
+    /// <summary>From a mount: requests a lock. From the leader: requests its release or downgrade.</summary>
     Lock = 7,
 
-    /// <summary>New leader to mount: asks for the locks it holds.</summary>
+    /// <summary>New leader to mount: requests the list of locks that the mount holds.</summary>
     LockRecover = 8,
 
-    /// <summary>Asks for a srch compaction to do.</summary>
+    /// <summary>Requests a srch compaction to run.</summary>
     SrchGetCompact = 9,
 
-    /// <summary>Returns a srch compaction.</summary>
+    /// <summary>Returns the result of a srch compaction.</summary>
     SrchCommitCompact = 10,
 
-    /// <summary>Asks for a log merge request to do.</summary>
+    /// <summary>Requests log merge work.</summary>
     GetLogMerge = 11,
 
-    /// <summary>Returns a log merge request.</summary>
+    /// <summary>Returns the result of a log merge request.</summary>
     CommitLogMerge = 12,
 
-    /// <summary>Asks which inodes of a group are in use anywhere.</summary>
+    /// <summary>Queries which inodes of a group are in use on any mount.</summary>
     OpenInoMap = 13,
 
     /// <summary>Reads the volume options.</summary>
@@ -61,47 +61,48 @@ public enum WireCommand : byte
     /// <summary>Grows the volume.</summary>
     ResizeDevices = 17,
 
-    /// <summary>Asks for free and total counts.</summary>
+    /// <summary>Requests free and total counts.</summary>
     StatFs = 18,
 
-    /// <summary>Last request of a mount that leaves.</summary>
+    /// <summary>Last request of a mount that is unmounting.</summary>
     Farewell = 19,
 
-    /// <summary>Mount: wants share bits of a file. Leader: recalls those that are not in use.</summary>
-    /// <remarks>Commands from here on need a feature of the connection; numbers below are left to Linux.</remarks>
+    /// <summary>From a mount: requests share bits for a file. From the leader: recalls unused bits.</summary>
+    /// <remarks>Commands from 128 up require a connection feature. Lower numbers are reserved for Linux
+    /// scoutfs.</remarks>
     Share = 128,
 
-    /// <summary>Says which share bits the mount has of some files.</summary>
+    /// <summary>Reports the share bits that the mount holds for a set of files.</summary>
     ShareReport = 129,
 
     /// <summary>Mount: reports a change to the other mounts. Leader: relays the report.</summary>
     Notice = 130,
 }
 
-/// <summary>Header of a frame; payload of at most 1100 bytes follows (cluster §3.2).</summary>
+/// <summary>Header of a frame. A payload of at most 1100 bytes follows.</summary>
 [OnDisk(32)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct FrameHeader
 {
-    /// <summary>Bit of <see cref="Flags"/>: answers the request of the same id.</summary>
+    /// <summary>Bit of <see cref="Flags"/>: this is the response to the request with the same ID.</summary>
     public const byte FlagResponse = 1;
 
-    /// <summary>Greatest payload in bytes.</summary>
+    /// <summary>Maximum payload size in bytes.</summary>
     public const int MaxPayloadBytes = 1100;
 
-    /// <summary>Number of the frame within its direction of the session, from 1.</summary>
+    /// <summary>Sequence number of the frame in its direction of the session, starting at 1.</summary>
     [At(0)]
     public Le64 Seq;
 
-    /// <summary>Greatest seq received so far, stamped when the frame is transmitted.</summary>
+    /// <summary>Highest seq received so far, set when the frame is transmitted.</summary>
     [At(8)]
     public Le64 ReceivedSeq;
 
-    /// <summary>Request's number at its sender, from 1; a response repeats it.</summary>
+    /// <summary>Request ID assigned by the sender, starting at 1. The response repeats it.</summary>
     [At(16)]
     public Le64 Id;
 
-    /// <summary>Payload in bytes.</summary>
+    /// <summary>Payload size in bytes.</summary>
     [At(24)]
     public Le16 DataLen;
 
@@ -122,18 +123,18 @@ public struct FrameHeader
     public Pad3 Pad;
 }
 
-/// <summary>Payload of a greeting and its response (cluster §3.3).</summary>
+/// <summary>Payload of a greeting and its response.</summary>
 [OnDisk(40)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireGreeting
 {
-    /// <summary>Bit of <see cref="Flags"/>: the mount is leaving.</summary>
+    /// <summary>Bit of <see cref="Flags"/>: the mount is unmounting.</summary>
     public const ulong FlagFarewell = 1;
 
     /// <summary>Bit of <see cref="Flags"/>: the mount is a quorum member.</summary>
     public const ulong FlagQuorum = 2;
 
-    /// <summary>Volume.</summary>
+    /// <summary>The volume's fsid.</summary>
     [At(0)]
     public Le64 Fsid;
 
@@ -145,7 +146,7 @@ public struct WireGreeting
     [At(16)]
     public Le64 ServerTerm;
 
-    /// <summary>Mount.</summary>
+    /// <summary>The mount's rid.</summary>
     [At(24)]
     public Le64 Rid;
 
@@ -154,12 +155,12 @@ public struct WireGreeting
     public Le64 Flags;
 }
 
-/// <summary>A lock in messages (cluster §3.3).</summary>
+/// <summary>A lock in a message.</summary>
 [OnDisk(48)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireLock
 {
-    /// <summary>Start of the lock's range, its name.</summary>
+    /// <summary>Start of the lock's key range, which identifies the lock.</summary>
     [At(0)]
     public ItemKey Key;
 
@@ -167,11 +168,11 @@ public struct WireLock
     [At(32)]
     public Le64 WriteSeq;
 
-    /// <summary>Mode before: 0 null, 1 read, 2 write, 3 write-only.</summary>
+    /// <summary>Previous mode: 0 null, 1 read, 2 write, 3 write-only.</summary>
     [At(40)]
     public byte OldMode;
 
-    /// <summary>Mode asked for or granted.</summary>
+    /// <summary>Requested or granted mode.</summary>
     [At(41)]
     public byte NewMode;
 
@@ -180,15 +181,15 @@ public struct WireLock
     public Pad6 Pad;
 }
 
-/// <summary>Start of an answer to LOCK_RECOVER; that many locks follow, at most 22 (cluster §7.8).</summary>
+/// <summary>Header of a response to LOCK_RECOVER. Up to 22 locks follow.</summary>
 [OnDisk(8)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireLockRecover
 {
-    /// <summary>Most locks in one message.</summary>
+    /// <summary>Maximum number of locks in one message.</summary>
     public const int MaxLocks = 22;
 
-    /// <summary>Locks that follow; 0 ends the recovery.</summary>
+    /// <summary>Number of locks that follow; 0 ends the recovery.</summary>
     [At(0)]
     public Le16 Nr;
 
@@ -197,12 +198,12 @@ public struct WireLockRecover
     public Pad6 Pad;
 }
 
-/// <summary>Share modes of Windows that a mount has or wants of one file; unknown to Linux (windows §7.4).</summary>
+/// <summary>Windows share modes that a mount holds or requests for one file; unknown to Linux scoutfs.</summary>
 [OnDisk(16)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireShare
 {
-    /// <summary>Most rows in one report.</summary>
+    /// <summary>Maximum number of rows in one report.</summary>
     public const int MaxRows = 68;
 
     /// <summary>Inode.</summary>
@@ -222,7 +223,7 @@ public struct WireShare
     public Pad3 Pad;
 }
 
-/// <summary>A change that the kernels of other nodes must learn of; unknown to Linux scoutfs.</summary>
+/// <summary>A change that the kernels of other nodes must be notified of; unknown to Linux scoutfs.</summary>
 [OnDisk(32)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireNotice
@@ -252,21 +253,21 @@ public struct WireNotice
     public Pad6 Pad;
 }
 
-/// <summary>A range of inode numbers (cluster §5).</summary>
+/// <summary>A range of inode numbers.</summary>
 [OnDisk(16)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireInodeRange
 {
-    /// <summary>First number.</summary>
+    /// <summary>First inode number.</summary>
     [At(0)]
     public Le64 Ino;
 
-    /// <summary>How many; 0: none are left.</summary>
+    /// <summary>Number of inodes; 0 if none are left.</summary>
     [At(8)]
     public Le64 Nr;
 }
 
-/// <summary>The committed roots that readers use (cluster §3.3).</summary>
+/// <summary>The committed roots that readers use.</summary>
 [OnDisk(72)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireRoots
@@ -291,7 +292,7 @@ public struct InoBitmap
     private byte _element0;
 }
 
-/// <summary>Request for, and start of, a map of the inodes in use of one group (cluster §8).</summary>
+/// <summary>Request for the map of in-use inodes of one group. The response starts with the same fields.</summary>
 [OnDisk(16)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireOpenInoArgs
@@ -300,40 +301,40 @@ public struct WireOpenInoArgs
     [At(0)]
     public Le64 Group;
 
-    /// <summary>Number the leader gives the request, 0 in the mount's own.</summary>
+    /// <summary>ID that the leader assigns to the request; 0 in a mount's request.</summary>
     [At(8)]
     public Le64 RequestId;
 }
 
-/// <summary>Answer about the inodes in use of one group (cluster §8).</summary>
+/// <summary>Response with the map of in-use inodes of one group.</summary>
 [OnDisk(144)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireOpenInoMap
 {
-    /// <summary>What was asked.</summary>
+    /// <summary>Copy of the request.</summary>
     [At(0)]
     public WireOpenInoArgs Args;
 
-    /// <summary>One bit an inode.</summary>
+    /// <summary>One bit per inode.</summary>
     [At(16)]
     public InoBitmap Bits;
 }
 
-/// <summary>New sizes of the devices (cluster §5).</summary>
+/// <summary>New sizes of the devices.</summary>
 [OnDisk(16)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireResize
 {
-    /// <summary>64 KiB blocks of the metadata device, 0 or the present value: unchanged.</summary>
+    /// <summary>Size of the metadata device in 64 KiB blocks. 0 or the current value leaves it unchanged.</summary>
     [At(0)]
     public Le64 TotalMetaBlocks;
 
-    /// <summary>4 KiB blocks of the data device, 0 or the present value: unchanged.</summary>
+    /// <summary>Size of the data device in 4 KiB blocks. 0 or the current value leaves it unchanged.</summary>
     [At(8)]
     public Le64 TotalDataBlocks;
 }
 
-/// <summary>Free and total counts of the last committed state (cluster §3.3).</summary>
+/// <summary>Free and total counts as of the last commit.</summary>
 [OnDisk(56)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]
 public struct WireStatFs
@@ -346,7 +347,7 @@ public struct WireStatFs
     [At(16)]
     public Le64 FreeMetaBlocks;
 
-    /// <summary>All 64 KiB blocks.</summary>
+    /// <summary>Total 64 KiB blocks.</summary>
     [At(24)]
     public Le64 TotalMetaBlocks;
 
@@ -354,7 +355,7 @@ public struct WireStatFs
     [At(32)]
     public Le64 FreeDataBlocks;
 
-    /// <summary>All 4 KiB blocks.</summary>
+    /// <summary>Total 4 KiB blocks.</summary>
     [At(40)]
     public Le64 TotalDataBlocks;
 

@@ -23,19 +23,18 @@ public enum XattrTags : byte
     Totl = 8,
 }
 
-/// <summary>What the name of an xattr means: its hash, its tags, and the numbers that tagged names end in.</summary>
+/// <summary>Parses xattr names: their hash, their tags, and the numbers at the end of tagged names.</summary>
 /// <remarks>
-/// The reading sense: it says what a name that is stored means to the format, also when no writer would accept it (a
-/// tag given twice, totl together with indx). Names are the bytes stored, with prefix, without NUL. Contract: pure, any
-/// thread, no allocation.
+/// Interprets names as a reader must, including stored names that no writer would accept, such as a repeated tag or
+/// totl combined with indx. Names are the stored bytes, with prefix and without NUL. Thread-safe; does not allocate.
 /// </remarks>
 public static class XattrName
 {
-    /// <summary>Shortest name that is looked at for tags: prefix, one tag, one byte (format §10.5).</summary>
+    /// <summary>Minimum length of a tagged name: prefix, one tag and one byte (format §10.5).</summary>
     public const int MinTaggedBytes = 14;
 
     /// <summary>
-    /// Most characters of a number in a name, or of the value of an xattr tagged totl (format §10.9).
+    /// Maximum length of a number in a name, or of the value of an xattr tagged totl (format §10.9).
     /// </summary>
     public const int MaxNumberBytes = 23;
 
@@ -49,7 +48,7 @@ public static class XattrName
     /// <summary>Hash of the entries of an xattr tagged srch (format §11.3).</summary>
     public static ulong SrchHash(ReadOnlySpan<byte> name) => Fnv1a.Hash64(name);
 
-    /// <summary>The tags that follow the prefix; the first part that is no tag ends them.</summary>
+    /// <summary>Returns the tags that follow the prefix, up to the first component that is not a tag.</summary>
     /// <param name="name">0..255 bytes.</param>
     public static XattrTags TagsOf(ReadOnlySpan<byte> name)
     {
@@ -68,15 +67,15 @@ public static class XattrName
     }
 
     /// <summary>The total that an xattr tagged totl belongs to: the last three fields of its name.</summary>
-    /// <returns>False when the name does not end in three numbers, which no writer lets happen.</returns>
+    /// <returns>False if the name does not end in three numbers. Writers reject such names.</returns>
     public static bool TryParseTotal(ReadOnlySpan<byte> name, out ulong a, out ulong b, out ulong c)
     {
         a = b = 0;
         return TryTakeLast(ref name, out c) && TryTakeLast(ref name, out b) && TryTakeLast(ref name, out a);
     }
 
-    /// <summary>Place in the index of an xattr tagged indx: the last two fields of its name.</summary>
-    /// <returns>False when the name does not end in such numbers, which no writer lets happen.</returns>
+    /// <summary>Parses the index key of an xattr tagged indx: the last two fields of its name.</summary>
+    /// <returns>False if the name does not end in such numbers. Writers reject such names.</returns>
     public static bool TryParseIndex(ReadOnlySpan<byte> name, out byte major, out ulong minor)
     {
         major = 0;
@@ -87,10 +86,10 @@ public static class XattrName
     }
 
     /// <summary>
-    /// A number as names and totl values hold it: C prefixes 0x and 0, no sign, no blanks, no newline.
+    /// Parses a number in a name or totl value. Accepts the C prefixes 0x and 0, but no sign, blanks or newline.
     /// </summary>
-    /// <param name="text">1..23 bytes, else it is no number.</param>
-    /// <param name="value">The number, 0 when there is none.</param>
+    /// <param name="text">The text. Any length other than 1..23 bytes is rejected.</param>
+    /// <param name="value">The number, or 0 on failure.</param>
     public static bool TryParseNumber(ReadOnlySpan<byte> text, out ulong value)
     {
         value = 0;
@@ -131,7 +130,7 @@ public static class XattrName
         return tag.SequenceEqual("totl."u8) ? XattrTags.Totl : XattrTags.None;
     }
 
-    // Takes the last field, and the dot before it, off the name; there must be a dot.
+    // Removes the last field and the preceding dot from the name. Fails if there is no dot.
     private static bool TryTakeLast(ref ReadOnlySpan<byte> name, out ulong number)
     {
         int dot = name.LastIndexOf((byte)'.');

@@ -105,8 +105,8 @@ public static class PackedVolume
         IProgress<long>? progress,
         CancellationToken cancellationToken)
     {
-        RequireRoom(meta, sizes.MetaBytes);
-        RequireRoom(data, sizes.DataBytes);
+        RequireCapacity(meta, sizes.MetaBytes);
+        RequireCapacity(data, sizes.DataBytes);
         using var pool = new BlockPool(1);
         using var unpacker = new Unpacker(from, sizes, progress, cancellationToken);
         var block = pool.TryRent()!;
@@ -164,7 +164,7 @@ public static class PackedVolume
         return header;
     }
 
-    private static void RequireRoom(IBlockDevice device, long sizeBytes)
+    private static void RequireCapacity(IBlockDevice device, long sizeBytes)
     {
         if (device.SizeBytes < sizeBytes)
         {

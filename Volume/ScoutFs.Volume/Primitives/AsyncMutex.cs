@@ -4,9 +4,9 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>Lets one caller at a time go on, in the order in which they came.</summary>
-/// <remarks>Who waits goes on in his own context. A semaphore would take a thread of the pool where the wait can be
-/// cancelled, and a simulated world would not happen the same way twice. Any thread.</remarks>
+/// <summary>An asynchronous FIFO mutex.</summary>
+/// <remarks>Waiters resume on their own synchronization context. <c>SemaphoreSlim</c> uses a thread pool thread for
+/// cancelable waits, which would make simulations nondeterministic. Thread-safe.</remarks>
 public sealed class AsyncMutex
 {
     // Guarded by _latch.
@@ -14,7 +14,7 @@ public sealed class AsyncMutex
     private readonly Queue<TaskCompletionSource<FsError>> _waiting = new();
     private bool _isTaken;
 
-    /// <summary>Takes a turn if nobody has one.</summary>
+    /// <summary>Acquires the mutex if it is free.</summary>
     public bool TryEnter()
     {
         lock (_latch)
@@ -25,13 +25,13 @@ public sealed class AsyncMutex
         }
     }
 
-    /// <summary>Waits for a turn, which whoever gets it ends with <see cref="Leave"/>.</summary>
-    /// <returns>None; Cancelled when the wait was given up, and there is no turn to end.</returns>
+    /// <summary>Waits for the mutex. The caller releases it with <see cref="Leave"/>.</summary>
+    /// <returns>None, or Cancelled if the wait was canceled and the mutex was not acquired.</returns>
     public async ValueTask<FsError> EnterAsync(CancellationToken cancellationToken)
     {
         if (cancellationToken.IsCancellationRequested)
             return FsError.Cancelled;
-        TaskCompletionSource<FsError> turn;
+        TaskCompletionSource<FsError> waiter;
         lock (_latch)
         {
             if (!_isTaken)
@@ -40,15 +40,15 @@ public sealed class AsyncMutex
                 return FsError.None;
             }
 
-            _waiting.Enqueue(turn = new(TaskCreationOptions.RunContinuationsAsynchronously));
+            _waiting.Enqueue(waiter = new(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
         await using var registration = cancellationToken.UnsafeRegister(
-            static turn => ((TaskCompletionSource<FsError>)turn!).TrySetResult(FsError.Cancelled), turn);
-        return await turn.Task;
+            static waiter => ((TaskCompletionSource<FsError>)waiter!).TrySetResult(FsError.Cancelled), waiter);
+        return await waiter.Task;
     }
 
-    /// <summary>Ends a turn.</summary>
+    /// <summary>Releases the mutex.</summary>
     public void Leave()
     {
         lock (_latch)

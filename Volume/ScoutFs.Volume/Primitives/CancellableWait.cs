@@ -4,11 +4,11 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>Waits that a caller can give up, with an outcome instead of an exception.</summary>
+/// <summary>Cancelable waits that return a result instead of throwing on cancellation.</summary>
 public static class CancellableWait
 {
-    /// <summary>Waits for something to happen.</summary>
-    /// <returns>None; Cancelled when only the wait was given up.</returns>
+    /// <summary>Waits for a task.</summary>
+    /// <returns>None, or Cancelled if the wait was canceled. The task itself keeps running.</returns>
     public static async ValueTask<FsError> OrCancelledAsync(this Task task, CancellationToken cancellationToken)
     {
         try
@@ -23,8 +23,8 @@ public static class CancellableWait
         }
     }
 
-    /// <summary>Lets time pass.</summary>
-    /// <returns>False when the wait was given up.</returns>
+    /// <summary>Waits for a time interval.</summary>
+    /// <returns>False if the wait was canceled.</returns>
     public static async ValueTask<bool> DelayAsync(
         this TimeProvider time, TimeSpan delay, CancellationToken cancellationToken)
     {
@@ -39,8 +39,8 @@ public static class CancellableWait
         }
     }
 
-    /// <summary>Waits for an outcome.</summary>
-    /// <returns>The outcome; Cancelled when only the wait was given up.</returns>
+    /// <summary>Waits for a task's result.</summary>
+    /// <returns>The result, or Cancelled if the wait was canceled. The task itself keeps running.</returns>
     public static async ValueTask<FsError> OrCancelledAsync(
         this Task<FsError> task, CancellationToken cancellationToken)
     {
@@ -60,8 +60,8 @@ public static class CancellableWait
             ? task.WaitAsync(cancellationToken)
             : EndOrCancelHereAsync(task, cancellationToken);
 
-    // WaitAsync takes a thread of the pool: code that runs in a context of its own would go on in another order each
-    // time.
+    // Task.WaitAsync uses a thread pool thread, so code on a custom synchronization context would resume in a
+    // nondeterministic order.
     private static async Task EndOrCancelHereAsync(Task task, CancellationToken cancellationToken)
     {
         var either = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -79,7 +79,7 @@ public static class CancellableWait
         }
         catch (Exception)
         {
-            // Whoever waits meets it in the task itself.
+            // The waiter observes the exception when it awaits the task itself.
         }
 
         _ = either.TrySetResult();

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>Every place that can find the volume damaged; each value is raised by exactly one source line.</summary>
+/// <summary>Identifies the check that detected corruption. Each value is raised by exactly one source line.</summary>
 /// <remarks>Names start with the structure. The numbers are not on disk and may change.</remarks>
 public enum CorruptionSite : ushort
 {
@@ -24,7 +24,7 @@ public enum CorruptionSite : ushort
     /// <summary>The header's blkno is not where the block was read (format §3, I12).</summary>
     BlockBlkno,
 
-    /// <summary>The header's seq is not the reference's (format §3, I12).</summary>
+    /// <summary>The header's seq differs from the seq in the block reference (format §3, I12).</summary>
     BlockSeq,
 
     /// <summary>The device could not read the block.</summary>
@@ -45,7 +45,7 @@ public enum CorruptionSite : ushort
     /// <summary>A root's height and reference contradict each other, or it exceeds 20 (format §7.1, I34).</summary>
     BtreeRootShape,
 
-    /// <summary>The block's level is not the one its place in the tree asks for (format §7.1, I20).</summary>
+    /// <summary>The block's level does not match its position in the tree (format §7.1, I20).</summary>
     BtreeLevel,
 
     /// <summary>More items than fit into a block (format §7.1, I21).</summary>
@@ -72,7 +72,7 @@ public enum CorruptionSite : ushort
     /// <summary>A parent has no child for a key in its range (format §7.5, I32).</summary>
     BtreeNoChild,
 
-    /// <summary>A leaf's hash table holds an offset that is no item (format §7.4, I33).</summary>
+    /// <summary>A leaf's hash table holds an offset that is not an item's (format §7.4, I33).</summary>
     BtreeLeafHash,
 
     /// <summary>A tree to be changed has a contradictory root (format §7.1).</summary>
@@ -87,7 +87,7 @@ public enum CorruptionSite : ushort
     /// <summary>A parent on the path of a change has no child for the key (format §7.5).</summary>
     BtreeWriterNoChild,
 
-    /// <summary>The neighbour of an under-filled block has another level (format §7.1).</summary>
+    /// <summary>The sibling of an underfilled block has a different level (format §7.1).</summary>
     BtreeWriterSibling,
 
     /// <summary>A totals item to add to does not have 16 bytes (format §10.9).</summary>
@@ -99,37 +99,38 @@ public enum CorruptionSite : ushort
     /// <summary>A totals item to merge does not have 16 bytes (format §10.9).</summary>
     BtreeMergeDelta,
 
-    /// <summary>A block of a tree that is being freed has not the level of its place (format §13.2).</summary>
+    /// <summary>A block of a tree that is being freed has the wrong level (format §13.2).</summary>
     BtreeFreeingLevel,
 
     /// <summary>The root of a tree to free has a height that contradicts its reference (format §7.1, I34).</summary>
     BtreeFreeingRoot,
 
-    /// <summary>Space is given back that is free already, or would reach into free space (format §8.1, I44).</summary>
+    /// <summary>An extent being freed overlaps free space (format §8.1, I44).</summary>
     FreeExtentOverlap,
 
-    /// <summary>A free extent stands in one of its two indexes only (format §8.1, I42).</summary>
+    /// <summary>A free extent is in only one of the two indexes (format §8.1, I42).</summary>
     FreeExtentIndex,
 
-    /// <summary>A tree has other free blocks than its total says (format §8.1, I43).</summary>
+    /// <summary>A tree's free extents do not add up to its total_len (format §8.1, I43).</summary>
     FreeExtentTotal,
 
     /// <summary>The head block of an allocator list exceeds its array (format §8.2, I51).</summary>
     ListHeadBounds,
 
-    /// <summary>The head block of an allocator list has another count than the head says (format §8.2, I52).</summary>
+    /// <summary>The count in an allocator list's first block differs from the head's (format §8.2, I52).</summary>
     ListHeadCount,
 
     /// <summary>A list block that is moved or emptied exceeds its array (format §8.2, I51).</summary>
     TransferListBounds,
 
-    /// <summary>A list that is moved or emptied has another count than its head says (format §8.2, I52).</summary>
+    /// <summary>The count of a list being moved or emptied differs from its head's (format §8.2, I52).</summary>
     TransferListCount,
 
-    /// <summary>An item of a leader's trees has a value of another length than its key asks (format §13).</summary>
+    /// <summary>An item in the leader's trees has the wrong value length for its key (format §13).</summary>
     LeaderItem,
 
-    /// <summary>A leader starts with an item whose key is not its contents, or of wrong length (format §9.1).</summary>
+    /// <summary>At leader startup, an item has the wrong length or a key that does not match it
+    /// (format §9.1).</summary>
     LeaderItemKey,
 
     /// <summary>A log merge completion does not have 208 bytes (format §13.2, I81).</summary>
@@ -138,7 +139,7 @@ public enum CorruptionSite : ushort
     /// <summary>A log merge range does not have 64 bytes (format §13.2, I81).</summary>
     LogMergeRange,
 
-    /// <summary>A srch file item of a compaction's choice does not have 88 bytes (format §12.2, I76).</summary>
+    /// <summary>A srch file item selected for compaction does not have 88 bytes (format §12.2, I76).</summary>
     SrchCoordinatorFile,
 
     /// <summary>A srch compaction item does not have 584 bytes (format §12.2, I76).</summary>
@@ -153,7 +154,7 @@ public enum CorruptionSite : ushort
     /// <summary>A list's counts are not those of its blocks (format §8.2, I52).</summary>
     ListCounts,
 
-    /// <summary>A fixed-size item has a value of another length (format §6.2, §19).</summary>
+    /// <summary>A fixed-size item has the wrong value length (format §6.2, §19).</summary>
     ItemValueLength,
 
     /// <summary>A log trees item that a mount reads has a wrong length (format §9.1).</summary>
@@ -177,7 +178,7 @@ public enum CorruptionSite : ushort
     /// <summary>A srch file to append to lacks a block inside its count (format §12.1, I71).</summary>
     SrchLogNoBlock,
 
-    /// <summary>The last leaf of a srch file says it has more bytes than it can (format §12.1, I72).</summary>
+    /// <summary>The entry_bytes of a srch file's last leaf exceeds its capacity (format §12.1, I72).</summary>
     SrchLogTail,
 
     /// <summary>A srch file that is read has a height that contradicts its blocks (format §12.1, I70).</summary>
@@ -186,22 +187,22 @@ public enum CorruptionSite : ushort
     /// <summary>A srch file that is read lacks a block inside its count (format §12.1, I71).</summary>
     SrchCursorNoBlock,
 
-    /// <summary>A srch leaf says it has more bytes than it can (format §12.1, I72).</summary>
+    /// <summary>A srch leaf's entry_bytes exceeds its capacity (format §12.1, I72).</summary>
     SrchLeafLength,
 
     /// <summary>A srch entry starts or ends outside its leaf's entries (format §12.1, I72).</summary>
     SrchLeafEntry,
 
-    /// <summary>A srch leaf's entries take fewer bytes than it says (format §12.1, I72).</summary>
+    /// <summary>A srch leaf's entries are shorter than its entry_bytes (format §12.1, I72).</summary>
     SrchLeafBytes,
 
-    /// <summary>A compaction is to go on where no srch entry starts (format §12.2).</summary>
+    /// <summary>A compaction's resume offset is not the start of a srch entry (format §12.2).</summary>
     SrchResumeOffset,
 
     /// <summary>A log trees item to merge does not have 472 bytes (format §9.1, I84).</summary>
     MergeInputLength,
 
-    /// <summary>A srch compaction has not one kind, or not 2 to 4 inputs (format §12.2, I77).</summary>
+    /// <summary>A srch compaction does not have exactly one phase and 2 to 4 inputs (format §12.2, I77).</summary>
     SrchCompactShape,
 
     /// <summary>A srch file to delete has a height that contradicts its blocks (format §12.1, I70).</summary>
@@ -216,7 +217,7 @@ public enum CorruptionSite : ushort
     /// <summary>A log trees item, whose srch file is searched, does not have 472 bytes (format §9.1, I84).</summary>
     SrchLogTreesLength,
 
-    /// <summary>An inode item's size is none of the volume's version (format §10.1, I91).</summary>
+    /// <summary>An inode item's size is invalid for the format version (format §10.1, I91).</summary>
     InodeSize,
 
     /// <summary>A directory entry's value is malformed (format §10.2, I92).</summary>
@@ -228,24 +229,24 @@ public enum CorruptionSite : ushort
     /// <summary>An xattr's parts do not fit its header (format §10.5, I101).</summary>
     XattrShape,
 
-    /// <summary>A data extent is invalid, or overlaps its neighbour (format §10.6, I96).</summary>
+    /// <summary>A data extent is invalid or overlaps its neighbor (format §10.6, I96).</summary>
     ExtentShape,
 
     /// <summary>An item refers to an inode that does not exist (format §10, I94).</summary>
     MissingInode,
 }
 
-/// <summary>What was found where: enough to name block and structure in an error message.</summary>
+/// <summary>Describes detected corruption, with enough detail to name the block and structure in a message.</summary>
 /// <param name="Site">The check that failed.</param>
-/// <param name="Blkno">Block it was found in or referred to, in its own unit (64 KiB for large ones); 0: none.</param>
-/// <param name="Expected">What the check asked for, meaning by site.</param>
-/// <param name="Actual">What was there, meaning by site.</param>
+/// <param name="Blkno">The affected block, in units of its size (64 KiB for large blocks), or 0 if none.</param>
+/// <param name="Expected">The expected value. Its meaning depends on the site.</param>
+/// <param name="Actual">The actual value. Its meaning depends on the site.</param>
 public readonly record struct Corruption(CorruptionSite Site, ulong Blkno, ulong Expected = 0, ulong Actual = 0)
 {
-    /// <summary>True when something was found.</summary>
+    /// <summary>True if corruption was detected.</summary>
     public bool IsFound => Site != CorruptionSite.None;
 
-    /// <summary>One line for people: the structure, the block, what was expected and what was there.</summary>
+    /// <summary>Returns one human-readable line with the site, the block, and the expected and actual values.</summary>
     public string Describe() => Site == CorruptionSite.None
         ? "no damage"
         : string.Create(

@@ -1,29 +1,30 @@
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>What a node counts. The reference's names in another spelling: <c>block_cache_free</c> is BlockCacheFree
-/// (engine §13.2).</summary>
-/// <remarks>The names are stable: scripts read them. Those that say "always 0" have no event here.</remarks>
+/// <summary>The event counters of a node. The names are those of Linux scoutfs in Pascal case: <c>block_cache_free</c>
+/// is BlockCacheFree.</summary>
+/// <remarks>The names are stable, because scripts read them. Counters marked "Always 0" have no equivalent event in
+/// this implementation.</remarks>
 public enum Counter
 {
-    /// <summary>Extents taken for file data.</summary>
+    /// <summary>Extents allocated for file data.</summary>
     AllocAllocData,
 
-    /// <summary>Metadata blocks taken from a list.</summary>
+    /// <summary>Metadata blocks allocated from a list.</summary>
     AllocAllocMeta,
 
-    /// <summary>Data extents that files gave back.</summary>
+    /// <summary>Data extents freed by files.</summary>
     AllocFreeData,
 
-    /// <summary>Metadata blocks given back to a list.</summary>
+    /// <summary>Metadata blocks freed to a list.</summary>
     AllocFreeMeta,
 
-    /// <summary>Lists of freed blocks whose first block was full, and got a fresh one in front.</summary>
+    /// <summary>New head blocks added to freed lists whose first block was full.</summary>
     AllocFreedFill,
 
-    /// <summary>Changes put off until a commit because few metadata blocks were left to take.</summary>
+    /// <summary>Changes deferred until after a commit because the avail list was low.</summary>
     AllocListAvailLo,
 
-    /// <summary>Changes put off until a commit because the list of freed blocks had little room.</summary>
+    /// <summary>Changes deferred until after a commit because the freed list was nearly full.</summary>
     AllocListFreedHi,
 
     /// <summary>Transfers between lists and trees of free blocks.</summary>
@@ -32,13 +33,13 @@ public enum Counter
     /// <summary>Extents moved by these transfers.</summary>
     AllocMovedExtent,
 
-    /// <summary>Blocks of a list that were not what the list refers to.</summary>
+    /// <summary>List blocks that did not match their reference.</summary>
     AllocStaleListBlock,
 
-    /// <summary>Cached blocks used again since eviction last passed by.</summary>
+    /// <summary>Cached blocks accessed again since the last eviction scan.</summary>
     BlockCacheAccessUpdate,
 
-    /// <summary>Blocks that could not be read because every place in the cache was in use.</summary>
+    /// <summary>Block reads that failed because every cache slot was in use.</summary>
     BlockCacheAllocFailure,
 
     /// <summary>Always 0: memory of cached blocks is allocated once.</summary>
@@ -47,19 +48,19 @@ public enum Counter
     /// <summary>Always 0: memory of cached blocks is allocated once.</summary>
     BlockCacheAllocVirt,
 
-    /// <summary>Reads of metadata blocks that the device failed.</summary>
+    /// <summary>Metadata block reads that failed with a device error.</summary>
     BlockCacheEndIoError,
 
-    /// <summary>Cached blocks evicted for others.</summary>
+    /// <summary>Cached blocks evicted to free a slot.</summary>
     BlockCacheIsolateRemoved,
 
-    /// <summary>Cached blocks that eviction passed over because they were used lately.</summary>
+    /// <summary>Cached blocks that eviction skipped because they were recently used.</summary>
     BlockCacheIsolateRotate,
 
-    /// <summary>Cached blocks that eviction passed over because they are in use.</summary>
+    /// <summary>Cached blocks that eviction skipped because they were in use.</summary>
     BlockCacheIsolateSkip,
 
-    /// <summary>Cached blocks replaced by what this node has written in their place.</summary>
+    /// <summary>Cached blocks replaced by a block that this node wrote to the same location.</summary>
     BlockCacheForget,
 
     /// <summary>Cached blocks dropped, for whatever reason.</summary>
@@ -68,7 +69,7 @@ public enum Counter
     /// <summary>Always 0: memory of cached blocks is allocated once.</summary>
     BlockCacheFreeWork,
 
-    /// <summary>Cached blocks that were not what a reference means, and were read once more.</summary>
+    /// <summary>Cached blocks that did not match a reference and were read again.</summary>
     BlockCacheRemoveStale,
 
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>
@@ -77,25 +78,25 @@ public enum Counter
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>
     BlockCacheScanObjects,
 
-    /// <summary>Blocks of trees compacted to make room.</summary>
+    /// <summary>Btree blocks compacted to reclaim free space.</summary>
     BtreeCompactValues,
 
-    /// <summary>Always 0: the memory is there beforehand.</summary>
+    /// <summary>Always 0: the memory is preallocated.</summary>
     BtreeCompactValuesEnomem,
 
-    /// <summary>Items removed from trees, one by one.</summary>
+    /// <summary>Single-item btree deletions.</summary>
     BtreeDelete,
 
-    /// <summary>Blocks of trees copied to change them.</summary>
+    /// <summary>Btree blocks copied on write.</summary>
     BtreeDirty,
 
-    /// <summary>Items put into trees whether they were there or not.</summary>
+    /// <summary>Btree insert-or-update operations.</summary>
     BtreeForce,
 
-    /// <summary>Blocks of trees that took items from a neighbour.</summary>
+    /// <summary>Btree blocks that took items from a sibling.</summary>
     BtreeJoin,
 
-    /// <summary>Of these, items that were not there.</summary>
+    /// <summary>Btree insert-or-update operations that inserted a new item.</summary>
     BtreeInsert,
 
     /// <summary>Searches for a key in the hash of a leaf.</summary>
@@ -104,22 +105,22 @@ public enum Counter
     /// <summary>Exact lookups in trees.</summary>
     BtreeLookup,
 
-    /// <summary>Merges of log trees into a part of the filesystem's tree.</summary>
+    /// <summary>Merges of log trees into a key range of fs_root.</summary>
     BtreeMerge,
 
-    /// <summary>Merges that ended early for want of blocks.</summary>
+    /// <summary>Merges that stopped early because the allocator was low.</summary>
     BtreeMergeAllocLow,
 
     /// <summary>Items that merges removed.</summary>
     BtreeMergeDelete,
 
-    /// <summary>Additions to totals that merges added up.</summary>
+    /// <summary>Deltas of totals that merges combined.</summary>
     BtreeMergeDeltaCombined,
 
-    /// <summary>Totals that merges found to be nothing any more.</summary>
+    /// <summary>Totals that summed to zero in a merge.</summary>
     BtreeMergeDeltaNull,
 
-    /// <summary>Merges that ended early because much was to be written.</summary>
+    /// <summary>Merges that stopped early at the dirty block limit.</summary>
     BtreeMergeDirtyLimit,
 
     /// <summary>Versions of items that merges dropped for a newer one.</summary>
@@ -131,52 +132,52 @@ public enum Counter
     /// <summary>Items that merges replaced.</summary>
     BtreeMergeUpdate,
 
-    /// <summary>Ways that merges went from the root to a leaf.</summary>
+    /// <summary>Root-to-leaf walks during merges.</summary>
     BtreeMergeWalk,
 
-    /// <summary>Searches for the first item from a key on; further items of the same leaf do not count.</summary>
+    /// <summary>Searches for the first item at or after a key, excluding iteration within a leaf.</summary>
     BtreeNext,
 
     /// <summary>Always 0: nothing walks backwards.</summary>
     BtreePrev,
 
-    /// <summary>Blocks of trees split in two.</summary>
+    /// <summary>Btree block splits.</summary>
     BtreeSplit,
 
-    /// <summary>Blocks of trees that were not what their parent refers to.</summary>
+    /// <summary>Btree blocks that did not match their reference.</summary>
     BtreeStaleRead,
 
-    /// <summary>Of the items put into trees, those that were there.</summary>
+    /// <summary>Btree insert-or-update operations that updated an existing item.</summary>
     BtreeUpdate,
 
-    /// <summary>Ways from the root of a tree to a leaf.</summary>
+    /// <summary>Root-to-leaf btree walks.</summary>
     BtreeWalk,
 
-    /// <summary>Of these, ways that had to wait for a block and began again.</summary>
+    /// <summary>Btree walks that restarted after waiting for a block.</summary>
     BtreeWalkRestart,
 
     /// <summary>Farewells that the leader did not accept.</summary>
     ClientFarewellError,
 
-    /// <summary>Blocks of trees on a level where they do not belong.</summary>
+    /// <summary>Btree blocks with the wrong level.</summary>
     CorruptBtreeBlockLevel,
 
     /// <summary>Parents without a child for a key.</summary>
     CorruptBtreeNoChildRef,
 
-    /// <summary>Back references whose name has no valid length.</summary>
+    /// <summary>Back references with an invalid name length.</summary>
     CorruptDirentBackrefNameLen,
 
-    /// <summary>Directory entries whose name has no valid length, found by name.</summary>
+    /// <summary>Directory entries with an invalid name length, found by lookup.</summary>
     CorruptDirentNameLen,
 
-    /// <summary>Directory entries whose name has no valid length, found by listing.</summary>
+    /// <summary>Directory entries with an invalid name length, found by readdir.</summary>
     CorruptDirentReaddirNameLen,
 
-    /// <summary>Files that lost more blocks than they had by their inode; it says 0 now.</summary>
+    /// <summary>Inode block counts that would have become negative and were set to 0.</summary>
     CorruptInodeBlockCounts,
 
-    /// <summary>Symlinks whose size no target can have.</summary>
+    /// <summary>Symlinks with an invalid size.</summary>
     CorruptSymlinkInodeSize,
 
     /// <summary>Symlinks that lack a part of their target.</summary>
@@ -185,37 +186,37 @@ public enum Counter
     /// <summary>Symlinks whose target does not end with NUL.</summary>
     CorruptSymlinkNotNullTerm,
 
-    /// <summary>Always 0: whoever lacks free extents waits for them.</summary>
+    /// <summary>Always 0: callers wait for free extents instead of retrying.</summary>
     DataFallocateEnobufsRetry,
 
-    /// <summary>Always 0: whoever lacks free extents waits for them.</summary>
+    /// <summary>Always 0: callers wait for free extents instead of retrying.</summary>
     DataWriteBeginEnobufsRetry,
 
-    /// <summary>Always 0: names are looked up anew, under locks.</summary>
+    /// <summary>Always 0: names are looked up again under locks.</summary>
     DentryRevalidateError,
 
-    /// <summary>Always 0: names are looked up anew, under locks.</summary>
+    /// <summary>Always 0: names are looked up again under locks.</summary>
     DentryRevalidateInvalid,
 
-    /// <summary>Always 0: names are looked up anew, under locks.</summary>
+    /// <summary>Always 0: names are looked up again under locks.</summary>
     DentryRevalidateRcu,
 
-    /// <summary>Always 0: names are looked up anew, under locks.</summary>
+    /// <summary>Always 0: names are looked up again under locks.</summary>
     DentryRevalidateRoot,
 
-    /// <summary>Always 0: names are looked up anew, under locks.</summary>
+    /// <summary>Always 0: names are looked up again under locks.</summary>
     DentryRevalidateValid,
 
-    /// <summary>Paths given up because directories were renamed all the time.</summary>
+    /// <summary>Inode-to-path lookups aborted because directories kept being renamed.</summary>
     DirBackrefExcessiveRetries,
 
-    /// <summary>Extents put into trees of free blocks.</summary>
+    /// <summary>Extents inserted into free extent trees.</summary>
     ExtOpInsert,
 
-    /// <summary>Searches for an extent in trees of free blocks.</summary>
+    /// <summary>Searches in free extent trees.</summary>
     ExtOpNext,
 
-    /// <summary>Extents taken out of trees of free blocks.</summary>
+    /// <summary>Extents removed from free extent trees.</summary>
     ExtOpRemove,
 
     /// <summary>Log trees that a bloom filter ruled out.</summary>
@@ -224,16 +225,16 @@ public enum Counter
     /// <summary>Log trees that a bloom filter did not rule out.</summary>
     ForestBloomPass,
 
-    /// <summary>Bloom filters that were not what their log refers to.</summary>
+    /// <summary>Bloom blocks that did not match their reference.</summary>
     ForestBloomStale,
 
-    /// <summary>Reads of the forest to learn the items around a key.</summary>
+    /// <summary>Forest reads that fetched the items around a key.</summary>
     ForestReadItems,
 
-    /// <summary>Searches for the next key of any tree, to lock no more than needed.</summary>
+    /// <summary>Searches for the next key in any tree, used to avoid locking empty ranges.</summary>
     ForestRootsNextHint,
 
-    /// <summary>Lock ranges noted in a bloom filter.</summary>
+    /// <summary>Lock ranges added to a bloom filter.</summary>
     ForestSetBloomBits,
 
     /// <summary>Inodes deleted by this mount.</summary>
@@ -254,19 +255,19 @@ public enum Counter
     /// <summary>Items deleted in the cache.</summary>
     ItemDelete,
 
-    /// <summary>Additions to totals.</summary>
+    /// <summary>Deltas applied to totals.</summary>
     ItemDelta,
 
-    /// <summary>Additions to totals written by commits.</summary>
+    /// <summary>Deltas of totals written by commits.</summary>
     ItemDeltaWritten,
 
     /// <summary>Changes of items, whether dirty before or not.</summary>
     ItemDirty,
 
-    /// <summary>Ranges of items forgotten because another mount wants the lock.</summary>
+    /// <summary>Item ranges invalidated because another mount requested the lock.</summary>
     ItemInvalidate,
 
-    /// <summary>Pages of items that this emptied.</summary>
+    /// <summary>Item cache pages emptied by invalidation.</summary>
     ItemInvalidatePage,
 
     /// <summary>Exact lookups of items.</summary>
@@ -275,16 +276,16 @@ public enum Counter
     /// <summary>Clean items that became dirty.</summary>
     ItemMarkDirty,
 
-    /// <summary>Searches for the first item from a key on.</summary>
+    /// <summary>Searches for the first item at or after a key.</summary>
     ItemNext,
 
-    /// <summary>Always 0: pages are in no list by last use.</summary>
+    /// <summary>Always 0: pages are not kept in an LRU list.</summary>
     ItemPageAccessed,
 
     /// <summary>Pages of items allocated.</summary>
     ItemPageAlloc,
 
-    /// <summary>Pages without dirty items any more.</summary>
+    /// <summary>Pages whose last dirty item became clean.</summary>
     ItemPageClearDirty,
 
     /// <summary>Always 0: pages compact themselves when they grow.</summary>
@@ -293,46 +294,46 @@ public enum Counter
     /// <summary>Pages of items emptied, for whatever reason.</summary>
     ItemPageFree,
 
-    /// <summary>Always 0: pages are in no list by last use.</summary>
+    /// <summary>Always 0: pages are not kept in an LRU list.</summary>
     ItemPageLruAdd,
 
-    /// <summary>Always 0: pages are in no list by last use.</summary>
+    /// <summary>Always 0: pages are not kept in an LRU list.</summary>
     ItemPageLruRemove,
 
     /// <summary>Pages that got their first dirty item.</summary>
     ItemPageMarkDirty,
 
-    /// <summary>Ways through the index of pages; staying on a page needs none.</summary>
+    /// <summary>Searches of the page index. Consecutive accesses to one page need none.</summary>
     ItemPageRbtreeWalk,
 
     /// <summary>Pages of items split in two.</summary>
     ItemPageSplit,
 
-    /// <summary>Always 0: there are no pages per processor.</summary>
+    /// <summary>Always 0: there are no per-CPU pages.</summary>
     ItemPcpuAddReplaced,
 
-    /// <summary>Always 0: there are no pages per processor.</summary>
+    /// <summary>Always 0: there are no per-CPU pages.</summary>
     ItemPcpuPageHit,
 
-    /// <summary>Always 0: there are no pages per processor.</summary>
+    /// <summary>Always 0: there are no per-CPU pages.</summary>
     ItemPcpuPageMiss,
 
-    /// <summary>Always 0: there are no pages per processor.</summary>
+    /// <summary>Always 0: there are no per-CPU pages.</summary>
     ItemPcpuPageMissKeys,
 
-    /// <summary>Reads of items repeated because a commit ended meanwhile.</summary>
+    /// <summary>Item reads retried because a commit finished during the read.</summary>
     ItemReadPagesBarrier,
 
     /// <summary>Reads of items repeated with newer roots.</summary>
     ItemReadPagesRetry,
 
-    /// <summary>Always 0: what is read goes straight into place.</summary>
+    /// <summary>Always 0: items are read directly into their pages.</summary>
     ItemReadPagesSplit,
 
     /// <summary>Pages of items dropped because the cache was full.</summary>
     ItemShrinkPage,
 
-    /// <summary>Pages passed over then because they have dirty items.</summary>
+    /// <summary>Pages that eviction skipped because they had dirty items.</summary>
     ItemShrinkPageDirty,
 
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>
@@ -344,16 +345,16 @@ public enum Counter
     /// <summary>Items written by commits.</summary>
     ItemWriteDirty,
 
-    /// <summary>Cluster locks that became known.</summary>
+    /// <summary>Cluster lock records created.</summary>
     LockAlloc,
 
-    /// <summary>Cluster locks forgotten.</summary>
+    /// <summary>Cluster lock records freed.</summary>
     LockFree,
 
-    /// <summary>Requests for a lock, or to give one back.</summary>
+    /// <summary>Requests to acquire or release a lock.</summary>
     LockGrantRequest,
 
-    /// <summary>Locks that the leader granted or took back on request.</summary>
+    /// <summary>The leader's responses to requests to acquire or release a lock.</summary>
     LockGrantResponse,
 
     /// <summary>Always 0: items are all that a lock covers.</summary>
@@ -362,37 +363,37 @@ public enum Counter
     /// <summary>Always 0: items are all that a lock covers.</summary>
     LockInvalidateInode,
 
-    /// <summary>Requests of the leader to give a lock up or lower it.</summary>
+    /// <summary>Requests from the leader to release or downgrade a lock.</summary>
     LockInvalidateRequest,
 
-    /// <summary>Answers to these.</summary>
+    /// <summary>Responses to the leader's invalidation requests.</summary>
     LockInvalidateResponse,
 
-    /// <summary>Commits because another mount wants a lock.</summary>
+    /// <summary>Commits caused by another mount's lock request.</summary>
     LockInvalidateSync,
 
-    /// <summary>Locks given up or lowered, with what that takes.</summary>
+    /// <summary>Lock invalidations (releases or downgrades) performed.</summary>
     LockInvalidateWork,
 
     /// <summary>Uses of a lock that outlast one attempt of an operation.</summary>
     LockLock,
 
-    /// <summary>Waits for a lock that ended without it.</summary>
+    /// <summary>Lock waits that failed.</summary>
     LockLockError,
 
-    /// <summary>Always 0: nobody asks for a lock without waiting.</summary>
+    /// <summary>Always 0: there are no nonblocking lock requests.</summary>
     LockNonblockEagain,
 
-    /// <summary>Questions of a new leader for the locks held.</summary>
+    /// <summary>Lock recovery requests from a new leader.</summary>
     LockRecoverRequest,
 
-    /// <summary>Idle locks given back because there were too many.</summary>
+    /// <summary>Idle locks released because there were too many.</summary>
     LockShrinkAttempted,
 
     /// <summary>Always 0: such a request waits until it can be sent.</summary>
     LockShrinkRequestFailed,
 
-    /// <summary>Ends of the uses that lock_lock counts.</summary>
+    /// <summary>Releases of the uses counted by lock_lock.</summary>
     LockUnlock,
 
     /// <summary>Waits for a lock.</summary>
@@ -401,7 +402,7 @@ public enum Counter
     /// <summary>Log merges completed by the leader of this node.</summary>
     LogMergeComplete,
 
-    /// <summary>Questions for merge work when no log tree was left to merge.</summary>
+    /// <summary>Requests for merge work when no log tree was left to merge.</summary>
     LogMergeNoFinalized,
 
     /// <summary>Log merges started.</summary>
@@ -410,7 +411,7 @@ public enum Counter
     /// <summary>Log merges not started because a mount did not commit in time.</summary>
     LogMergeWaitTimeout,
 
-    /// <summary>Answers to requests that nobody waits for.</summary>
+    /// <summary>Responses dropped because no request was waiting for them.</summary>
     NetDroppedResponse,
 
     /// <summary>Bytes of messages sent.</summary>
@@ -428,7 +429,7 @@ public enum Counter
     /// <summary>Messages received a second time.</summary>
     NetRecvDroppedDuplicate,
 
-    /// <summary>Connections of strangers, or ended for what came over them.</summary>
+    /// <summary>Connections from unknown peers, or closed because of invalid input.</summary>
     NetRecvError,
 
     /// <summary>Messages that break the protocol.</summary>
@@ -437,28 +438,28 @@ public enum Counter
     /// <summary>Messages received.</summary>
     NetRecvMessages,
 
-    /// <summary>Requests of a kind that is not known.</summary>
+    /// <summary>Requests with an unknown command.</summary>
     NetUnknownRequest,
 
-    /// <summary>Looks for inodes without links that nobody deleted.</summary>
+    /// <summary>Scans for orphaned inodes.</summary>
     OrphanScan,
 
-    /// <summary>Deletions begun by these.</summary>
+    /// <summary>Deletions started by orphan scans.</summary>
     OrphanScanAttempts,
 
-    /// <summary>Inodes left alone because they are in use here.</summary>
+    /// <summary>Orphans skipped because they are in use on this mount.</summary>
     OrphanScanCached,
 
-    /// <summary>Looks that found nothing.</summary>
+    /// <summary>Orphan scans that found nothing.</summary>
     OrphanScanEmpty,
 
-    /// <summary>Looks that an error ended.</summary>
+    /// <summary>Orphan scans that failed.</summary>
     OrphanScanError,
 
     /// <summary>Inodes without links found.</summary>
     OrphanScanItem,
 
-    /// <summary>Inodes left alone because they are in use on another mount.</summary>
+    /// <summary>Orphans skipped because they are in use on another mount.</summary>
     OrphanScanOmapSet,
 
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>
@@ -467,7 +468,7 @@ public enum Counter
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>
     QuotaInfoScanObjects,
 
-    /// <summary>Elections not stood for because the leader of an earlier term was still stopping.</summary>
+    /// <summary>Elections not started because the server of an earlier term was still stopping.</summary>
     QuorumCandidateServerStopping,
 
     /// <summary>Elections won.</summary>
@@ -476,22 +477,22 @@ public enum Counter
     /// <summary>Always 0: belongs to the network between members.</summary>
     QuorumFenceError,
 
-    /// <summary>Earlier leaders confirmed dead before this node led.</summary>
+    /// <summary>Earlier leaders confirmed dead before this node became the leader.</summary>
     QuorumFenceLeader,
 
-    /// <summary>Quorum blocks that could not be made sense of.</summary>
+    /// <summary>Invalid quorum blocks read.</summary>
     QuorumReadInvalidBlock,
 
     /// <summary>Always 0: belongs to the network between members.</summary>
     QuorumRecvError,
 
-    /// <summary>Heartbeats heard.</summary>
+    /// <summary>Heartbeats received.</summary>
     QuorumRecvHeartbeat,
 
     /// <summary>Messages from other members that were not valid.</summary>
     QuorumRecvInvalid,
 
-    /// <summary>Resignations heard.</summary>
+    /// <summary>Resignations received.</summary>
     QuorumRecvResignation,
 
     /// <summary>Votes received.</summary>
@@ -509,22 +510,22 @@ public enum Counter
     /// <summary>Requests for votes sent, one for each other member.</summary>
     QuorumSendRequest,
 
-    /// <summary>Votes given.</summary>
+    /// <summary>Votes sent.</summary>
     QuorumSendVote,
 
-    /// <summary>Leaders of this node told to stop.</summary>
+    /// <summary>Shutdown requests for this node's leader.</summary>
     QuorumServerShutdown,
 
-    /// <summary>Later terms followed.</summary>
+    /// <summary>Times this member became a follower of a later term.</summary>
     QuorumTermFollower,
 
-    /// <summary>Log trees of mounts long gone that were still open and kept a merge from starting.</summary>
+    /// <summary>Open log trees of former mounts that were reclaimed because they blocked a merge.</summary>
     ReclaimedOpenLogs,
 
-    /// <summary>Requests let in to change the leader's trees.</summary>
+    /// <summary>Requests admitted to modify the leader's trees.</summary>
     ServerCommitHold,
 
-    /// <summary>Of these, requests that then waited for a commit.</summary>
+    /// <summary>Admitted requests that then waited for a commit.</summary>
     ServerCommitQueue,
 
     /// <summary>Commits of the leader.</summary>
@@ -545,64 +546,64 @@ public enum Counter
     /// <summary>Results of compactions written.</summary>
     SrchCompactFlush,
 
-    /// <summary>Always 0: entries are sorted in one piece of memory.</summary>
+    /// <summary>Always 0: entries are sorted in a single buffer.</summary>
     SrchCompactLogPage,
 
-    /// <summary>Entries that compactions dropped because they cancelled out.</summary>
+    /// <summary>Entries that compactions dropped because they canceled out.</summary>
     SrchCompactRemovedEntry,
 
-    /// <summary>Srch files of log trees that became files of their own.</summary>
+    /// <summary>Srch log files rotated from a log tree into the srch root.</summary>
     SrchRotateLog,
 
     /// <summary>Unsorted srch files searched.</summary>
     SrchSearchLog,
 
-    /// <summary>Blocks of these.</summary>
+    /// <summary>Blocks of unsorted srch files searched.</summary>
     SrchSearchLogBlock,
 
-    /// <summary>Searches that went on further because everything found had cancelled out.</summary>
+    /// <summary>Searches that continued because all entries found had canceled out.</summary>
     SrchSearchRetryEmpty,
 
     /// <summary>Sorted srch files searched.</summary>
     SrchSearchSorted,
 
-    /// <summary>Blocks of these.</summary>
+    /// <summary>Blocks of sorted srch files searched.</summary>
     SrchSearchSortedBlock,
 
     /// <summary>Searches for inodes by the name of an xattr.</summary>
     SrchSearchXattrs,
 
-    /// <summary>Blocks of srch files that were not what their file refers to.</summary>
+    /// <summary>Srch blocks that did not match their reference.</summary>
     SrchReadStale,
 
-    /// <summary>Questions for free and total counts.</summary>
+    /// <summary>Requests for free and total counts.</summary>
     Statfs,
 
-    /// <summary>Totals given to whoever lists them.</summary>
+    /// <summary>Totals returned to callers that list them.</summary>
     TotlReadCopied,
 
     /// <summary>Totals read, also for quota rules.</summary>
     TotlReadItem,
 
-    /// <summary>Commits asked for because free data extents had run out.</summary>
+    /// <summary>Commits requested because free data extents had run out.</summary>
     TransCommitDataAllocLow,
 
-    /// <summary>Changes put off until a commit because much was dirty.</summary>
+    /// <summary>Changes deferred until after a commit because of the dirty metadata limit.</summary>
     TransCommitDirtyMetaFull,
 
-    /// <summary>Commits asked for to make a file durable.</summary>
+    /// <summary>Commits requested by fsync.</summary>
     TransCommitFsync,
 
-    /// <summary>Changes put off until a commit because its metadata blocks would not have sufficed.</summary>
+    /// <summary>Changes deferred until after a commit because the transaction had too few metadata blocks.</summary>
     TransCommitMetaAllocLow,
 
-    /// <summary>Commits asked for to make everything durable.</summary>
+    /// <summary>Commits requested by a sync of the whole filesystem.</summary>
     TransCommitSyncFs,
 
-    /// <summary>Commits because the interval was over.</summary>
+    /// <summary>Commits triggered by the commit interval.</summary>
     TransCommitTimer,
 
-    /// <summary>Commits done.</summary>
+    /// <summary>Commits completed.</summary>
     TransCommitWritten,
 
     /// <summary>Always 0: belongs to the memory shrinkers of the Linux kernel.</summary>

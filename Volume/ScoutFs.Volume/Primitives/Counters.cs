@@ -5,11 +5,11 @@ using System.Threading;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>The counters of one node: what its mount and its leader have done since the mount (engine §13.2).</summary>
+/// <summary>The counters of one node, covering its mount and its leader since the volume was mounted.</summary>
 /// <remarks>
-/// <para>Any thread may count and read; nothing is allocated. Values only grow.</para>
-/// <para>Under the mount's gate <see cref="AddGated"/> does without an atomic addition: a lookup of a cached name
-/// takes 411 ns without counting, 422 ns so, and 436 ns with atomic additions.</para>
+/// <para>Thread-safe; does not allocate. Values only increase.</para>
+/// <para><see cref="AddGated"/> avoids an atomic addition by relying on the mount-wide lock. A lookup of a cached name
+/// takes 411 ns without counting, 422 ns with it, and 436 ns with atomic additions.</para>
 /// </remarks>
 public sealed class Counters
 {
@@ -17,23 +17,23 @@ public sealed class Counters
 
     private readonly long[] _values = new long[Names.Length];
 
-    // Written by whoever holds the mount's gate.
+    // Written only under the mount-wide lock.
     private readonly long[] _gated = new long[Names.Length];
 
     /// <summary>A counter's value.</summary>
     public long this[Counter counter] =>
         Volatile.Read(ref _values[(int)counter]) + Volatile.Read(ref _gated[(int)counter]);
 
-    /// <summary>A counter's name for scripts and people: <c>block_cache_free</c>.</summary>
+    /// <summary>Returns a counter's external name, such as <c>block_cache_free</c>.</summary>
     public static string NameOf(Counter counter) => Names[(int)counter];
 
-    /// <summary>Counts; any thread.</summary>
+    /// <summary>Increments a counter. Thread-safe.</summary>
     public void Add(Counter counter, long count = 1) => Interlocked.Add(ref _values[(int)counter], count);
 
-    /// <summary>Counts, with the mount's gate held.</summary>
+    /// <summary>Increments a counter. The caller must hold the mount-wide lock.</summary>
     public void AddGated(Counter counter, long count = 1) => _gated[(int)counter] += count;
 
-    /// <summary>All counters with their values now, in the order of their declaration.</summary>
+    /// <summary>Lists all counters with their current values, in declaration order.</summary>
     public IEnumerable<(string Name, long Value)> List()
     {
         for (int i = 0; i < Names.Length; i++)

@@ -11,25 +11,25 @@ namespace ScoutFs.Volume.Primitives;
 
 /// <summary>CRC-32C (Castagnoli) as the volume stores it: the raw register, not inverted (format §3).</summary>
 /// <remarks>
-/// <para>Every block read or written passes through here, so the CPU decides which variant runs. The choice is made by
-/// <c>IsSupported</c> tests, which the JIT replaces by constants: no indirect call remains. All variants give the same
-/// result for every input; they differ in speed only.</para>
+/// <para>Every block that is read or written is checksummed, so the fastest variant for the CPU is used. The JIT folds
+/// the <c>IsSupported</c> tests into constants, so no indirect call remains. All variants give the same result for
+/// every input.</para>
 /// <para>Algebra. The CRC is arithmetic on polynomials over GF(2), modulo P of degree 32. "Reflected" means that the
-/// lowest bit of an integer is the highest power: bit i of a word of w bits stands for x^(w-1-i). Three facts carry all
-/// variants:</para>
+/// lowest bit of an integer is the highest power: bit i of a word of w bits stands for x^(w-1-i). All variants rely on
+/// three facts:</para>
 /// <list type="number">
-/// <item>Appending n bits to a message multiplies what was there by x^n, so a stretch that lies n bits before another
-/// is multiplied by x^n mod P and added (xor) to it. That is "folding".</item>
+/// <item>Appending n bits to a message multiplies it by x^n, so a chunk that is n bits before another can be multiplied
+/// by x^n mod P and XORed into it. This is called folding.</item>
 /// <item>The carryless product of two reflected 64 bit words A and B is, read as a reflected 128 bit word, A·B·x: one
 /// power too many, because the product has only 127 bits.</item>
 /// <item>A 32 bit remainder r, zero-extended to a reflected 64 bit word, stands for r·x^32.</item>
 /// </list>
 /// <para>Multiplying by x^n therefore takes the constant x^(n-33) mod P: 1 for fact 2, 32 for fact 3.</para>
-/// <para>Code. The sums of the fold loops must stay in registers, but no vector register survives a call: with a single
-/// call in the method, be it the check that a static field is initialised, the JIT may keep a sum on the stack
-/// throughout, which makes the loop two to five times slower. Hence the constants are literals (a test derives them),
-/// and each fold is a method of its own that calls nothing and is not inlined.</para>
-/// <para>Contract: pure, any thread, no allocation.</para>
+/// <para>Code generation. The accumulators of the fold loops must stay in registers, but vector registers do not
+/// survive calls. If the method contains any call, even a static initialization check, the JIT may keep an accumulator
+/// on the stack, which makes the loop two to five times slower. The constants are therefore literals (a test derives
+/// them), and each fold is a separate method that makes no calls and is not inlined.</para>
+/// <para>Thread-safe; does not allocate.</para>
 /// </remarks>
 public static class Crc32C
 {
@@ -37,26 +37,27 @@ public static class Crc32C
     public const uint Initial = 0xffffffff;
 
     /// <summary>
-    /// Bytes of each of the three streams that are run through the CRC instruction side by side. The instruction takes
-    /// three cycles but starts every cycle, so three streams keep it busy. Three times 1360 is the most that fits into
-    /// the 4092 bytes of a small block that its checksum covers and is a multiple of 16; in a large block it is passed
-    /// sixteen times, which makes the cost of joining the streams vanish.
+    /// Length of each of the three streams that are interleaved through the CRC instruction. The instruction has a
+    /// latency of three cycles and a throughput of one per cycle, so three streams saturate it. 1360 is the largest
+    /// multiple of 16 that fits three times into the 4092 checksummed bytes of a small block. A large block takes
+    /// sixteen rounds, and the cost of combining the streams is negligible.
     /// </summary>
     internal const int StreamBytes = 1360;
 
-    /// <summary>Below this many bytes the CRC instruction alone is faster than a fold with its start and end.</summary>
+    /// <summary>Below this length, the CRC instruction alone is faster than a fold with its setup and
+    /// reduction.</summary>
     private const int MinFoldBytes = 192;
 
-    /// <summary>From this many bytes on it pays to align the loads first.</summary>
+    /// <summary>Minimum length at which aligning the loads is worthwhile.</summary>
     private const int MinAlignBytes = 1024;
 
     /// <summary>Independent sums per fold loop: enough to cover the latency of the carryless multiplication.</summary>
     private const int Sums = 4;
 
-    /// <summary>Moves a register on by one stream: x^(8·1360-33) mod P.</summary>
+    /// <summary>Advances a register by one stream: x^(8·1360-33) mod P.</summary>
     internal const uint OneStream = 0x3f70cc6f;
 
-    /// <summary>Moves a register on by two streams: x^(16·1360-33) mod P.</summary>
+    /// <summary>Advances a register by two streams: x^(16·1360-33) mod P.</summary>
     internal const uint TwoStreams = 0x5aa1f3cf;
 
     /// <summary>True when the interleaved variant can run: CRC instruction and carryless multiplication.</summary>
@@ -73,9 +74,9 @@ public static class Crc32C
     /// <summary>Register over the bytes: what a block header stores, or an xattr name's hash (format §11.3).</summary>
     public static uint Compute(ReadOnlySpan<byte> bytes) => Append(Initial, bytes);
 
-    /// <summary>Register after some more bytes.</summary>
-    /// <param name="register">Register over what came before; <see cref="Initial"/> at the start.</param>
-    /// <param name="bytes">What follows, of any length and alignment.</param>
+    /// <summary>Updates a register with more bytes.</summary>
+    /// <param name="register">The register so far; <see cref="Initial"/> at the start.</param>
+    /// <param name="bytes">The bytes to append, of any length and alignment.</param>
     public static uint Append(uint register, ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length >= MinFoldBytes)
@@ -111,7 +112,7 @@ public static class Crc32C
         return register;
     }
 
-    /// <summary>Three streams side by side through the CRC instruction, joined by carryless multiplication.</summary>
+    /// <summary>Interleaves three CRC instruction streams and combines them by carryless multiplication.</summary>
     /// <remarks>Needs <see cref="CanInterleave"/>.</remarks>
     internal static uint AppendInterleaved(uint register, ReadOnlySpan<byte> bytes)
     {
@@ -166,8 +167,8 @@ public static class Crc32C
         return AppendSerial(register, bytes[whole..]);
     }
 
-    /// <summary>The two constants that move 16 bytes on by a distance, one for each half.</summary>
-    /// <param name="distanceBytes">16, 32, 48, 64, 128 or 256; a constant, so that the choice vanishes.</param>
+    /// <summary>Returns the two constants that advance 16 bytes by a distance, one for each half.</summary>
+    /// <param name="distanceBytes">16, 32, 48, 64, 128 or 256. Pass a constant, so that the switch is folded.</param>
     /// <remarks>
     /// Element 0 is for the first eight bytes, which stand 64 powers higher: x^(8·distance+64-33) mod P; element 1 is
     /// for the last eight: x^(8·distance-33) mod P.
@@ -194,7 +195,7 @@ public static class Crc32C
         var step = Vector256.Create(FoldKey(32), FoldKey(32));
         nuint offset = 32;
 
-        // The register is added to the first four bytes: that is what makes it the state before them.
+        // XORing the register into the first four bytes makes it the initial state.
         var sum = Load256(ref source, 0) ^ Vector256.CreateScalar((ulong)register);
         if (end >= 2 * Sums * 32)
         {
@@ -235,7 +236,7 @@ public static class Crc32C
         var step = Vector512.Create(halfStep, halfStep);
         nuint offset = 64;
 
-        // The register is added to the first four bytes: that is what makes it the state before them.
+        // XORing the register into the first four bytes makes it the initial state.
         var sum = Load512(ref source, 0) ^ Vector512.CreateScalar((ulong)register);
         if (end >= 2 * Sums * 64)
         {
@@ -260,8 +261,8 @@ public static class Crc32C
         for (; offset < end; offset += 64)
             sum = Move(sum, step) ^ Load512(ref source, offset);
 
-        // The first three of the four 16 byte lanes move on to the last one, each by its own distance; the zero key
-        // drops the last lane from the product, and it is added as it is.
+        // Advance each of the first three 16-byte lanes to the last one by its own distance. The zero key drops the
+        // last lane from the product, and it is added unchanged.
         var lanes = Move(sum, Vector512.Create(
             Vector256.Create(FoldKey(48), FoldKey(32)),
             Vector256.Create(FoldKey(16), Vector128<ulong>.Zero)));
@@ -270,10 +271,11 @@ public static class Crc32C
     }
 
     /// <summary>
-    /// Bytes before the next aligned address, to be taken in first so that no load of the main loop straddles two
-    /// cache lines. What a block's checksum covers starts four bytes into aligned memory and ends aligned.
+    /// Returns the number of bytes before the next aligned address. They are processed first, so that no load in the
+    /// main loop straddles two cache lines. A block's checksummed range starts four bytes into aligned memory and ends
+    /// aligned.
     /// </summary>
-    /// <remarks>Zero for short messages. Should the collector move the bytes later, only the speed suffers.</remarks>
+    /// <remarks>Zero for short messages. If the GC moves the buffer later, only speed is affected.</remarks>
     private static unsafe int CountUntilAligned(ReadOnlySpan<byte> bytes, int alignment)
     {
         if (bytes.Length < MinAlignBytes)
@@ -305,17 +307,17 @@ public static class Crc32C
         : Pclmulqdq.CarrylessMultiply(
             Vector128.CreateScalar((ulong)left), Vector128.CreateScalar((ulong)right), 0x00).ToScalar();
 
-    /// <summary>Moves each 16 bytes of a sum on by the distance of its key.</summary>
+    /// <summary>Advances each 16-byte lane of a sum by the distance of its key.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector256<ulong> Move(Vector256<ulong> sum, Vector256<ulong> key) =>
         Pclmulqdq.V256.CarrylessMultiply(sum, key, 0x00) ^ Pclmulqdq.V256.CarrylessMultiply(sum, key, 0x11);
 
-    /// <summary>Moves each 16 bytes of a sum on by the distance of its key.</summary>
+    /// <summary>Advances each 16-byte lane of a sum by the distance of its key.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static Vector512<ulong> Move(Vector512<ulong> sum, Vector512<ulong> key) =>
         Pclmulqdq.V512.CarrylessMultiply(sum, key, 0x00) ^ Pclmulqdq.V512.CarrylessMultiply(sum, key, 0x11);
 
-    /// <summary>The register after a message of 16 bytes that came to the initial register zero.</summary>
+    /// <summary>Computes the register for a 16-byte message, starting from a zero register.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static uint Reduce(Vector128<ulong> sum) =>
         BitOperations.Crc32C(BitOperations.Crc32C(0, sum.GetElement(0)), sum.GetElement(1));

@@ -6,11 +6,11 @@ namespace ScoutFs.Volume.Primitives;
 
 /// <summary>FNV-1a in 32 and 64 bits (format §11.1): leaf hash, bloom bits, names, srch entries, quota rules.</summary>
 /// <remarks>
-/// <para>Each byte needs the product of the byte before, so the time is the latency of a chain of multiplications, and
-/// the only way to save is to make the chain shorter. A zero byte changes nothing by its xor: n of them in a row are
-/// one multiplication by prime^n. Item keys (32 bytes) are mostly zero bytes, as their fields are small numbers and
-/// padding, so keys take a path that uses that.</para>
-/// <para>Contract: pure, any thread, no allocation.</para>
+/// <para>Each byte depends on the previous product, so the cost is the latency of a chain of multiplications, and only
+/// a shorter chain is faster. XOR with a zero byte has no effect, so n consecutive zero bytes reduce to one
+/// multiplication by prime^n. Item keys (32 bytes) are mostly zeros, because they hold small numbers and padding, so
+/// they take a fast path that exploits this.</para>
+/// <para>Thread-safe; does not allocate.</para>
 /// </remarks>
 public static class Fnv1a
 {

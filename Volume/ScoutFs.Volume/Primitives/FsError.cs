@@ -1,7 +1,7 @@
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>Expected outcomes of calls, as values. One cause a code; texts: <see cref="FsErrorTable"/>.</summary>
-/// <remarks>Front ends translate these once, at their boundary, into errno or NTSTATUS.</remarks>
+/// <summary>Error codes for expected failures, one per cause. <see cref="FsErrorTable"/> has the messages.</summary>
+/// <remarks>Front ends translate them to errno or NTSTATUS at their boundary.</remarks>
 public enum FsError : ushort
 {
     /// <summary>Success.</summary>
@@ -10,7 +10,7 @@ public enum FsError : ushort
     /// <summary>No item, name or object of that key exists.</summary>
     NotFound,
 
-    /// <summary>It exists already.</summary>
+    /// <summary>The object already exists.</summary>
     Exists,
 
     /// <summary>A path component is not a directory.</summary>
@@ -28,16 +28,16 @@ public enum FsError : ushort
     /// <summary>The request reaches past the end of the device.</summary>
     OutOfRange,
 
-    /// <summary>A block does not match its reference: the tree was rewritten under the reader, or is damaged.</summary>
+    /// <summary>A block does not match its reference: the tree was rewritten during the read, or is corrupt.</summary>
     Stale,
 
-    /// <summary>The structure on disk breaks the format.</summary>
+    /// <summary>An on-disk structure violates the format.</summary>
     Corrupt,
 
     /// <summary>Every block of the cache is in use.</summary>
     NoBuffers,
 
-    /// <summary>No free blocks are left for this.</summary>
+    /// <summary>There are not enough free blocks.</summary>
     NoSpace,
 
     /// <summary>The device or file does not exist.</summary>
@@ -46,7 +46,7 @@ public enum FsError : ushort
     /// <summary>The operating system denies access to the device.</summary>
     AccessDenied,
 
-    /// <summary>Another program holds the device.</summary>
+    /// <summary>Another process has the device open.</summary>
     DeviceBusy,
 
     /// <summary>The device is smaller than needed.</summary>
@@ -58,37 +58,37 @@ public enum FsError : ushort
     /// <summary>The device was opened read-only.</summary>
     ReadOnly,
 
-    /// <summary>The device needs transfers aligned to more than 4096 bytes, or the request was not aligned.</summary>
+    /// <summary>The device requires I/O alignment above 4096 bytes, or the request was not aligned.</summary>
     Misaligned,
 
-    /// <summary>The volume's format version, or what was asked, is not supported.</summary>
+    /// <summary>The volume's format version or the requested operation is not supported.</summary>
     Unsupported,
 
     /// <summary>The volume is mounted, or was not unmounted cleanly.</summary>
     VolumeInUse,
 
-    /// <summary>The change is never allowed (a downgrade, say).</summary>
+    /// <summary>The change is never allowed, such as a format downgrade.</summary>
     NotPermitted,
 
-    /// <summary>File contents are archived elsewhere and must be staged first.</summary>
+    /// <summary>The file data is offline and must be staged first.</summary>
     Offline,
 
-    /// <summary>The caller cancelled.</summary>
+    /// <summary>The caller canceled the operation.</summary>
     Cancelled,
 
-    /// <summary>The mount was cut off from the volume (fenced or force-unmounted); nothing works any more.</summary>
+    /// <summary>The mount is isolated from the volume (fenced or force-unmounted). All operations fail.</summary>
     Isolated,
 
     /// <summary>A directory still has entries.</summary>
     NotEmpty,
 
-    /// <summary>An inode has as many links as it can count.</summary>
+    /// <summary>The inode's link count is at its maximum.</summary>
     TooManyLinks,
 
     /// <summary>A name, target or path is longer than the format allows.</summary>
     NameTooLong,
 
-    /// <summary>A quota rule forbids it.</summary>
+    /// <summary>The operation would exceed a quota rule.</summary>
     QuotaExceeded,
 
     /// <summary>The xattr does not exist.</summary>
@@ -97,34 +97,34 @@ public enum FsError : ushort
     /// <summary>The caller's buffer is too small for the result.</summary>
     BufferTooSmall,
 
-    /// <summary>The file would be larger than a file can be.</summary>
+    /// <summary>The file would exceed the maximum file size.</summary>
     FileTooLarge,
 
-    /// <summary>It would have to wait, and the caller asked not to.</summary>
+    /// <summary>A nonblocking operation would block.</summary>
     WouldBlock,
 
-    /// <summary>The offset lies past the end of the file, or nothing of that kind follows.</summary>
+    /// <summary>The offset is past EOF, or no data or hole of the requested kind follows it.</summary>
     PastEnd,
 
     /// <summary>A directory would become its own ancestor, or ancestors keep changing.</summary>
     Loop,
 
-    /// <summary>A range ends past the greatest number there is, or is not of whole blocks.</summary>
+    /// <summary>The end of a range overflows, or the range is not block-aligned.</summary>
     Overflow,
 
-    /// <summary>The caller's memory cannot be read or written where it said.</summary>
+    /// <summary>The caller passed an address that cannot be read or written.</summary>
     BadAddress,
 
-    /// <summary>A file that the caller named by its open handle is not open, or not for this.</summary>
+    /// <summary>The caller passed a handle that is not open, or not open for this operation.</summary>
     BadHandle,
 
     /// <summary>The files are not on the same volume.</summary>
     OtherVolume,
 
-    /// <summary>The volume's files know no such request.</summary>
+    /// <summary>The request code is not recognized.</summary>
     UnknownRequest,
 
-    /// <summary>An archive agent ended the wait for contents. This and every greater value: the difference is the
-    /// agent's own number for the reason, which front ends hand on.</summary>
+    /// <summary>An archive agent failed the wait for offline data. Values from this one up encode the agent's error
+    /// number as an offset, which front ends pass on.</summary>
     AgentError = 0x8000,
 }

@@ -3,23 +3,23 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>The class a code belongs to, which decides how loudly it is reported.</summary>
+/// <summary>The category of an error code, which determines how prominently it is reported.</summary>
 public enum FsErrorClass
 {
     /// <summary>No error.</summary>
     Success,
 
-    /// <summary>The caller asked for something that cannot be.</summary>
+    /// <summary>The caller's request cannot be fulfilled.</summary>
     Request,
 
-    /// <summary>The machine, device or another program is in the way.</summary>
+    /// <summary>The cause is the host, a device or another process.</summary>
     Environment,
 
-    /// <summary>The volume itself is damaged.</summary>
+    /// <summary>The volume is corrupt.</summary>
     Corruption,
 }
 
-/// <summary>Class and text of every <see cref="FsError"/>; total, which a test proves.</summary>
+/// <summary>The class and message of every <see cref="FsError"/>. A test verifies that none is missing.</summary>
 public static class FsErrorTable
 {
     private static readonly FrozenDictionary<FsError, (FsErrorClass Class, string Text)> Table =
@@ -43,13 +43,13 @@ public static class FsErrorTable
             [FsError.TooSmall] = (FsErrorClass.Request, "device is too small"),
             [FsError.ForeignSignature] = (FsErrorClass.Request, "device already holds data"),
             [FsError.ReadOnly] = (FsErrorClass.Request, "device was opened read-only"),
-            [FsError.Misaligned] = (FsErrorClass.Environment, "transfer is not aligned as the device needs it"),
+            [FsError.Misaligned] = (FsErrorClass.Environment, "I/O request is not aligned as the device requires"),
             [FsError.Unsupported] = (FsErrorClass.Request, "not supported"),
             [FsError.VolumeInUse] = (FsErrorClass.Request, "volume is in use or needs recovery"),
             [FsError.NotPermitted] = (FsErrorClass.Request, "operation not permitted"),
             [FsError.Offline] = (FsErrorClass.Request, "file contents are offline"),
             [FsError.Cancelled] = (FsErrorClass.Request, "cancelled"),
-            [FsError.Isolated] = (FsErrorClass.Environment, "this mount was cut off from the volume"),
+            [FsError.Isolated] = (FsErrorClass.Environment, "this mount is isolated from the volume"),
             [FsError.NotEmpty] = (FsErrorClass.Request, "directory is not empty"),
             [FsError.TooManyLinks] = (FsErrorClass.Request, "too many links"),
             [FsError.NameTooLong] = (FsErrorClass.Request, "name is too long"),
@@ -57,24 +57,24 @@ public static class FsErrorTable
             [FsError.NoXattr] = (FsErrorClass.Request, "no such extended attribute"),
             [FsError.BufferTooSmall] = (FsErrorClass.Request, "the result does not fit the buffer"),
             [FsError.FileTooLarge] = (FsErrorClass.Request, "file too large"),
-            [FsError.WouldBlock] = (FsErrorClass.Request, "it would have to wait"),
-            [FsError.PastEnd] = (FsErrorClass.Request, "nothing there up to the end of the file"),
+            [FsError.WouldBlock] = (FsErrorClass.Request, "operation would block"),
+            [FsError.PastEnd] = (FsErrorClass.Request, "nothing found between the offset and the end of the file"),
             [FsError.Loop] = (FsErrorClass.Request, "a directory would contain itself"),
-            [FsError.Overflow] = (FsErrorClass.Request, "the range is not of whole blocks, or ends too far"),
-            [FsError.BadAddress] = (FsErrorClass.Request, "the caller's memory cannot be reached"),
-            [FsError.BadHandle] = (FsErrorClass.Request, "the file is not open for this"),
+            [FsError.Overflow] = (FsErrorClass.Request, "the range overflows or is not block-aligned"),
+            [FsError.BadAddress] = (FsErrorClass.Request, "bad address"),
+            [FsError.BadHandle] = (FsErrorClass.Request, "the file is not open for this operation"),
             [FsError.OtherVolume] = (FsErrorClass.Request, "the files are on different volumes"),
-            [FsError.UnknownRequest] = (FsErrorClass.Request, "no such request"),
-            [FsError.AgentError] = (FsErrorClass.Environment, "the archive could not bring the contents back"),
+            [FsError.UnknownRequest] = (FsErrorClass.Request, "unknown request"),
+            [FsError.AgentError] = (FsErrorClass.Environment, "the archive agent could not recall the file"),
         }.ToFrozenDictionary();
 
     /// <summary>The class of a code.</summary>
     public static FsErrorClass ClassOf(FsError error) => Of(error).Class;
 
-    /// <summary>A short English text, lower case, without a full stop, to be embedded in a sentence.</summary>
+    /// <summary>Returns a short lowercase message without a period, for embedding in a sentence.</summary>
     public static string TextOf(FsError error) => Of(error).Text;
 
-    /// <summary>The first of two errors, where there is any.</summary>
+    /// <summary>Returns the first argument if it is an error, and otherwise the second.</summary>
     public static FsError Or(this FsError first, FsError second) => first == FsError.None ? second : first;
 
     private static (FsErrorClass Class, string Text) Of(FsError error) =>

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>A programming error in this product was detected. Never caught below the composition root.</summary>
+/// <summary>An internal assertion failed. Never caught below the composition root.</summary>
 public sealed class InvariantException : Exception
 {
     /// <summary>Creates the exception with the text of the broken condition.</summary>
@@ -24,7 +24,7 @@ public sealed class InvariantException : Exception
     {
     }
 
-    /// <summary>Whether the engine was at work when something failed, and may have left something half done.</summary>
+    /// <summary>Whether the failure occurred inside the engine, which may have left an update incomplete.</summary>
     public static bool IsOfEngine(Exception failure) => failure is InvariantException
         || failure.StackTrace?.Contains(" ScoutFs.Volume.", StringComparison.Ordinal) == true;
 }

@@ -4,10 +4,10 @@ using System.Numerics;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>Seeded pseudo random numbers (xoshiro256**): the only randomness the cores know.</summary>
+/// <summary>A seeded pseudorandom generator (xoshiro256**), the only source of randomness in the core code.</summary>
 /// <remarks>
-/// Not for secrets. One instance belongs to one owner and is not thread safe. Fork one by name for every part that
-/// draws, so that a further draw in one part does not change what another part sees for the same seed.
+/// Not cryptographic and not thread-safe. Fork a named instance for each component, so that an extra draw in one
+/// component does not change the sequence that another sees for the same seed.
 /// </remarks>
 public sealed class Prng
 {
@@ -16,7 +16,7 @@ public sealed class Prng
     private ulong _s2;
     private ulong _s3;
 
-    /// <summary>Creates a generator; the same seed gives the same sequence on every machine.</summary>
+    /// <summary>Creates a generator. The same seed gives the same sequence on every host.</summary>
     public Prng(ulong seed)
     {
         _s0 = SplitMix(ref seed);
@@ -48,7 +48,7 @@ public sealed class Prng
         return result;
     }
 
-    /// <summary>A number in 0..bound-1, without modulo bias worth speaking of (2^-64).</summary>
+    /// <summary>Returns a number in 0..bound-1, with negligible bias (2^-64).</summary>
     /// <param name="boundExclusive">1..2^64-1.</param>
     public ulong NextUInt64(ulong boundExclusive)
     {

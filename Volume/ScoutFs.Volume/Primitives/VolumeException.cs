@@ -2,17 +2,17 @@ using System;
 
 namespace ScoutFs.Volume.Primitives;
 
-/// <summary>An offline operation cannot go on. The message is a full sentence for the user.</summary>
+/// <summary>An offline operation failed. The message is a complete sentence for the user.</summary>
 /// <remarks>
-/// Offline tools are driven by people, not by a hot path: here an exception carries the message to the front end, which
-/// prints it and maps <see cref="Error"/>. The engine below returns values.
+/// Offline tools are not on a hot path, so they use exceptions to carry the message to the front end, which prints it
+/// and maps <see cref="Error"/>. The engine returns error codes instead.
 /// </remarks>
 public sealed class VolumeException : Exception
 {
     /// <summary>Creates the exception.</summary>
     /// <param name="error">The code, for exit codes and <c>--json</c>.</param>
-    /// <param name="message">What happened, to what, and what to do.</param>
-    /// <param name="fault">The damage behind it, if that was the cause.</param>
+    /// <param name="message">The failure, the affected object and the next step.</param>
+    /// <param name="fault">The corruption that caused the failure, if any.</param>
     public VolumeException(FsError error, string message, Corruption fault = default)
         : base(message)
     {
@@ -36,9 +36,9 @@ public sealed class VolumeException : Exception
     public VolumeException(string message, Exception innerException)
         : base(message, innerException) => Error = FsError.Io;
 
-    /// <summary>The code.</summary>
+    /// <summary>The error code.</summary>
     public FsError Error { get; }
 
-    /// <summary>The damage behind it, if any.</summary>
+    /// <summary>The corruption that caused the failure, if any.</summary>
     public Corruption Fault { get; }
 }

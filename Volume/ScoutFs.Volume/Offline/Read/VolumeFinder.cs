@@ -128,11 +128,11 @@ public sealed class VolumeFinder
     private async ValueTask<bool> IsPreallocatedAsync(ulong ino, InodeItem inode, CancellationToken cancellationToken)
     {
         const int pageExtents = 256;
-        ulong most = FileIoContext.MaxBlocksAhead(inode, FileIoContext.DefaultPreallocBlocks);
+        ulong maxBlocks = FileIoContext.MaxBlocksAhead(inode, FileIoContext.DefaultPreallocBlocks);
         ulong from = FileIoContext.BlocksOf(inode.Size);
         ulong blocks = 0;
         var page = new List<FileExtent>();
-        for (bool hasMore = InodeAccess.IsRegular(inode); hasMore && blocks <= most;)
+        for (bool hasMore = InodeAccess.IsRegular(inode); hasMore && blocks <= maxBlocks;)
         {
             hasMore = await _reader.ReadExtentsAsync(ino, from, page, pageExtents, cancellationToken);
             foreach (var extent in page)
@@ -143,7 +143,7 @@ public sealed class VolumeFinder
             }
         }
 
-        return blocks > most;
+        return blocks > maxBlocks;
     }
 
     private async ValueTask<bool> HasXattrAsync(ulong ino, CancellationToken cancellationToken)
