@@ -53,6 +53,22 @@ public sealed class BlockCacheTests
         Assert.That(cache.Counters[Counter.BlockCacheRemoveStale], Is.EqualTo(1));
     }
 
+    [TestCase(1UL, 2UL, FsError.None)]
+    [TestCase(2UL, 1UL, FsError.Stale)]
+    public async Task LoadAsync_AnotherGenerationIsBeingRead_VerifiesItsOwnReference(
+        ulong otherSeq, ulong seq, FsError expected)
+    {
+        Write(5, seq: 2, fill: 2);
+        await using var gated = new GatedDevice(_device);
+        using var cache = new BlockCache(gated, 4, Fsid, MetaBlocks, AcceptAll);
+        cache.Prefetch(new BlockRef(5, otherSeq), BlockMagic.Bloom);
+
+        var load = cache.LoadAsync(new BlockRef(5, seq), BlockMagic.Bloom, CancellationToken.None);
+        gated.Gate.SetResult();
+
+        Assert.That((await load).Error, Is.EqualTo(expected));
+    }
+
     [Test]
     public async Task LoadAsync_OldGenerationStillLeased_LeavesTheLeaseAlone()
     {

@@ -42,7 +42,7 @@ public sealed class BlockCache : IDisposable
     // Guarded by _latch.
     private readonly Lock _latch = new();
     private readonly Dictionary<ulong, CachedBlock> _byBlkno;
-    private readonly Dictionary<ulong, Task<BlockReadResult>> _loads = [];
+    private readonly Dictionary<ulong, (ulong Seq, BlockMagic Magic, Task<BlockReadResult> Done)> _loads = [];
     private int _clockHand;
     private bool _isDisposed;
 
@@ -139,7 +139,7 @@ public sealed class BlockCache : IDisposable
         return false;
     }
 
-    /// <summary>Reads a block into the cache. Concurrent callers share one read.</summary>
+    /// <summary>Reads a block into the cache. Concurrent callers with the same reference share one read.</summary>
     /// <remarks>Cancellation is checked only before the read starts, because other callers may share it.</remarks>
     /// <returns>None, or the reason that the block could not be loaded.</returns>
     public ValueTask<BlockReadResult> LoadAsync(
@@ -320,7 +320,12 @@ public sealed class BlockCache : IDisposable
         {
             Invariant.Require(!_isDisposed);
             if (_loads.TryGetValue(blockRef.Blkno, out var running))
-                return running;
+            {
+                return running.Seq == blockRef.Seq && running.Magic == magic
+                    ? running.Done
+                    : LoadAfterAsync(running.Done, blockRef, magic);
+            }
+
             if (_byBlkno.TryGetValue(blockRef.Blkno, out slot))
             {
                 if (Matches(slot, blockRef, magic))
@@ -343,11 +348,18 @@ public sealed class BlockCache : IDisposable
 
             slot.IsLoading = true;
             done = new TaskCompletionSource<BlockReadResult>();
-            _loads.Add(blockRef.Blkno, done.Task);
+            _loads.Add(blockRef.Blkno, (blockRef.Seq, magic, done.Task));
         }
 
         _ = LoadSlotAsync(slot, blockRef, magic, done);
         return done.Task;
+    }
+
+    // The read in flight is for another generation of a reused blkno, so its result says nothing about this reference.
+    private async Task<BlockReadResult> LoadAfterAsync(Task<BlockReadResult> other, BlockRef blockRef, BlockMagic magic)
+    {
+        _ = await other;
+        return Volatile.Read(ref _isDisposed) ? new(FsError.Cancelled) : await StartLoadAsync(blockRef, magic);
     }
 
     private async Task LoadSlotAsync(
