@@ -141,7 +141,7 @@ internal static class ContentsCommands
                 "move-blocks -f 0 -l 1M -t 1M /mnt/archive/part2 /mnt/archive/film", "Move 1 MiB from part2 to film"));
         command.Notes.Add("Leaves a hole in FROM. Offsets and length must be multiples of 4096, except at its end.");
         var from = command.AddOption("OFFSET", "First byte in FROM. [default: 0]", "--from-offset", "-f");
-        var length = command.AddOption("LENGTH", "Bytes to move.", "--length", "-l");
+        var length = command.AddOption("LENGTH", "Bytes to move. Required.", "--length", "-l");
         var to = command.AddOption("OFFSET", "First byte in TO. [default: 0]", "--to-offset", "-t");
         var source = command.AddOperand("FROM", "Source file.", "must provide source file path");
         var target = command.AddOperand(
@@ -206,7 +206,7 @@ internal static class ContentsCommands
     private static (Option<string?> Version, Option<string?> Offset, Option<string?> Length) AddRange(
         CliCommand command, string offsetDefault, string lengthDefault) =>
     (
-        command.AddOption("VERSION", "Expected data version of the file.", "--data-version", "-V"),
+        command.AddOption("VERSION", "Expected data version of the file. Required.", "--data-version", "-V"),
         command.AddOption(
             "OFFSET", $"First byte, a multiple of 4096; suffixes K, M, G, T, P. {offsetDefault}", "--offset", "-o"),
         command.AddOption("LENGTH", $"Length in bytes. {lengthDefault}", "--length", "-l"));

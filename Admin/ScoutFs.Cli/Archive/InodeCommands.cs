@@ -146,7 +146,7 @@ internal static class InodeCommands
             new CliExample("get-allocated-inos -p /mnt/archive -s -i 1042", "Print 1042 if it is allocated"));
         command.Notes.Add("Requires administrator privileges.");
         var path = command.AddPath();
-        var ino = command.AddOption("INO", "First inode number.", "--ino", "-i");
+        var ino = command.AddOption("INO", "First inode number. Required.", "--ino", "-i");
         var single = command.AddFlag("Check only this inode number.", "--single", "-s");
         var output = command.AddJson();
         command.OnRun(async (parse, console, cancellationToken) =>

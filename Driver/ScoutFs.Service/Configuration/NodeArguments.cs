@@ -90,29 +90,28 @@ internal sealed class NodeArguments
         Description = "Validates the command line and the configuration, and exits without opening the devices.",
     };
 
-    private readonly RootCommand _root;
     private readonly Option[] _alone;
 
     /// <summary>Defines the options.</summary>
     public NodeArguments()
     {
         var lines = NodeOptionTable.All.Select(NodeOptionTable.HelpOf);
-        _root = new RootCommand(
+        Root = new RootCommand(
             "Serves one mounted scoutfs volume. \"scoutfs mount\" starts this daemon.\n\nMount options, in addition "
             + "to the generic ones of mount(8):\n" + string.Join('\n', lines));
-        _root.HelpName = "scoutfsd";
+        Root.HelpName = "scoutfsd";
         Option[] all =
         [
             _volume, _service, _meta, _data, _mountPoint, _options, _takeOver, _socket, _metrics, _config, _readyFd,
             _untilEof, _check,
         ];
         foreach (var option in all)
-            _root.Add(option);
+            Root.Add(option);
         _alone = [.. all.Except([_service, _config])];
     }
 
     /// <summary>The command with all options.</summary>
-    public Command Root => _root;
+    public RootCommand Root { get; }
 
     /// <summary>File descriptor for the start report, or null.</summary>
     public int? ReadyFd { get; private set; }
@@ -126,7 +125,7 @@ internal sealed class NodeArguments
     public ParseResult? Parse(string[] args)
     {
         args = ProgramArguments.Restore(args);
-        var parse = _root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+        var parse = Root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
         if (parse.Errors.Count == 0 && parse.Action is not null)
         {
             _ = parse.Invoke();
