@@ -146,7 +146,8 @@ internal static class QuotaCommands
     // The path has no default, so that quotas are not changed on the wrong volume by accident.
     private static Func<ParseResult, string> AddRequiredPath(CliCommand command)
     {
-        var option = command.AddOption("PATH", "Any file or directory of the mounted volume. Required.", "--path", "-p");
+        var option = command.AddOption(
+            "PATH", "Any file or directory of the mounted volume. Required.", "--path", "-p");
         return parse => parse.GetValue(option) ?? throw new CliUsageException("must provide file path");
     }
 
