@@ -38,9 +38,9 @@ internal sealed record CliRun(int ExitCode, string Output, string Error)
         return this;
     }
 
-    /// <summary>Fails the test unless the command failed as archive §12.1 says.</summary>
-    /// <param name="last">The line with errno: "mkfs failed: Invalid argument (22)".</param>
-    /// <param name="diagnostic">Part of what is told before it.</param>
+    /// <summary>Asserts that the command failed in the same way as the Linux scoutfs tool.</summary>
+    /// <param name="last">The line with the errno: "mkfs failed: Invalid argument (22)".</param>
+    /// <param name="diagnostic">Part of the message that precedes it.</param>
     public void ExpectFailure(string last, string diagnostic)
     {
         _ = Expect(1);

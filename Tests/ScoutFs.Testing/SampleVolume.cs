@@ -7,12 +7,12 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Testing;
 
 /// <summary>
-/// Small volumes made here that have, in the smallest space, structures that volumes as mounts leave them lack: merges
-/// and compactions under way, deep trees of few items, format version 1.
+/// Minimal generated volumes with structures that cleanly unmounted volumes lack: merges and compactions in progress,
+/// deep trees with few items, and format version 1.
 /// </summary>
 /// <remarks>
-/// They break no invariant of the format document (§18) and give no warning either, so that whatever is reported about
-/// a changed copy comes from the change. Immutable: edit a copy (<see cref="Edit"/>).
+/// They violate no invariant of format §18 and cause no warning, so any finding in a modified copy is due to the
+/// modification. Immutable: edit a copy (<see cref="Edit"/>).
 /// </remarks>
 public sealed partial class SampleVolume
 {

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 
-/// <summary>Rows of engine §15 for archive agents whose files several nodes use.</summary>
+/// <summary>Acceptance scenarios for archive agents whose files are used on several nodes.</summary>
 internal sealed class ClusterArchiveRowTests
 {
     private const int Nodes = 3;

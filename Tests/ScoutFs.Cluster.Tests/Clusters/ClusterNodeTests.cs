@@ -321,7 +321,7 @@ internal sealed class ClusterNodeTests
         });
     }
 
-    // The module takes a call in another language for a lost node, should it come to lead (DEV-5).
+    // If the kernel module becomes leader, it mistakes a gRPC connection for a lost node.
     [Test]
     public void LinuxMember_ThatComesLaterAndSaysNothing_IsKnownByItsBlock()
     {

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 
-/// <summary>Rows of engine §15 that need several nodes, and calls that programs do not have.</summary>
+/// <summary>Acceptance scenarios that need several nodes and calls that applications cannot make.</summary>
 internal sealed class ClusterRowTests
 {
     private static readonly CancellationToken None = CancellationToken.None;

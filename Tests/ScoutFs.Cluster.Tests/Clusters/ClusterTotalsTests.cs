@@ -12,10 +12,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Clusters;
 
-/// <summary>
-/// Totals of xattrs that several nodes change while logs are merged (row totl-merge-read of engine §15).
-/// </summary>
-/// <remarks>File i adds 8^i to a total, so that the sum tells which files it counts, and how often.</remarks>
+/// <summary>Scenario totl-merge-read: xattr totals that several nodes change during log merges.</summary>
+/// <remarks>File i adds 8^i to a total, so the sum shows which files were counted and how often.</remarks>
 internal sealed class ClusterTotalsTests
 {
     private const int Files = 5;

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Tests.Leader;
 
-/// <summary>Fan-out and OR of the open map (cluster §8).</summary>
+/// <summary>The leader forwards an open map request to the other mounts and ORs their responses.</summary>
 internal sealed class OpenMapServiceTests : IOpenMapPort
 {
     private readonly List<string> _lines = [];

@@ -10,8 +10,8 @@ namespace ScoutFs.Cluster.Tests.Locks;
 
 /// <summary>Random mounts, delays, crashes and failovers: no conflicting holders, no lost request.</summary>
 /// <remarks>
-/// Messages of one mount arrive in order in each direction, after any delay. At a failover messages under way are
-/// lost, mounts send their unanswered requests again and answers to the old leader are dropped (cluster §3.1).
+/// A mount's messages arrive in order in each direction, after any delay. A failover loses messages in flight: mounts
+/// resend their unanswered requests and drop their responses to the old leader.
 /// </remarks>
 internal sealed class LockServerModelTests
 {

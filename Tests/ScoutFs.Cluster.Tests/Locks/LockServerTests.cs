@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Locks;
 
-/// <summary>Conversations and races of cluster §§7.7 to 7.9, as seen by the leader.</summary>
+/// <summary>Message exchanges and races of the lock protocol, as seen by the leader.</summary>
 internal sealed class LockServerTests
 {
     private RecordedPort _port = null!;

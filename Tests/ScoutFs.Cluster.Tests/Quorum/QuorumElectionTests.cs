@@ -169,7 +169,7 @@ internal sealed class QuorumElectionTests
 
                 Apply(node, effect);
 
-                // A voter that forgets its vote is what DEV-4 is about.
+                // Votes are not stored, so a restarted voter could vote twice in one term.
                 bool isVote = effect is { Kind: QuorumEffectKind.Send, Message: QuorumMessageKind.Vote };
                 if (!_isCalm && isVote && _prng.NextInt32(4) == 0)
                 {
@@ -249,7 +249,7 @@ internal sealed class QuorumElectionTests
             }
         }
 
-        /// <summary>Fencing of what the blocks show is enough to keep servers apart (cluster §2.7).</summary>
+        /// <summary>Fencing the leaders that the quorum blocks record is enough to prevent split brain.</summary>
         private void Check() =>
             Assert.That(_nodes.Count(node => node.Server == LeaderServerStatus.Up), Is.LessThanOrEqualTo(1));
     }

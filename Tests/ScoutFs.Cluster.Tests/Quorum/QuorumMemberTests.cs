@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Quorum;
 
-/// <summary>Rules R1 to R12 and the faults of cluster §12.1 that concern them, as conversations.</summary>
+/// <summary>The election rules and their known failure modes, as message exchanges.</summary>
 internal sealed class QuorumMemberTests
 {
     private readonly QuorumEffects _effects = new();
@@ -184,7 +184,7 @@ internal sealed class QuorumMemberTests
     [Test]
     public void Vote_InTheTermOfTheStart_IsRefused()
     {
-        // DEV-4: an earlier life may have voted.
+        // The member may have voted before it restarted.
         Start(elect: 3, stop: 3);
         Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 3), Is.Empty);
         Assert.That(Receive(QuorumMessageKind.RequestVote, 1, 4), Does.Contain("send Vote 4 to 1"));
@@ -193,7 +193,6 @@ internal sealed class QuorumMemberTests
     [Test]
     public void Heartbeat_SameTerm_EndsACandidacy()
     {
-        // DEV-19.
         Start();
         Timeout();
         Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 1), Is.Empty);
@@ -249,7 +248,6 @@ internal sealed class QuorumMemberTests
     [Test]
     public void Leader_ServerNeverUp_RecordsNoFence()
     {
-        // DEV-3.
         Start();
         Timeout();
         Receive(QuorumMessageKind.Vote, 1, 1);
@@ -265,7 +263,6 @@ internal sealed class QuorumMemberTests
     [TestCase(LeaderServerStatus.Stopping)]
     public void Leave_ServerNotDown_WaitsAndRecordsStop(LeaderServerStatus server)
     {
-        // DEV-2.
         BecomeLeader();
         _server = server;
         string[] stop = server == LeaderServerStatus.Up ? ["stop server 1"] : [];
@@ -291,7 +288,6 @@ internal sealed class QuorumMemberTests
     [Test]
     public void Fail_Leader_StopsTheServerAndFallsSilent()
     {
-        // DEV-1.
         BecomeLeader();
         Assert.That(Do(() => _member.Fail(_server, _effects)), Is.EqualTo(new[] { "stop server 1", "end" }));
         Assert.That(Timeout(), Is.Empty);

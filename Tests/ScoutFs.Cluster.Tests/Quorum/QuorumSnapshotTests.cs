@@ -6,7 +6,7 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Cluster.Tests.Quorum;
 
-/// <summary>Who leads, and who must be fenced (cluster §§2.5, 2.6).</summary>
+/// <summary>Determines from the quorum blocks which member is the leader and which must be fenced.</summary>
 internal sealed class QuorumSnapshotTests
 {
     [Test]

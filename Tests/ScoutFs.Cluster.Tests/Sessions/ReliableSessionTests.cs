@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Tests.Sessions;
 
-/// <summary>Order, acknowledgement and re-sending (cluster §§3.1, 3.2, 3.5, 3.6).</summary>
+/// <summary>Ordering, acknowledgment and retransmission of messages.</summary>
 internal sealed class ReliableSessionTests
 {
     // Header of a valid LOCK request without payload, to be broken in one place each.
@@ -113,7 +113,7 @@ internal sealed class ReliableSessionTests
         _leader = ReliableSession.ForLeader(term: 4);
         Connect(term: 4);
 
-        // DEV-9: neither a queued answer nor one that comes later reaches the wrong leader.
+        // Neither a queued response nor a later one may reach the wrong leader.
         _mount.Respond(3, WireCommand.Lock, asked, error: 0, new byte[48]);
         Assert.That(Deliver(_mount, _leader), Is.EqualTo((WireCommand.GetRoots, false, 2UL)));
         Assert.That(Take(_mount), Is.Empty);

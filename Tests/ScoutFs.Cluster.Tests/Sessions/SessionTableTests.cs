@@ -257,7 +257,6 @@ internal sealed class SessionTableTests
     [Test]
     public async Task FailOver_MountThatIsForgotten_IsolatesItself()
     {
-        // DEV-10.
         var (mount, link) = await MountAsync(1);
         _table.Stop();
         await link.Completion.WaitAsync(WaitTimeout);
@@ -371,7 +370,6 @@ internal sealed class SessionTableTests
     [Test]
     public void Connection_ThatNeverGreets_BothersNobody()
     {
-        // DEV-5, DEV-6.
         var connection = _table.Accept(default);
         var link = new NoLink();
         byte[] frame = Convert.FromHexString("0100000000000000000000000000000001000000000000000000120000000000");

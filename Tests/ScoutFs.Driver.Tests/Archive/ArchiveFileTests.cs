@@ -7,8 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Archive;
 
-/// <summary>Calls about one file: their checks in order, and what caches are told (archive §§9.5–9.7, 9.13,
-/// 9.15).</summary>
+/// <summary>Archive ioctls on one file: the order of their checks, and the cache invalidations they cause.</summary>
 internal sealed class ArchiveFileTests : ArchiveFixture
 {
     [Test]

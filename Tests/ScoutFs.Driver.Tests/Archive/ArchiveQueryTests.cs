@@ -9,8 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Archive;
 
-/// <summary>Calls about inodes, names and the volume: results in the caller's memory (archive §§9.3, 9.4, 9.9–9.12,
-/// 9.14).</summary>
+/// <summary>Archive ioctls that query inodes, names and the volume, and write results to the caller's memory.</summary>
 internal sealed class ArchiveQueryTests : ArchiveFixture
 {
     [Test]

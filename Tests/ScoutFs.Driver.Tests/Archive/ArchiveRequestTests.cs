@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Tests.Archive;
 
-/// <summary>Numbers, structures and rights of all calls (table of archive §9.1).</summary>
+/// <summary>Request numbers, structures and required privileges of all archive ioctls.</summary>
 internal sealed class ArchiveRequestTests : ArchiveFixture
 {
     private static readonly ArchiveRequest[] All = Enum.GetValues<ArchiveRequest>();

@@ -251,7 +251,7 @@ internal sealed class FuseOperationsTests : MountedFixture
         Assert.That(names[..2], Is.EqualTo(new[] { ".", ".." }));
     }
 
-    // Engine §7.3: the position behind an entry is that of the next one, which only the reply's end may hide.
+    // An entry's offset is the position of the next entry, unless the reply ends before that entry.
     [TestCase(FuseOpcode.ReadDir, 900u)]
     [TestCase(FuseOpcode.ReadDirPlus, 900u)]
     [TestCase(FuseOpcode.ReadDir, 100u)]

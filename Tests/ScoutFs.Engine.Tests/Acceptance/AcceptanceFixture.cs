@@ -12,7 +12,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Acceptance rows of engine §15 that one node can show; docs/internals/acceptance.md has the list.</summary>
+/// <summary>Base class for the single-node scenarios listed in docs/internals/acceptance.md.</summary>
 internal abstract class AcceptanceFixture : MountedFixture
 {
     /// <summary>The count of a test: as in the row when SCOUTFS_ROWS is "full", which takes minutes.</summary>

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row basic-truncate: no old bytes behind an end (engine §14 no. 32), sizes (engine §6.5).</summary>
+/// <summary>Scenario basic-truncate: file sizes, and no stale data past EOF.</summary>
 internal sealed class BasicTruncateTests : AcceptanceFixture
 {
     [Test]

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Damaged items are counted by their kind and end a call with Corrupt (engine §11.7).</summary>
+/// <summary>Corrupt items are counted by kind and fail the operation with Corrupt.</summary>
 internal sealed class CorruptionCounterTests
 {
     private const ulong Root = FormatConstants.RootIno;

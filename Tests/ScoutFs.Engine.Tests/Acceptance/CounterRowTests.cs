@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Counters that rows of engine §15 look at, and those of commits.</summary>
+/// <summary>The counters that acceptance scenarios read, and the commit counters.</summary>
 internal sealed class CounterRowTests : AcceptanceFixture
 {
     private Counters Counters => Node.Mount.Counters;

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row data-prealloc: extents of two files that are written by turns (engine §8.3).</summary>
+/// <summary>Scenario data-prealloc: extents of two files that are written alternately.</summary>
 internal sealed class DataPreallocTests : AcceptanceFixture
 {
     [TestCase(32, true, 64, false, 7)]
@@ -96,7 +96,6 @@ internal sealed class DataPreallocTests : AcceptanceFixture
         Assert.That(await CoveredAsync(ino, 9), Is.EqualTo(new ulong[] { 0, 1, 2, 3, 4, 5, 6, 7 }));
     }
 
-    // Engine §14 no. 6.
     [Test]
     public async Task RegionMode_OfManySmallFiles_WastesNothing()
     {

@@ -32,7 +32,6 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
         }
     }
 
-    // Engine §14 no. 68.
     [Test]
     public async Task Rename_ThereAndBackInALargeDirectory_Succeeds()
     {
@@ -75,7 +74,7 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
         }
     }
 
-    // Engine §14 no. 35: of many who make, remove or rename one name at a time, one wins.
+    // Of many callers that concurrently create, remove or rename one name, exactly one succeeds.
     [Test]
     public async Task Name_FoughtForByMany_HasOneWinner()
     {
@@ -94,7 +93,6 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
         Assert.That(await ListAsync(Root), Is.Empty);
     }
 
-    // Engine §14 no. 26.
     [Test]
     public async Task Rename_OverAHardLink_ChangesTheOthersCtime()
     {
@@ -111,7 +109,7 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
             Is.GreaterThan((before.Ctime.Sec.Value, before.Ctime.Nsec.Value)));
     }
 
-    // Engine §14 no. 58: the root has no back reference.
+    // The root has no back reference.
     [Test]
     public async Task Rename_IntoTheRoot_Succeeds()
     {
@@ -128,7 +126,6 @@ internal sealed class DirectoryRowTests : AcceptanceFixture
         Assert.That((await InodeAsync(Root)).Nlink.Value, Is.EqualTo(3));
     }
 
-    // Engine §14 no. 57.
     [Test]
     public async Task Inodes_OfANewVolume_ShareNoGroupWithTheRoot()
     {

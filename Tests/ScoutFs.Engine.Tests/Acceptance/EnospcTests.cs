@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Rows enospc and large-fragmented-free (engine §14 no. 38, 52).</summary>
+/// <summary>Scenarios enospc and large-fragmented-free.</summary>
 internal sealed class EnospcTests : AcceptanceFixture
 {
     // As few as a volume may have, so that it does not take long to fill.

@@ -8,10 +8,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Rows fallocate and cross-mount-data-free (engine §8.7).</summary>
+/// <summary>Scenarios fallocate and cross-mount-data-free.</summary>
 internal sealed class FallocateTests : AcceptanceFixture
 {
-    // Engine §14 no. 54.
     [Test]
     public async Task Fallocate_ThatGrowsTheSize_ChangesDataVersionAndNotDataSeq()
     {
@@ -62,7 +61,7 @@ internal sealed class FallocateTests : AcceptanceFixture
         Assert.That(await ReadAsync(ino, 0, contents.Length), Is.EqualTo(contents));
     }
 
-    // Engine §14 no. 2: whatever waits for whatever, nothing waits for ever.
+    // No interleaving of these operations may deadlock.
     [TestCase(1UL)]
     [TestCase(2UL)]
     [TestCase(3UL)]

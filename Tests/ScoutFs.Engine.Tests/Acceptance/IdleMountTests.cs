@@ -31,7 +31,7 @@ internal sealed class IdleMountTests
         });
     }
 
-    // Engine §14 no. 75: agents and the leader wait for old transactions to end.
+    // Archive agents and the leader wait for old transactions to end.
     [Test]
     public void CommittedSeq_OfAnIdleMount_GoesOn()
     {

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Devices that fail once, at each of their operations (engine §14 no. 53, 67, 69, 70).</summary>
+/// <summary>Injects one device failure at each I/O request in turn.</summary>
 internal sealed class InjectedErrorTests
 {
     private const ulong Root = FormatConstants.RootIno;

@@ -48,7 +48,7 @@ internal sealed class InodeDeletionRowTests : AcceptanceFixture
         Assert.That((await Fs.GetAttributesAsync(ino, None)).Error, Is.EqualTo(FsError.NotFound));
     }
 
-    // The mount that had them open died; engine §14 no. 42.
+    // The mount that had them open crashed.
     [Test]
     public async Task Inodes_UnlinkedByADeadMount_AreStillWholeOrGone()
     {
@@ -83,7 +83,7 @@ internal sealed class InodeDeletionRowTests : AcceptanceFixture
             Assert.That((await Fs.GetAttributesAsync(ino, None)).Error, Is.EqualTo(FsError.NotFound));
     }
 
-    // Engine §14 no. 37: however many try at a time, an inode is deleted, and counted, once.
+    // An inode is deleted and counted once, however many callers try concurrently.
     [Test]
     public async Task Inode_DeletedByManyAtATime_IsCountedOnce()
     {
@@ -106,7 +106,7 @@ internal sealed class InodeDeletionRowTests : AcceptanceFixture
         }
     }
 
-    // Engine §14 no. 64: the check at unmount would find them.
+    // The check after the unmount would report leftover inodes.
     [Test]
     public async Task Unmount_RightAfterUnlinkingThousands_LeavesNone()
     {

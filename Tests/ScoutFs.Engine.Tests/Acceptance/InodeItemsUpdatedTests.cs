@@ -100,7 +100,6 @@ internal sealed class InodeItemsUpdatedTests : AcceptanceFixture
         });
     }
 
-    // Engine §14 no. 59.
     [Test]
     public async Task Times_WithNanoseconds_AreKept()
     {
@@ -114,7 +113,6 @@ internal sealed class InodeItemsUpdatedTests : AcceptanceFixture
         Assert.That(inode.Ctime, Is.EqualTo(time));
     }
 
-    // Engine §14 no. 62.
     [Test]
     public async Task ArchiveTimes_WithoutAVersion_AreSet()
     {

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Blocks;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row large-fragmented-free, trap 38 of engine §14.</summary>
+/// <summary>Scenario large-fragmented-free: freeing a file with very many extents completes.</summary>
 internal sealed class LargeFragmentedFreeTests : AcceptanceFixture
 {
     private static readonly int Extents = Count(5_000, 600 * 8192);

@@ -18,7 +18,7 @@ internal sealed class LockRowTests : AcceptanceFixture
     // Each directory in a group of its own, so that there are more locks than may be idle.
     private static readonly MountOptions Few = new() { LockIdleCount = 32, InoAllocPerLock = 1 };
 
-    // Engine §14 no. 67.
+    // Error paths must not leak lock references.
     [Test]
     public async Task Users_AfterRoundsOfEverything_AreNone()
     {

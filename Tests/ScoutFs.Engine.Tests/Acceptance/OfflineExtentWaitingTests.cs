@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row offline-extent-waiting: who waits for staging, is listed, woken and failed (engine §8.9).</summary>
+/// <summary>Scenario offline-extent-waiting: operations that wait for staging are listed, woken and failed.</summary>
 internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
 {
     private const int Blocks = 16;
@@ -76,7 +76,7 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
         Assert.That((await reading).Error, Is.EqualTo(FsError.Cancelled));
     }
 
-    // Engine §14 no. 7: the waiting truncation, too, must not give a lock back twice.
+    // A truncate whose wait fails must not release its lock twice either.
     [Test]
     public async Task Waiters_OfARange_AreFailedAndCounted()
     {
@@ -143,7 +143,7 @@ internal sealed class OfflineExtentWaitingTests : AcceptanceFixture
         Assert.That(await CountsAsync(_ino), Is.EqualTo((2UL, 0UL)));
     }
 
-    // Engine §14 no. 30: the version is of the whole file.
+    // data_version covers the whole file, so a write waits for every offline block.
     [Test]
     public async Task Write_WhereOnlyTheLastBlockIsOffline_Waits()
     {

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row projects: project ids and who inherits them (archive §10.8).</summary>
+/// <summary>Scenario projects: project IDs and their inheritance.</summary>
 internal sealed class ProjectsTests : AcceptanceFixture
 {
     [Test]

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Rows quota and quota-invalidate-race (archive §10.8).</summary>
+/// <summary>Scenarios quota and quota-invalidate-race.</summary>
 internal sealed class QuotaRowTests : AcceptanceFixture
 {
     private const byte Literal = 0;
@@ -143,7 +143,7 @@ internal sealed class QuotaRowTests : AcceptanceFixture
         }
     }
 
-    // Engine §14 no. 8, 9: rules are changed, used and committed at the same time.
+    // Rules are changed, enforced and committed concurrently.
     [Test]
     public async Task Rules_ChangedWhileFilesAreMade_LeaveNothingBehind()
     {

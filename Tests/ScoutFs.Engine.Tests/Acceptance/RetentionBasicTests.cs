@@ -6,8 +6,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row retention-basic: what a retained file allows (archive §10.7).</summary>
-/// <remarks>That only an administrator may set and clear it is the caller's to check.</remarks>
+/// <summary>Scenario retention-basic: the operations that a file under retention allows.</summary>
+/// <remarks>The caller must check that only an administrator sets or clears retention.</remarks>
 internal sealed class RetentionBasicTests : AcceptanceFixture
 {
     private const FsError Refused = FsError.NotPermitted;
@@ -20,7 +20,7 @@ internal sealed class RetentionBasicTests : AcceptanceFixture
         Assert.That(await RetainAsync(directory, false), Is.EqualTo(FsError.Invalid));
     }
 
-    // Engine §14 no. 74: fallocate, too.
+    // This includes fallocate.
     [Test]
     public async Task Changes_OfARetainedFile_AreRefusedUntilItIsCleared()
     {

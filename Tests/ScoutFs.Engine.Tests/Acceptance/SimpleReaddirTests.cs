@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row simple-readdir: positions, and listings that begin anywhere (engine §7.3, §14 no. 25).</summary>
+/// <summary>Scenario simple-readdir: entry positions, and readdir resumed at any position.</summary>
 internal sealed class SimpleReaddirTests : AcceptanceFixture
 {
     private const int Names = 36;

@@ -57,7 +57,6 @@ internal sealed class SimpleStagingTests : AcceptanceFixture
         Assert.That((after.Mtime, after.Ctime), Is.EqualTo((before.Mtime, before.Ctime)));
     }
 
-    // Engine §14 no. 31.
     [TestCaseSource(nameof(BadRanges))]
     public async Task Stage_OfABadRange_IsInvalidAndChangesNothing((ulong Offset, int Length) range)
     {
@@ -103,7 +102,6 @@ internal sealed class SimpleStagingTests : AcceptanceFixture
         Assert.That(await Fs.ReleaseAsync(ino, 0, 4096, 0, None), Is.EqualTo(FsError.Invalid));
     }
 
-    // Engine §14 no. 31.
     [Test]
     public async Task Ranges_ThatWrap_AreRefusedEverywhere()
     {

@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Acceptance;
 
-/// <summary>Row simple-xattr-unit: names, values, flags, tags (archive §10.2, §10.3).</summary>
+/// <summary>Scenario simple-xattr-unit: names, values, flags and tags.</summary>
 internal sealed class SimpleXattrUnitTests : AcceptanceFixture
 {
     private const int MaxValue = FormatConstants.MaxXattrValueBytes;
@@ -55,7 +55,7 @@ internal sealed class SimpleXattrUnitTests : AcceptanceFixture
             await TrySetXattrAsync(ino, "user.a", new byte[MaxValue + 1]), Is.EqualTo(FsError.FileTooLarge));
     }
 
-    // Engine §14 no. 45: nothing of the longer value is left; the check at unmount counts parts.
+    // No part of the longer value may remain; the check after the unmount counts the parts.
     [Test]
     public async Task Value_ReplacedByLongerAndShorter_HasNoOldParts()
     {
@@ -85,7 +85,6 @@ internal sealed class SimpleXattrUnitTests : AcceptanceFixture
         await IsAsync(ino, Name, Random(lengths[^1]));
     }
 
-    // Engine §14 no. 46.
     [Test]
     public async Task Value_OfGreatestLengthOnTheLastInodeOfAGroup_IsRead()
     {

@@ -13,7 +13,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Data;
 
-/// <summary>Equal data_version means equal contents, after a crash as well (archive §9.16).</summary>
+/// <summary>The same data_version means the same file data, even after a crash.</summary>
 internal sealed class ContentVersionTests : MountedFixture
 {
     private static readonly MountOptions NoTimer = new() { CommitInterval = TimeSpan.FromHours(1) };

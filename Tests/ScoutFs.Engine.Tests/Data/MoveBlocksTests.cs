@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Data;
 
-/// <summary>Moving blocks between files (archive §9.13; row move-blocks and traps 29, 31, 74 of engine §15).</summary>
+/// <summary>Scenario move-blocks: moving blocks between files, including overflow and retention checks.</summary>
 internal sealed class MoveBlocksTests : MountedFixture
 {
     [Test]
@@ -132,7 +132,7 @@ internal sealed class MoveBlocksTests : MountedFixture
     [Test]
     public async Task Move_OfManyFragmentsFromTheMiddleOfOne_GoesInBatches()
     {
-        // Single blocks with holes between them, and one longer extent at the start (trap 29).
+        // Single blocks separated by holes, and one longer extent at the start.
         ulong from = await CreateAsync("from");
         byte[] expected = new byte[120 * 4096];
         for (int block = 0; block < 120; block += block < 4 ? 1 : 2)

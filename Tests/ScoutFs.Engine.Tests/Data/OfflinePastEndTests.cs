@@ -10,8 +10,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Engine.Tests.Data;
 
 /// <summary>
-/// Blocks that are offline past the last one of a file, on volumes from elsewhere: nobody can bring them back, so
-/// nobody may ever need them (engine §8.10).
+/// Offline blocks past EOF, which volumes written by other implementations can have. They cannot be staged, so no
+/// operation may wait for them.
 /// </summary>
 internal sealed class OfflinePastEndTests : MountedFixture
 {

@@ -8,8 +8,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Engine.Tests.Data;
 
 /// <summary>
-/// What release, stage and punch make of extents (archive §9.5, §9.6, §9.15; rows simple-release-extents and
-/// punch-offline, trap 31 of engine §15).
+/// Scenarios simple-release-extents and punch-offline: the extents that release, stage and punch produce.
 /// </summary>
 internal sealed class ReleaseExtentsTests : MountedFixture
 {
@@ -151,7 +150,7 @@ internal sealed class ReleaseExtentsTests : MountedFixture
         Assert.That(await Fs.PunchOfflineAsync(ino, Block, Block, version, None), Is.EqualTo(FsError.None));
         Assert.That(await StageAsync(ino, 4 * Block, 4096, version), Is.EqualTo((FsError.None, 4096)));
 
-        // Staging takes space for the rest of the extent (engine §8.3).
+        // Staging preallocates the rest of the extent.
         Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1o 2-4o 4-5 5-6ou"));
         var before = await InodeAsync(ino);
         Assert.That(await Fs.PunchOfflineAsync(ino, 0, 6 * Block, version, None), Is.EqualTo(FsError.Invalid));

@@ -12,8 +12,7 @@ using ScoutFs.Volume.Quota;
 namespace ScoutFs.Engine.Tests.Inodes;
 
 /// <summary>
-/// Attributes, waiters, status and handles as agents see them (archive §9.7, §9.8, §9.10, §9.14; row setattr_more and
-/// traps 43, 62 of engine §15).
+/// Attributes, waiters, status and file handles as archive agents see them, including scenario setattr_more.
 /// </summary>
 internal sealed class ArchiveAttributeTests : MountedFixture
 {

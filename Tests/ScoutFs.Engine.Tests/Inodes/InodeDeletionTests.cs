@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Inodes;
 
-/// <summary>Deletions of inodes in the background (engine §6.8).</summary>
+/// <summary>Background deletion of inodes.</summary>
 internal sealed class InodeDeletionTests : MountedFixture
 {
     // The deletion uses the group's lock and runs operations that need it, while it is being taken away. A read of the

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Inodes;
 
-/// <summary>Walks of the inode indexes (archive §9.2, §9.3; row simple-inode-index of engine §15).</summary>
+/// <summary>Scenario simple-inode-index: walks of the inode indexes.</summary>
 internal sealed class InodeIndexTests : MountedFixture
 {
     private static readonly IndexedInode First = new(0, 0);

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Engine.Tests.Inodes;
 
 /// <summary>
-/// Where inodes are named (archive §9.4, §9.12; rows get-referring-entries and export-get-name-parent of engine §15).
+/// Scenarios get-referring-entries and export-get-name-parent: finding an inode's directory entries.
 /// </summary>
 internal sealed class InodePathTests : MountedFixture
 {

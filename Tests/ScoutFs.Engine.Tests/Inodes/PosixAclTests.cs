@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Inodes;
 
-/// <summary>POSIX ACLs: inheritance, chmod, folding (archive §10.6; acceptance row basic-acl-consistency).</summary>
+/// <summary>POSIX ACLs: inheritance, chmod, and folding into the mode (scenario basic-acl-consistency).</summary>
 internal sealed class PosixAclTests : MountedFixture
 {
     private static readonly byte[] Access = PosixAcl.AccessName.ToArray();

@@ -12,8 +12,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Engine.Tests.Inodes;
 
 /// <summary>
-/// Xattrs with tags (archive §9.9, §9.14, §10.3–10.5; rows totl-xattr-tag, totl-delta-inject, basic-xattr-indx and
-/// srch-basic-functionality of engine §15).
+/// Tagged xattrs: scenarios totl-xattr-tag, totl-delta-inject, basic-xattr-indx and srch-basic-functionality.
 /// </summary>
 internal sealed class TaggedXattrTests : MountedFixture
 {

@@ -8,7 +8,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Mounting;
 
-/// <summary>Release, stage, punch, restore, fallocate and seek (engine §8; acceptance rows of engine §15).</summary>
+/// <summary>Release, stage, punch, restore, fallocate and seek.</summary>
 internal sealed class ArchiveOperationTests : MountedFixture
 {
     [Test]

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Engine.Tests.Quota;
 
-/// <summary>Quota rules (archive §10.8).</summary>
+/// <summary>Quota rules.</summary>
 internal sealed class QuotaTests : MountedFixture
 {
     [Test]

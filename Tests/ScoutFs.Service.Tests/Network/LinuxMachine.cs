@@ -14,7 +14,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
 
-/// <summary>Keeps a <see cref="LinuxMount"/> connected with whoever leads, as the module does (cluster §3.5).</summary>
+/// <summary>Keeps a <see cref="LinuxMount"/> connected to the current leader, as the kernel module does.</summary>
 internal sealed class LinuxMachine : IFrameLink, IAsyncDisposable
 {
     private readonly IBlockDevice _meta;

@@ -11,11 +11,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
 
-/// <summary>A member that runs the Linux module, as the specification and recordings of it say (cluster §2).</summary>
+/// <summary>Simulates a quorum member that runs the Linux kernel module.</summary>
 /// <remarks>
-/// <para>It follows whose heartbeats come by UDP, votes for whoever asks first, and stands for election when nobody
-/// leads.</para>
-/// <para>It reads and writes datagrams by itself, so that both sides cannot be wrong in the same way.</para>
+/// <para>It follows the leader whose heartbeats arrive by UDP, votes for the first candidate that asks, and starts an
+/// election when there is no leader.</para>
+/// <para>It encodes and decodes datagrams itself, so that both sides cannot share a bug.</para>
 /// </remarks>
 internal sealed class LinuxMember : IAsyncDisposable
 {

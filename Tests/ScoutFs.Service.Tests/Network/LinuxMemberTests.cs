@@ -65,7 +65,7 @@ internal sealed class LinuxMemberTests
         await cluster.UnmountAsync();
     }
 
-    // A connection without a greeting makes it cut somebody off (DEV-5).
+    // A connection without a greeting would make the kernel leader attempt to fence a node.
     [Test]
     public async Task LinuxLeader_FoundByAMount_IsNotCalled()
     {

@@ -14,10 +14,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;
 
-/// <summary>The network of a node with the Linux module: datagrams and bare TCP, and a port that is open only while the
-/// node leads.</summary>
-/// <remarks>A connection that does not greet costs a real one its server (DEV-5); here it becomes the
-/// <see cref="Fault"/>.</remarks>
+/// <summary>The network of a kernel-module node: UDP and plain TCP, on a port that is open only while the node is the
+/// leader.</summary>
+/// <remarks>A connection that sends no greeting stops a real node's server; here it sets <see cref="Fault"/>.</remarks>
 internal sealed class LinuxNetwork : INodeNetwork
 {
     private static readonly TimeSpan GreetingTimeout = TimeSpan.FromSeconds(3);

@@ -13,7 +13,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Simulation.Clusters;
 
-/// <summary>Rows of engine §15 in which a node of five is unmounted by force.</summary>
+/// <summary>Acceptance scenarios in which one of five nodes is forcibly unmounted.</summary>
 public sealed class LostNodeTests
 {
     /// <summary>Row quorum-heartbeat-timeout.</summary>
@@ -29,7 +29,7 @@ public sealed class LostNodeTests
         },
         seconds);
 
-    /// <summary>Row orphan-inodes, and engine §14 no. 49.</summary>
+    /// <summary>Scenario orphan-inodes. The orphan scan must not cause a storm of lock requests.</summary>
     [Test]
     public void Orphans_OfAnotherNode_CostNoLocksAndGoWithIt() => Run(async world =>
     {

@@ -5,9 +5,9 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Soak.Archive;
 
-/// <summary>An archive agent as the specification describes it: it learns of changes by the feed alone, copies contents
-/// under the version that stood before and after, releases what it has copies of, and brings back what somebody waits
-/// for. It works on the first of the nodes, and looks for those who wait on all: a node knows only its own.</summary>
+/// <summary>An archive agent. It learns of changes only from the change feed, accepts a copy if data_version is the
+/// same before and after, releases files that it has copied, and stages files that have waiters. It works on the first
+/// node but polls all nodes for waiters, because each node knows only its own.</summary>
 internal sealed class ArchiveAgent(Board board, string[] directories, string archive, ulong seed, Abilities abilities)
 {
     private const int CountServers = 2;

@@ -2,11 +2,11 @@ using System;
 
 namespace ScoutFs.Soak.Faults;
 
-/// <summary>A fault that such a system once had (cluster §12.1), as it would look in these sources.</summary>
-/// <param name="Id">Number in the specification.</param>
+/// <summary>A known bug of clustered filesystems, expressed as a change to these sources.</summary>
+/// <param name="Id">The name that selects it on the command line.</param>
 /// <param name="What">What goes wrong.</param>
-/// <param name="Tests">Classes of <c>ScoutFs.Cluster.Tests</c> that find it, with "|" between them.</param>
-/// <param name="Changes">How it is planted.</param>
+/// <param name="Tests">Classes of <c>ScoutFs.Cluster.Tests</c> that detect it, separated by "|".</param>
+/// <param name="Changes">The source changes that plant it.</param>
 internal sealed record PlantedFault(string Id, string What, string Tests, params SourceChange[] Changes);
 
 /// <summary>A change of one source.</summary>

@@ -1,8 +1,8 @@
 namespace ScoutFs.Soak.Faults;
 
-/// <summary>The faults of the specification's list (cluster §12.1) that can be planted.</summary>
-/// <remarks>Whoever changes one of these places changes the text here as well: it must still be the same fault.
-/// </remarks>
+/// <summary>The faults that <c>soak faults</c> can plant.</summary>
+/// <remarks>When you change source text that is quoted here, update the quote so that it plants the same
+/// fault.</remarks>
 internal static class PlantedFaults
 {
     private const string Voter = "Cluster/ScoutFs.Cluster/Nodes/Voter.cs";

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 
 namespace ScoutFs.Testing.Linux;
 
-/// <summary>A frame of the Linux module, put together and taken apart by the table of cluster §3.2 alone.</summary>
-/// <remarks>Nothing of the product is used, so that both sides cannot be wrong in the same way.</remarks>
+/// <summary>Encodes and decodes a message frame of the Linux kernel module.</summary>
+/// <remarks>Uses no product code, so that both sides cannot share a bug.</remarks>
 public sealed record LinuxFrame(ulong Seq, ulong Id, byte Command, bool IsResponse, byte Error, byte[] Payload)
 {
     /// <summary>Header in bytes.</summary>

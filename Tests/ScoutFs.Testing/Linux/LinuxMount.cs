@@ -8,12 +8,12 @@ using ScoutFs.Cluster.Sessions;
 
 namespace ScoutFs.Testing.Linux;
 
-/// <summary>A mount of the Linux module as its leader sees it, after cluster §§3.5, 7.4 and the recordings.</summary>
+/// <summary>Simulates a kernel-module mount as its leader sees it, modeled on recorded traffic.</summary>
 /// <remarks>
-/// <para>It asks what it is told to ask, and does by itself what a mount does for its leader: it gives locks back,
-/// tells a new leader which it has, and answers all else. What would halt a Linux machine, or leave it waiting for
-/// ever, becomes its <see cref="Fault"/>.</para>
-/// <para>It changes nothing on the volume: its transactions are empty.</para>
+/// <para>It sends the requests that the test asks for and serves the leader automatically: it releases locks, reports
+/// its locks to a new leader, and responds to all other requests. Anything that would crash or hang a Linux host sets
+/// <see cref="Fault"/>.</para>
+/// <para>It does not change the volume: its transactions are empty.</para>
 /// </remarks>
 public sealed class LinuxMount : IFrameEndpoint
 {

@@ -5,13 +5,12 @@ using System.Linq;
 
 namespace ScoutFs.Testing.Model;
 
-/// <summary>What an archive agent remembers of files, and whether a crash has made any of it wrong (archive
-/// §9.16).</summary>
+/// <summary>An archive agent's records of files, and the check that they are still valid after a crash.</summary>
 /// <remarks>
-/// <para>A version that it has learnt means the contents of then, for ever; and a file whose contents are others than
-/// those that it has copied stands among the changed ones behind the place up to which it has seen them all.</para>
-/// <para>A file may grow by zeros without being among them, as fallocate lets it; it has another version then.</para>
-/// <para>Never changes.</para>
+/// <para>A data_version that the agent has seen must always identify the same data. A file whose data differs from the
+/// agent's copy must appear in the change feed after the agent's position.</para>
+/// <para>A file may grow by zeros through fallocate without appearing in the feed; its version changes.</para>
+/// <para>Immutable.</para>
 /// </remarks>
 public sealed class AgentMemory
 {

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;
 
-/// <content>Extended attributes (archive §10).</content>
+/// <content>Extended attributes.</content>
 public sealed partial class ModelFs
 {
     private const string TagPrefix = "scoutfs.";

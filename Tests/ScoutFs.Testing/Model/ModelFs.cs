@@ -5,14 +5,14 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Testing.Model;
 
-/// <summary>A POSIX file system in memory that is too simple to be wrong: the judge of the real one.</summary>
+/// <summary>A deliberately simple in-memory POSIX filesystem: the oracle for the real one.</summary>
 /// <remarks>
-/// <para>Semantics of engine §6 to §8 and archive §10 as one caller with all rights sees them, above the system call
-/// layer: no permissions, no umask, no quota, no waiting. Times are what the caller says. Not modelled: seqs, versions,
-/// preallocated blocks, atime of reads.</para>
-/// <para><see cref="State"/> never changes in place: keeping it keeps the file system of that moment, for the price of
-/// what has changed since. An operation that fails leaves it alone.</para>
-/// <para>An inode lives while it has a name or an open handle.</para>
+/// <para>Models inodes, directories, file data and xattrs as one privileged caller sees them: no permissions, umask,
+/// quotas or blocking. The caller supplies timestamps. Not modeled: seqs, versions, preallocated blocks, and atime
+/// updates by reads.</para>
+/// <para><see cref="State"/> is immutable, so a reference to it is a snapshot that costs only what has changed since. A
+/// failed operation does not change it.</para>
+/// <para>An inode exists while it has a link or an open handle.</para>
 /// </remarks>
 public sealed partial class ModelFs
 {

@@ -489,7 +489,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             if (_prng.NextInt32(2) == 0)
                 await Task.Delay(TimeSpan.FromMilliseconds(_prng.NextInt32(30_000)), World.Time);
 
-            // A slot has one writer (cluster §2.7, Q6): a node that cut itself off has ended before the next starts.
+            // A quorum slot has one writer: an isolated node must have exited before its successor starts.
             long stalled = lost.Meta.StalledUntilTicks - World.Scheduler.NowTicks;
             if (stalled > 0 && lost.Meta is { IsDead: false, Error: FsError.None })
                 await Task.Delay(TimeSpan.FromTicks(stalled) + TimeSpan.FromSeconds(1), World.Time);

@@ -312,7 +312,7 @@ public sealed class FileSystemDriver
         return new FsAnswer { Error = error, Inode = VolumeState.FromItem(id, item) };
     }
 
-    // As an archive agent does it, round after round (archive §9.16).
+    // One round of an archive agent's loop.
     private async Task<FsAnswer> ClaimChangedAsync()
     {
         var (error, seq) = await Fs.GetCommittedSeqAsync(None);

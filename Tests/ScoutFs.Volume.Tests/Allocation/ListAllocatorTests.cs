@@ -12,7 +12,7 @@ public sealed class ListAllocatorTests
     private const int MetaBlocks = 60_000;
     private const int FirstFreed = 20_000;
 
-    // Engine §14 no. 1, acceptance row freed-list-wedge.
+    // Acceptance scenario freed-list-wedge.
     [Test]
     public async Task Open_FreedListFullToTheBrim_HasRoomAgain([Values(1, 2, 3, 100, 2000)] int roomLeft)
     {

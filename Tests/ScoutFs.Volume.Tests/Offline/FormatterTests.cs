@@ -225,7 +225,7 @@ public sealed class FormatterTests
             Fsid = super.Header.Fsid,
             Uuid = Guid.Parse(volume.UuidText),
 
-            // What the reference's print says of the root inode: 1795423795.996390000.
+            // The root inode's time as printed by Linux scoutfs: 1795423795.996390000.
             Created = DateTimeOffset.UnixEpoch.AddTicks(17954237959963900),
         };
     }
@@ -245,7 +245,7 @@ public sealed class FormatterTests
         }
     }
 
-    // Blocks that differ, what the reference writes at random or wrongly left out.
+    // Lists the blocks that differ, ignoring fields that Linux scoutfs fills randomly or incorrectly.
     private static async Task<List<string>> DifferencesAsync(
         MemoryBlockDevice expected, MemoryBlockDevice actual, bool isMeta)
     {

@@ -11,7 +11,7 @@ using ScoutFs.Volume.Offline.Dump;
 
 namespace ScoutFs.Volume.Tests.Offline;
 
-/// <summary>The dump against what the reference's own print says of the same volumes.</summary>
+/// <summary>Compares the dump with the output of Linux <c>scoutfs print</c> for the same volumes.</summary>
 public sealed class VolumeDumperTests
 {
     [Test]
@@ -50,7 +50,7 @@ public sealed class VolumeDumperTests
         Assert.That(trees.Count(tree => tree.EndsWith(" item_root", StringComparison.Ordinal)), Is.EqualTo(logTrees));
     }
 
-    // Counted in what the reference prints: blocks of trees, their items with references to children, srch entries.
+    // Counted in the Linux output: btree blocks, their items including child references, and srch entries.
     [TestCase("g0-empty", 4, 8, 0)]
     [TestCase("g1-basic", 21, 2695, 0)]
     [TestCase("g2-multi", 114, 38954, 0)]

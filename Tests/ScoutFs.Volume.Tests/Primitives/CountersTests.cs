@@ -9,7 +9,7 @@ namespace ScoutFs.Volume.Tests.Primitives;
 
 internal sealed class CountersTests
 {
-    // As engine §13.2 has them: a_{b,c} stands for a_b and a_c. Scripts read these names.
+    // The counter names of Linux scoutfs, which scripts read. a_{b,c} stands for a_b and a_c.
     private const string Specified =
         "alloc_{alloc_data,alloc_meta,free_data,free_meta,freed_fill,list_avail_lo,list_freed_hi,move,"
         + "moved_extent,stale_list_block} block_cache_{access_update,alloc_failure,alloc_page_order,alloc_virt,"

@@ -8,15 +8,15 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Volume.Tests.Planting;
 
 /// <summary>
-/// The planted defects: at least one for every clause of every invariant that a single change can break. They are
-/// written from the format document alone, without a look at how the checker works.
+/// The planted defects: at least one for every clause of every invariant that a single change can violate. They are
+/// derived from the format document alone, independently of the checker.
 /// </summary>
 /// <remarks>
-/// <para>Each changes what the invariant is about and nothing else. Where a change would break a second invariant, it
-/// is made up for in the same edit (a byte count adjusted, a hash bucket filled again); where that is impossible the
-/// entry names the companion.</para>
-/// <para>§18 has numbers up to I102 but uses only 77 of them; many state several things at once. Clauses that no change
-/// of a volume can break alone, or at all:</para>
+/// <para>Each defect violates only its own invariant. If a change would violate a second one, the same edit compensates
+/// (by adjusting a byte count or refilling a hash bucket); if that is impossible, the entry names the second
+/// invariant.</para>
+/// <para>The invariants of format §18 are numbered up to I102, but only 77 numbers are used, and many have several
+/// clauses. These clauses cannot be violated in isolation, or at all:</para>
 /// <list type="bullet">
 /// <item>I37 between fs_root and a log: which version counts is left open, so the versions must differ in something
 /// that nothing else depends on; planted that way.</item>

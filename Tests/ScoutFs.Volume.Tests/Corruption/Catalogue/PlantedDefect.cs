@@ -27,10 +27,10 @@ internal enum DefectOrigin
     GoldenArchive,
 }
 
-/// <summary>One change of a good volume that breaks one invariant of the format document (§18).</summary>
+/// <summary>One change to a consistent volume that violates one invariant of format §18.</summary>
 /// <param name="Invariant">The invariant that must be reported: "I25".</param>
-/// <param name="Clause">Which of the statements that the invariant consists of: "keys above the range".</param>
-/// <param name="Severity">How bad the format document says it is; null where it leaves that open.</param>
+/// <param name="Clause">The clause of that invariant: "keys above the range".</param>
+/// <param name="Severity">The severity that the format document assigns, or null if it assigns none.</param>
 /// <param name="Plant">Makes the change.</param>
 internal sealed record PlantedDefect(
     string Invariant, string Clause, FindingSeverity? Severity, Action<VolumeEditor> Plant)
