@@ -51,7 +51,7 @@ internal sealed class FailedFlushTests : MountedFixture
             await WriteAsync(ino, i << 20, contents);
         Device.FailsNextFlush = true;
         Assert.That(await Fs.SyncAsync(None), Is.EqualTo(FsError.Isolated));
-        Assert.That(Node.IsolationReason, Does.Contain("could not keep contents"));
+        Assert.That(Node.IsolationReason, Does.Contain("failed to flush file data"));
         await CrashAndMountAsync();
         Assert.That((await InodeAsync(ino)).Size.Value, Is.Zero);
     }

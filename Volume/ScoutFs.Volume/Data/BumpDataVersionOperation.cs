@@ -5,24 +5,25 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Gives a file a version that nobody outside knows, so that it may be overwritten once that is durable
-/// (archive §9.16).</summary>
-/// <remarks>Contents and times do not change. Until <see cref="ContentVersions.EndOpening"/> nobody can claim the
-/// version.</remarks>
+/// <summary>Gives a file an unclaimed data_version, so that it may be overwritten in place once that version is
+/// durable.</summary>
+/// <remarks>File data and timestamps do not change. The version cannot be claimed until
+/// <see cref="ContentVersions.EndOpening"/> is called.</remarks>
 /// <param name="ino">Inode number.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 internal struct BumpDataVersionOperation(ulong ino, FileIoContext data) : IOperation
 {
     /// <summary>None; NotFound, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Whoever claims the version waits.</summary>
+    /// <summary>True if claims of the version now block; the caller must call <c>EndOpening</c>.</summary>
     public bool IsKept { get; private set; }
 
-    /// <summary>The version is not durable yet.</summary>
+    /// <summary>True if the caller must commit before it overwrites: the file is not open for overwriting
+    /// yet.</summary>
     public bool MustCommit { get; private set; }
 
-    /// <summary>Commits that had ended then.</summary>
+    /// <summary>Number of commits that had completed when the operation ran.</summary>
     public long CommitCount { get; private set; }
 
     /// <inheritdoc/>
@@ -37,7 +38,7 @@ internal struct BumpDataVersionOperation(ulong ino, FileIoContext data) : IOpera
         bool isOpen = data.Versions.IsOpen(ino);
         if (!isOpen && data.Versions.IsClaimed(ino))
         {
-            // What is archived is known by its version: with another one it could never be brought back.
+            // The archive identifies a copy by data_version. With a new version, offline blocks could never be staged.
             ulong end = FileIoContext.BlocksOf(inode.Item.Size);
             ulong offline = ulong.MaxValue;
             if (inode.Item.OfflineBlocks != 0UL

@@ -6,9 +6,9 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Reads an inode for somebody outside who may remember its version (archive §9.16).</summary>
+/// <summary>Reads an inode and claims its data_version for an external observer, such as an archive agent.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 internal struct ClaimOperation(ulong ino, FileIoContext data) : IOperation
 {
     /// <summary>None, NotFound or Corrupt.</summary>
@@ -17,7 +17,7 @@ internal struct ClaimOperation(ulong ino, FileIoContext data) : IOperation
     /// <summary>The inode.</summary>
     public InodeItem Item { get; private set; }
 
-    /// <summary>What has to be durable before anybody may learn the version.</summary>
+    /// <summary>What must be durable before the version is reported.</summary>
     public VersionClaim Claim { get; private set; }
 
     /// <inheritdoc/>
@@ -29,7 +29,7 @@ internal struct ClaimOperation(ulong ino, FileIoContext data) : IOperation
         if (error != FsError.None)
             return true;
 
-        // Blocks that are being cut off would count as contents, online or in the archive.
+        // Blocks that a truncate has yet to free would be counted as online or offline data.
         if (!data.EndTruncation(context, inode))
             return false;
         if (!data.Versions.TryClaim(ino, out var claim))

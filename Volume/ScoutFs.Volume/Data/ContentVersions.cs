@@ -9,20 +9,20 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Which versions of contents somebody outside may remember, and which files may be overwritten in place
-/// (archive §9.16).</summary>
+/// <summary>Tracks which data versions an external observer may have seen, and so which files may be overwritten in
+/// place.</summary>
 /// <remarks>
-/// <para>Contents are overwritten in place: after a crash a file has the version that was committed last, and any
-/// mixture of old and new bytes. So that is allowed only while nobody outside can know that version. It is
-/// <i>claimed</i> once somebody may; a file is <i>open for overwriting</i> while the version that was committed last is
-/// not claimed.</para>
-/// <para>A file that is not here is closed, and all of it is durable; after a mount these are all. What is durable goes
-/// when there is much, which costs a file that is overwritten later a version more.</para>
-/// <para>Guarded by the gate.</para>
+/// <para>After a crash, a file that was overwritten in place has its last committed data_version and any mixture of old
+/// and new bytes. Overwriting is therefore allowed only while no observer (an archive agent or another mount) can know
+/// that version. A version is <i>claimed</i> once an observer may know it. A file is <i>open for overwriting</i> while
+/// its last committed version is not claimed.</para>
+/// <para>A file without an entry is claimed and fully durable, as all files are after mounting. Durable entries are
+/// evicted when the table is large, which costs one extra version if the file is overwritten later.</para>
+/// <para>Guarded by the mount-wide lock.</para>
 /// </remarks>
 public sealed class ContentVersions
 {
-    /// <summary>Files kept over a commit although all of them is durable.</summary>
+    /// <summary>Table size at which fully durable entries start to be evicted.</summary>
     internal const int KeptFiles = 4096;
 
     private readonly OperationRunner _runner;
@@ -34,59 +34,58 @@ public sealed class ContentVersions
     private ulong _prunedAt;
     private int _countOpening;
 
-    /// <summary>Creates the table of a mount, empty.</summary>
+    /// <summary>Creates an empty table for a mount.</summary>
     internal ContentVersions(OperationRunner runner, DataBuffers buffers)
     {
         _runner = runner;
         _buffers = buffers;
     }
 
-    /// <summary>Files that are known.</summary>
+    /// <summary>Number of tracked files.</summary>
     public int Count => _entries.Count;
 
     private ulong CommitStamp => _runner.Transaction.CommitStamp;
 
-    /// <summary>Whether bytes that the last commit shows may be overwritten in place.</summary>
+    /// <summary>Whether bytes that are visible in the last commit may be overwritten in place.</summary>
     public bool IsOpen(ulong ino)
     {
         var entry = _entries.GetValueOrDefault(ino);
         return !IsGiven(IsDurable(entry) ? entry.Seq : entry.CommittedSeq);
     }
 
-    /// <summary>Whether the version that a file has now is durable and not claimed: then it may go on to mean whatever
-    /// its blocks are overwritten with.</summary>
+    /// <summary>Whether the file's current version is durable and unclaimed. If so, an overwrite can keep that
+    /// version.</summary>
     public bool IsOpenAsItIs(ulong ino)
     {
         var entry = _entries.GetValueOrDefault(ino);
         return IsDurable(entry) && !IsGiven(entry.Seq);
     }
 
-    /// <summary>Whether the version that a file has now is claimed.</summary>
+    /// <summary>Whether the file's current version is claimed.</summary>
     public bool IsClaimed(ulong ino) => IsGiven(_entries.GetValueOrDefault(ino).Seq);
 
-    /// <summary>Bytes from the start of a file that its blocks show in the state of the last commit.</summary>
+    /// <summary>Length in bytes of the prefix of a file whose blocks are visible in the last commit.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="size">Its size now.</param>
+    /// <param name="size">Current file size.</param>
     public ulong ShownBytes(ulong ino, ulong size)
     {
         var entry = _entries.GetValueOrDefault(ino);
         return IsDurable(entry) ? size : entry.ShownBytes;
     }
 
-    /// <summary>Notes that a file got a new version, in the transaction that is held.</summary>
+    /// <summary>Records that a file got a new data_version in the held transaction.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="before">Its inode before the change.</param>
-    /// <param name="dataSeq">Its data_seq after it; 0 for a version that somebody outside has chosen.</param>
+    /// <param name="before">The inode before the change.</param>
+    /// <param name="dataSeq">The data_seq after the change; 0 if an external caller chose the version.</param>
     public void Raised(ulong ino, in InodeItem before, ulong dataSeq)
     {
         Changed(ino, before);
         Known(ino).Seq = dataSeq;
     }
 
-    /// <summary>Notes that extents of a file have changed under the version that it has, in the transaction that is
-    /// held.</summary>
+    /// <summary>Records that a file's extents changed in the held transaction while its data_version did not.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="before">Its inode before the change.</param>
+    /// <param name="before">The inode before the change.</param>
     public void Changed(ulong ino, in InodeItem before)
     {
         if (_entries.Count >= KeptFiles && _prunedAt != CommitStamp)
@@ -102,7 +101,7 @@ public sealed class ContentVersions
         entry.WriteStamp = _buffers.WriteStamp;
     }
 
-    /// <summary>Notes that blocks of a file were overwritten under the version that it has.</summary>
+    /// <summary>Records that blocks of a file were overwritten without a new data_version.</summary>
     public void Overwritten(ulong ino)
     {
         ref var entry = ref Known(ino);
@@ -110,8 +109,8 @@ public sealed class ContentVersions
         entry.IsInUse = true;
     }
 
-    /// <summary>Notes, after <see cref="Changed"/>, that a file got blocks that the last commit shows in another one:
-    /// nothing of it may be overwritten before the next.</summary>
+    /// <summary>Records, after <see cref="Changed"/>, that a file received blocks that belong to another file in the
+    /// last commit. No part of it may be overwritten before the next commit.</summary>
     public void MovedIn(ulong ino)
     {
         ref var entry = ref Known(ino);
@@ -119,9 +118,10 @@ public sealed class ContentVersions
         entry.ShownBytes = ulong.MaxValue;
     }
 
-    /// <summary>Claims the version that a file has now. False: a write has opened the file and goes first.</summary>
+    /// <summary>Claims the file's current version. Returns false if a write has opened the file and must run
+    /// first.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="claim">What has to be durable before anybody may learn the version.</param>
+    /// <param name="claim">What must be durable before the version is reported.</param>
     public bool TryClaim(ulong ino, out VersionClaim claim)
     {
         var entry = _entries.GetValueOrDefault(ino);
@@ -132,16 +132,16 @@ public sealed class ContentVersions
         return true;
     }
 
-    /// <summary>Claims the version that a file has now for somebody who knows it already.</summary>
+    /// <summary>Claims the file's current version for a caller that already knows it.</summary>
     public void Claim(ulong ino)
     {
         if (_entries.ContainsKey(ino))
             Known(ino).Seq = 0;
     }
 
-    /// <summary>Claims every version up to a committed seq that is about to be given out: whoever knows it has looked
-    /// at all changes up to there, and will not do so again.</summary>
-    /// <returns>The seq to give out: one before the versions that writes have opened files with.</returns>
+    /// <summary>Claims every version up to a committed seq that is about to be reported. The receiver treats all
+    /// changes up to that seq as seen and will not scan them again.</summary>
+    /// <returns>The seq to report, lowered to precede every version with which a pending write opened a file.</returns>
     public ulong GiveOut(ulong seq)
     {
         if (_countOpening > 0)
@@ -157,7 +157,7 @@ public sealed class ContentVersions
         return seq;
     }
 
-    /// <summary>Claims the versions of some inodes, all of which is durable: another mount may look at them, or change
+    /// <summary>Claims the versions of a range of fully durable inodes, because another mount may now read or change
     /// them.</summary>
     public void ClaimInodes(ulong firstIno, ulong lastIno)
     {
@@ -168,7 +168,7 @@ public sealed class ContentVersions
         }
     }
 
-    /// <summary>Claims versions by their place in the index of data_seq, in which another mount may look.</summary>
+    /// <summary>Claims the versions in a range of the data_seq index, because another mount may now read it.</summary>
     public void ClaimSeqs(ulong firstSeq, ulong lastSeq)
     {
         foreach (ulong ino in _entries.Keys)
@@ -181,7 +181,8 @@ public sealed class ContentVersions
         }
     }
 
-    /// <summary>What has to be durable for the contents of a file to be; false when only its inode can tell.</summary>
+    /// <summary>Gets what must be durable for a file's data to be durable. Returns false if the file is not tracked;
+    /// the caller must then consult the inode.</summary>
     public bool TryGet(ulong ino, out VersionClaim state)
     {
         bool isKnown = _entries.TryGetValue(ino, out var entry);
@@ -189,7 +190,7 @@ public sealed class ContentVersions
         return isKnown;
     }
 
-    /// <summary>Lets a write that has opened a file go before whoever would claim its version.</summary>
+    /// <summary>Blocks claims of a file's version until the write that opened the file has run.</summary>
     public void BeginOpening(ulong ino)
     {
         Known(ino).OpeningCount++;
@@ -205,7 +206,7 @@ public sealed class ContentVersions
         _turn = null;
     }
 
-    /// <summary>The need of whoever would claim a version that a write has opened a file with.</summary>
+    /// <summary>The prerequisite that a blocked claim waits on; it completes at the next <c>EndOpening</c>.</summary>
     public IPrerequisite Turn => _turn ??= new TurnNeed();
 
     private bool IsGiven(ulong seq) => seq <= _givenSeq;
@@ -214,7 +215,7 @@ public sealed class ContentVersions
 
     private ref Entry Known(ulong ino) => ref CollectionsMarshal.GetValueRefOrAddDefault(_entries, ino, out _);
 
-    // Once a transaction. Files that are overwritten all the time stay.
+    // Runs at most once per transaction. Files that were overwritten since the last run are kept.
     private void Prune()
     {
         _prunedAt = CommitStamp;
@@ -233,22 +234,22 @@ public sealed class ContentVersions
             _ = _entries.Remove(ino);
     }
 
-    // Without a value: claimed and durable.
+    // The default value means claimed and durable.
     private struct Entry
     {
-        // Commits after which version, size and extents are durable.
+        // Commit stamp at which the version, size and extents are durable.
         public ulong DurableAt;
 
-        // data_seq of the version that the file has, and of the one that was committed last; 0 once it is claimed.
-        // The second counts while there is a difference.
+        // data_seq of the current version and of the last committed version; 0 once claimed.
+        // CommittedSeq is valid only while the entry is not durable.
         public ulong Seq;
         public ulong CommittedSeq;
 
-        // While there is a difference: how much of its blocks the last commit shows.
+        // Bytes visible in the last commit. Valid only while the entry is not durable.
         public ulong ShownBytes;
         public long WriteStamp;
 
-        // Writes that wait to be the first to overwrite something.
+        // Pending writes that must overwrite before the version can be claimed.
         public int OpeningCount;
         public bool IsInUse;
     }

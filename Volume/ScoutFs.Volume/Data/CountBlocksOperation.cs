@@ -19,7 +19,7 @@ public struct CountBlocksOperation(ulong ino, ulong fromBlock, ulong endBlock, b
     /// QuotaExceeded.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Blocks that have a place on the data device.</summary>
+    /// <summary>Blocks that are allocated on the data device.</summary>
     public ulong MappedBlocks { get; private set; }
 
     /// <summary>Mapped blocks that the inode counts as neither online nor offline.</summary>

@@ -11,18 +11,19 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>File data on its way to the data device, by the blocks it goes to (engine §5.6).</summary>
+/// <summary>Write-back buffers for file data, indexed by block number on the data device.</summary>
 /// <remarks>
-/// <para>A chunk is 64 KiB of the device, 16 blocks. It exists while one of its blocks is dirty or being written, so
-/// nothing here outlives a commit and nothing can become outdated. Writing begins in the background once enough is
-/// dirty, and then keeps up with whoever writes; a commit writes the rest and flushes.</para>
-/// <para>A block may change while it is written: it stays dirty and is written again.</para>
-/// <para>A device that fails to flush may have lost all that it took since the last good flush, and says so only once.
-/// So what is written from the beginning of a sync on stays here until it is flushed, to be written again; what was
-/// written in the background before is gone, and then the mount must not go on.</para>
-/// <para>One sync runs at a time, for a commit or for the contents of files, and covers whatever was dirty when it
-/// began to write. Whoever comes later waits for the next, together with all others.</para>
-/// <para>Guarded by the mount's gate, except for what says otherwise. As a need it waits for room.</para>
+/// <para>A chunk covers 64 KiB (16 blocks) of the device. It exists while one of its blocks is dirty or being written,
+/// so nothing here outlives a commit or can become stale. Background writeback starts once enough is dirty and then
+/// keeps up with the writers. A commit writes the rest and flushes.</para>
+/// <para>A block may change while it is being written: it stays dirty and is written again.</para>
+/// <para>A device that fails a flush may have lost every write since the last successful flush, and reports that only
+/// once. Data written from the start of a sync is therefore retained until it is flushed, so that it can be rewritten.
+/// Data written earlier in the background cannot be rewritten; if there is any, a failed flush isolates the
+/// mount.</para>
+/// <para>One sync runs at a time, for a commit or for an fsync, and covers everything that was dirty when it began to
+/// write. Later callers wait and share the next sync.</para>
+/// <para>Guarded by the mount-wide lock unless noted otherwise. As a prerequisite, it waits for free buffers.</para>
 /// </remarks>
 public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 {
@@ -31,11 +32,11 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private const int MaxVector = 16;
 
-    // Under way at a time: 8 MiB, or as many single blocks as an fsync of a database often has.
+    // Limit on in-flight writes: 8 MiB, or about as many single blocks as a database fsync often has.
     private const int MaxWritingChunks = 8 * MaxVector;
 
-    // Dirty chunks that begin writing in the background, and that keep it going: 16 MiB, so that what is soon changed
-    // again or deleted is not written at all, and 4 MiB.
+    // Dirty chunks needed to start background writeback (16 MiB, so that data that is soon changed again or deleted is
+    // never written) and to keep it running (4 MiB).
     private const int BeginChunks = 256;
     private const int GoOnChunks = 64;
 
@@ -49,24 +50,24 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private TaskCompletionSource<FsError>? _syncing;
     private TaskCompletionSource<FsError>? _room;
 
-    // Writes have completed that no flush covers.
+    // Writes have completed that no flush covers yet.
     private bool _mustFlush;
 
-    // From the start of a sync until a flush is good: what is written stays.
+    // Set from the start of a sync until a flush succeeds: written data is retained.
     private bool _isKeeping;
 
-    // A sync waits for what is written in the background to end.
+    // A sync is waiting for background writeback to finish.
     private bool _isWaiting;
 
-    // Since the last good flush contents were written that are not here any more.
+    // Data was written and evicted since the last successful flush, so it cannot be rewritten.
     private bool _hasDropped;
-    // A commit writes everything; whether there is something that only it should write.
+    // A commit writes everything, including the blocks that only a commit should write (_hasLate).
     private bool _isCommitting;
     private bool _hasLate;
     private volatile bool _isStopped;
 
     /// <summary>Creates empty buffers.</summary>
-    /// <param name="gate">The mount's gate.</param>
+    /// <param name="gate">The mount-wide lock.</param>
     /// <param name="device">Data device.</param>
     /// <param name="capacityBytes">Memory, at least 1 MiB.</param>
     public DataBuffers(Lock gate, IBlockDevice device, long capacityBytes)
@@ -80,26 +81,26 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <summary>The data device.</summary>
     public IBlockDevice Device => _device;
 
-    /// <summary>Called without the gate when the device has lost contents that nobody has any more, with the
-    /// reason.</summary>
+    /// <summary>Called with the reason when the device may have lost data that is no longer buffered. The mount-wide
+    /// lock is not held.</summary>
     public Action<string>? OnLost { get; set; }
 
-    /// <summary>Chunks that can be made dirty without waiting.</summary>
+    /// <summary>Number of chunks that can be dirtied without waiting.</summary>
     public int RoomChunks => _pool.CapacityBlocks - _chunks.Count;
 
-    /// <summary>Memory of the contents that are not on the device yet, in bytes.</summary>
+    /// <summary>Memory used by buffered data, in bytes.</summary>
     public long MemoryBytes => (long)_chunks.Count * BlockPool.BlockBytes;
 
-    /// <summary>Grows with every change of contents.</summary>
+    /// <summary>Incremented by every change of file data.</summary>
     public long WriteStamp { get; private set; }
 
     /// <summary>Changes up to this stamp are durable.</summary>
     public long FlushedStamp { get; private set; }
 
-    /// <summary>Most bytes of one write for which there can be room, wherever its blocks lie.</summary>
+    /// <summary>Largest write, in bytes, that fits in the buffers however scattered its blocks are.</summary>
     public int MaxWriteBytes => _pool.CapacityBlocks / 2 * FormatConstants.SmallBlockBytes;
 
-    /// <summary>The contents of a block that is not on the device yet.</summary>
+    /// <summary>Gets the data of a block if it is buffered.</summary>
     public bool TryGet(ulong blkno, out ReadOnlySpan<byte> block)
     {
         if (_chunks.TryGetValue(blkno / ChunkBlocks, out var chunk) && ((chunk.Held >> IndexOf(blkno)) & 1) != 0)
@@ -112,9 +113,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return false;
     }
 
-    /// <summary>Blocks from one on that are not held here: they must be read from the device.</summary>
+    /// <summary>Counts the consecutive blocks that are not buffered and must be read from the device.</summary>
     /// <param name="blkno">First block.</param>
-    /// <param name="most">Blocks of interest.</param>
+    /// <param name="most">Maximum number of blocks to count.</param>
     public ulong CountAbsent(ulong blkno, ulong most)
     {
         if (_chunks.Count == 0)
@@ -131,12 +132,13 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return most;
     }
 
-    /// <summary>Makes a block dirty; the caller fills it, or changes it when it was held.</summary>
-    /// <remarks>The caller has checked <see cref="RoomChunks"/>. A block that was not held is undefined.</remarks>
+    /// <summary>Marks a block dirty and returns its buffer for the caller to fill or modify.</summary>
+    /// <remarks>The caller must have checked <see cref="RoomChunks"/>. The data is undefined unless the block was
+    /// already buffered.</remarks>
     public Span<byte> Dirty(ulong blkno) => Dirty(blkno, 1);
 
-    /// <summary>Makes blocks dirty as <see cref="Dirty(ulong)"/> does, as many of them as lie together here.</summary>
-    /// <returns>Contents of at least one block.</returns>
+    /// <summary>Like <see cref="Dirty(ulong)"/>, for as many consecutive blocks as are in the same chunk.</summary>
+    /// <returns>The buffer of at least one block.</returns>
     public Span<byte> Dirty(ulong blkno, ulong most)
     {
         WriteStamp++;
@@ -145,7 +147,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return blocks;
     }
 
-    /// <summary>Notes that a block is read from the device, to be given to <see cref="EndLoad"/>.</summary>
+    /// <summary>Registers a device read of a block. Pass the result to <see cref="EndLoad"/>.</summary>
     internal PendingLoad BeginLoad(ulong blkno)
     {
         var load = new PendingLoad(blkno);
@@ -153,9 +155,9 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return load;
     }
 
-    /// <summary>Keeps what was read, unless the block has changed meanwhile: then it must be read again.</summary>
+    /// <summary>Buffers a block that was read, unless it changed during the read and must be read again.</summary>
     /// <param name="load">From <see cref="BeginLoad"/>.</param>
-    /// <param name="contents">The block; empty when it could not be read.</param>
+    /// <param name="contents">The block's data; empty if the read failed.</param>
     internal void EndLoad(PendingLoad load, ReadOnlySpan<byte> contents)
     {
         _ = _loads.Remove(load);
@@ -163,7 +165,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             PutClean(load.Blkno, contents);
     }
 
-    /// <summary>Forgets blocks that were freed and that the last commit does not show.</summary>
+    /// <summary>Drops buffered blocks that were freed and are not visible in the last commit.</summary>
     public void Discard(ulong blkno, ulong count)
     {
         ulong end = blkno + count;
@@ -190,21 +192,21 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
-    /// <summary>Starts writing in the background when enough is dirty.</summary>
+    /// <summary>Starts background writeback if enough is dirty.</summary>
     public void Kick()
     {
         if (_writing is null && !_isWaiting && _chunks.Count >= Math.Min(_pool.CapacityBlocks / 4, BeginChunks))
             _writing = WriteOutAsync();
     }
 
-    /// <summary>Lets no more writes begin: the mount is cut off.</summary>
+    /// <summary>Prevents further writes from starting, because the mount is isolated.</summary>
     public void Stop()
     {
         _isStopped = true;
         NotifyRoom(FsError.Isolated);
     }
 
-    /// <summary>Waits for writes under way after <see cref="Stop"/>; without the gate.</summary>
+    /// <summary>Waits for in-flight writes after <see cref="Stop"/>. Call without the mount-wide lock.</summary>
     public async ValueTask DrainAsync()
     {
         while (true)
@@ -224,7 +226,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         long stamp;
         lock (_gate)
         {
-            // Clean contents, too, go with every commit.
+            // Every commit also evicts clean blocks.
             RemoveIdle();
             _isCommitting = true;
             stamp = _hasLate ? ++WriteStamp : WriteStamp;
@@ -240,19 +242,20 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return error;
     }
 
-    /// <summary>Has a dirty block written by the next commit, not by a sync of something else: it lacks what the last
-    /// commit still shows.</summary>
+    /// <summary>Defers a dirty block to the next commit, so that an unrelated sync does not write it. The block lacks
+    /// data that is still visible in the last commit.</summary>
     public void WriteWithCommit(ulong blkno)
     {
         _chunks[blkno / ChunkBlocks].Late |= (ushort)(1 << IndexOf(blkno));
         _hasLate = true;
     }
 
-    /// <summary>Makes changes of contents durable; without the gate.</summary>
-    /// <param name="stamp">The last of them.</param>
-    /// <param name="takesThread">The caller has nothing to do until then: may take its thread.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>None; Isolated when contents are lost; else the first error, and the call may be repeated.</returns>
+    /// <summary>Makes changes of file data durable. Call without the mount-wide lock.</summary>
+    /// <param name="stamp">Write stamp of the last change to cover.</param>
+    /// <param name="takesThread">True if the sync may block the calling thread.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the sync.</param>
+    /// <returns>None on success; Isolated if data was lost; otherwise the first error, and the call may be
+    /// retried.</returns>
     public async ValueTask<FsError> SyncAsync(long stamp, bool takesThread, CancellationToken cancellationToken)
     {
         while (true)
@@ -268,7 +271,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                     TaskCreationOptions.RunContinuationsAsynchronously);
             }
 
-            // Others wait for it, whatever becomes of this caller.
+            // Other callers share this sync, so it continues even if this caller is canceled.
             if (isOurs)
                 _ = SyncOnceAsync(syncing, takesThread);
             var error = await syncing.Task.OrCancelledAsync(cancellationToken);
@@ -283,7 +286,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         Task<FsError> room;
         lock (_gate)
         {
-            // How much room is enough only the operation knows: whoever asks hears of any, or has all there is.
+            // Only the operation knows how many buffers it needs. Wake it when any are freed, or now if all are free.
             if (_chunks.Count == 0)
                 return FsError.None;
             if (!_isKeeping || _isStopped)
@@ -295,7 +298,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return await room.OrCancelledAsync(cancellationToken);
     }
 
-    /// <summary>Frees the memory; after <see cref="DrainAsync"/>.</summary>
+    /// <summary>Frees the memory. Call after <see cref="DrainAsync"/>.</summary>
     public void Dispose()
     {
         foreach (var chunk in _chunks.Values)
@@ -336,7 +339,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
-    // Clean contents go with the next writing; until then every change goes through here.
+    // A clean block is evicted by the next writeback. It cannot go stale: every change goes through the buffers.
     private void PutClean(ulong blkno, ReadOnlySpan<byte> contents)
     {
         if (TryGet(blkno, out _) || RoomChunks == 0)
@@ -352,7 +355,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _pool.Return(chunk.Memory);
     }
 
-    // Clean contents go too.
+    // Also evicts clean blocks.
     private void RemoveIdle()
     {
         _work.Clear();
@@ -394,7 +397,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             if (error != FsError.None || _isStopped)
                 return error.Or(FsError.Isolated);
 
-            // What completes from now on this flush need not cover.
+            // This flush need not cover writes that complete from now on.
             mustFlush = _mustFlush;
             _mustFlush = false;
             foreach (var chunk in _chunks.Values)
@@ -415,13 +418,13 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         if (!isLost)
             return error;
         OnLost?.Invoke(
-            $"The data device {_device.Name} could not keep contents that it had taken: "
-            + $"{FsErrorTable.TextOf(error)}. What was written since the last commit is lost; "
-            + "the last committed state stands. Check the device, then mount again.");
+            $"The data device {_device.Name} failed to flush file data that it had accepted: "
+            + $"{FsErrorTable.TextOf(error)}. Writes since the last commit are lost; "
+            + "the last committed state is intact. Check the device, then mount again.");
         return FsError.Isolated;
     }
 
-    // Everything at one moment, so that whoever goes on writing is not waited for.
+    // Takes all dirty blocks atomically, so that the sync does not wait for writes that arrive later.
     private async ValueTask<long> TakeAllDirtyAsync(List<Chunk> chunks)
     {
         while (true)
@@ -440,12 +443,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 writing = _writing;
             }
 
-            // What it could not write is dirty again.
+            // Blocks that background writeback failed to write are dirty again.
             _ = await writing;
         }
     }
 
-    // What is safe goes, and with it what was written meanwhile.
+    // Evicts the flushed blocks, and also those that were written during the flush.
     private void EndFlush(long stamp)
     {
         FlushedStamp = stamp;
@@ -462,7 +465,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         NotifyRoom(FsError.None);
     }
 
-    // What may be lost is dirty again, also what was under way.
+    // Redirties every block that may have been lost, including those in flight.
     private void EndFailedFlush()
     {
         _mustFlush = true;
@@ -474,7 +477,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
-    // With the gate held. While what is written stays there is no room.
+    // Call with the mount-wide lock held. No buffers become free while written data is retained.
     private void NotifyRoom(FsError error)
     {
         if (_isKeeping && error == FsError.None)
@@ -483,7 +486,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _room = null;
     }
 
-    // Writes what is dirty, and goes on as long as more than a little has become so. Started with the gate held.
+    // Writes the dirty chunks and continues while enough new ones appear. Started with the mount-wide lock held.
     private async Task<FsError> WriteOutAsync()
     {
         await Task.Yield();
@@ -512,10 +515,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return result;
     }
 
-    // In order of blocks. A chunk that is being written must wait: two writes of a block could change places.
+    // Takes chunks in block order. Skips chunks in flight: the device could reorder two writes of one block.
     private void TakeDirty(List<Chunk> chunks, int least)
     {
-        // Want of room does not wait for a commit.
+        // Under buffer pressure, deferred blocks are written without waiting for a commit.
         bool takesLate = _isCommitting || _room is not null || _chunks.Count > _pool.CapacityBlocks / 2;
         chunks.Clear();
         foreach (var chunk in _chunks.Values)
@@ -534,7 +537,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         chunks.Sort(static (left, right) => left.Number.CompareTo(right.Number));
         foreach (var chunk in chunks)
         {
-            // One for us, until all of its writes have been started.
+            // Hold one reference until all writes of the chunk have been started.
             chunk.WritesUnderWay = 1;
             chunk.Writing = (ushort)(takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late);
             chunk.Dirty &= (ushort)~chunk.Writing;
@@ -542,7 +545,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
     }
 
-    // After the first error, or once stopped, nothing more is started.
+    // Starts no more writes after the first error or after Stop.
     private async ValueTask<FsError> WriteRunsAsync(List<Chunk> chunks, Queue<(Task<FsError> Task, int Chunks)> writes)
     {
         var result = FsError.None;
@@ -576,7 +579,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             }
         }
 
-        // The only one, as for a small file that is synced, takes this thread.
+        // A single write, as in the fsync of a small file, runs on this thread.
         if (result == FsError.None && run.Chunks.Count > 0)
             writes.Enqueue((WriteAsync(writes.Count == 0 ? _device.Blocking : _device, run), run.Chunks.Count));
         lock (_gate)
@@ -609,7 +612,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return error;
     }
 
-    // After the last one what is not dirty again goes; what an error left unwritten is dirty again.
+    // After a chunk's last write, evicts the blocks that need not be retained. A failed write redirties its blocks.
     private void EndWrite(Chunk chunk, FsError error)
     {
         chunk.HasFailed |= error != FsError.None;
@@ -631,7 +634,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         RemoveIfIdle(chunk);
     }
 
-    // Length of the next run of set bits from i on; i is moved to its start.
+    // Returns the length of the next run of set bits at or after i, and moves i to its start.
     private static int RunLength(ushort bits, ref int i)
     {
         while (i < ChunkBlocks && ((bits >> i) & 1) == 0)
@@ -642,13 +645,13 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         return length;
     }
 
-    /// <summary>A block on its way from the device; it is outdated once a newer one has left the buffers.</summary>
+    /// <summary>An in-flight read of a block. It becomes stale if newer data leaves the buffers first.</summary>
     internal sealed class PendingLoad(ulong blkno)
     {
         /// <summary>The block.</summary>
         public readonly ulong Blkno = blkno;
 
-        /// <summary>Its contents on the device have changed since.</summary>
+        /// <summary>True if the block may have changed on the device since the read began.</summary>
         public bool IsOutdated;
     }
 
@@ -657,11 +660,11 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         public readonly ulong Number = number;
         public readonly PooledBlock Memory = memory;
 
-        // One bit a block: to be written; being written; written, but not flushed; of these, covered by the flush under
-        // way; contents valid here.
+        // One bit per block. Dirty: to be written. Writing: in flight. Unflushed: written but not flushed. Flushing:
+        // unflushed and covered by the flush in progress. Held: the buffer has valid data.
         public ushort Dirty;
 
-        // Of the dirty ones: those that only a commit should write.
+        // Dirty blocks that only a commit should write.
         public ushort Late;
         public ushort Writing;
         public ushort Unflushed;
@@ -678,7 +681,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             IndexOf(blkno) * FormatConstants.SmallBlockBytes, count * FormatConstants.SmallBlockBytes);
     }
 
-    /// <summary>Blocks that lie together on the device, for one transfer.</summary>
+    /// <summary>Blocks that are contiguous on the device and form one I/O request.</summary>
     private sealed class Run
     {
         public readonly List<ReadOnlyMemory<byte>> Vector = new(MaxVector);

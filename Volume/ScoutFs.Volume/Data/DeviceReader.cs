@@ -9,19 +9,19 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Reads those parts of a file that only the device has, into the caller's memory.</summary>
+/// <summary>Reads the unbuffered parts of a file from the data device into the caller's memory.</summary>
 /// <remarks>
-/// <para>Whole blocks go straight there, as many at a time as lie together, if the memory is aligned as the device
-/// needs it; parts of blocks, and everything for other memory, go through buffers.</para>
-/// <para>Parts of one read are under way together. The last of them, usually the only one, takes the calling thread
-/// (<see cref="IBlockDevice.Blocking"/>). Any thread, any number at a time, without the gate.</para>
+/// <para>If the memory is aligned for the device, runs of whole blocks are read directly into it. Partial blocks and
+/// reads into unaligned memory use bounce buffers.</para>
+/// <para>The parts of one read run concurrently. The last part, usually the only one, blocks the calling thread
+/// (<see cref="IBlockDevice.Blocking"/>). Thread-safe; call without the mount-wide lock.</para>
 /// </remarks>
 public sealed class DeviceReader : IDisposable
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
     private const int BufferCount = 128;
 
-    // For one caller; a file in crumbs is not to fill the device's queue alone.
+    // Per caller, so that one fragmented file cannot fill the device queue.
     private const int MaxUnderWay = 16;
 
     private readonly IBlockDevice _device;
@@ -31,10 +31,10 @@ public sealed class DeviceReader : IDisposable
     public DeviceReader(IBlockDevice device) => _device = device;
 
     /// <summary>Reads all parts.</summary>
-    /// <param name="reads">At least one; only the last may end in the middle of a block with room behind it.</param>
-    /// <param name="target">What their offsets refer to. Up to a block behind the last part may be cleared.</param>
-    /// <param name="cancellationToken">Honoured between transfers.</param>
-    /// <returns>None; else the first error, once nothing is under way any more.</returns>
+    /// <param name="reads">At least one part. Only the last may end mid-block with buffer space after it.</param>
+    /// <param name="target">The destination buffer. Up to one block after the last part may be zeroed.</param>
+    /// <param name="cancellationToken">Checked between I/O requests.</param>
+    /// <returns>None or the first error, after all in-flight requests have completed.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<FsError> ReadAsync(
         List<DeviceRead> reads, Memory<byte> target, CancellationToken cancellationToken)
@@ -63,7 +63,7 @@ public sealed class DeviceReader : IDisposable
             }
         }
 
-        // The memory is the caller's again only when nothing writes to it.
+        // Do not return the memory to the caller while a request can still write to it.
         while (underWay is not null && underWay.TryDequeue(out var read))
         {
             var error = await read;
@@ -76,7 +76,7 @@ public sealed class DeviceReader : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _buffers.Dispose();
 
-    // What one transfer can do of a read.
+    // Returns the leading part of a read that one I/O request can serve.
     private static DeviceRead FirstPart(in DeviceRead read, int skew, int targetBytes, out bool isDirect)
     {
         int skip = (int)(read.DeviceOffset % BlockBytes);
@@ -108,7 +108,7 @@ public sealed class DeviceReader : IDisposable
             : ReadEndAsync(device, part, blocks, cancellationToken);
     }
 
-    // What the device has behind the end of a file is nobody's business.
+    // Zeroes the bytes past EOF so that stale device data is not exposed.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static async ValueTask<FsError> ReadEndAsync(
         IBlockDevice device, DeviceRead part, Memory<byte> blocks, CancellationToken cancellationToken)
@@ -125,7 +125,7 @@ public sealed class DeviceReader : IDisposable
         var buffer = _buffers.TryRent();
         while (buffer is null)
         {
-            // Others give theirs back without waiting for this one.
+            // Cannot deadlock: other reads return their buffers without waiting for this one.
             await Task.Yield();
             buffer = _buffers.TryRent();
         }

@@ -8,16 +8,14 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>
-/// Makes a batch of a file's offline blocks past its last one holes, in one transaction (engine §8.10).
-/// </summary>
+/// <summary>Turns a batch of a file's offline blocks past EOF into holes, in one transaction.</summary>
 /// <remarks>
-/// No archive has contents for them: once the file had grown over them, readers would wait for ever. A release leaves
-/// none, but volumes from elsewhere have them. What is only allocated there stays, and so does data_version.
+/// No archive has data for these blocks, so readers would wait forever once the file grew over them. A release here
+/// leaves none, but volumes written elsewhere can have them. Preallocated blocks and data_version do not change.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
-/// <param name="fromBlock">First block that earlier batches left.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="fromBlock">Block at which this batch starts.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct DropOfflineOperation(ulong ino, ulong fromBlock, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
@@ -25,13 +23,13 @@ public struct DropOfflineOperation(ulong ino, ulong fromBlock, FileIoContext dat
     /// <summary>None; NotFound, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>First block that is left to do.</summary>
+    /// <summary>First block of the next batch.</summary>
     public ulong NextBlock { get; private set; }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>True after the last batch.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Drops all of them, batch after batch.</summary>
+    /// <summary>Drops all offline blocks past EOF, one batch at a time.</summary>
     public static async ValueTask<FsError> RunAsync(
         OperationRunner runner, FileIoContext data, ulong ino, CancellationToken cancellationToken)
     {
@@ -62,8 +60,8 @@ public struct DropOfflineOperation(ulong ino, ulong fromBlock, FileIoContext dat
         if (!FileExtents.FindEnd(context, inode, first, BatchExtents, out ulong end, out bool hasMore))
             return false;
 
-        // Nobody reads space that is reserved for staging: no read has to end first. Nothing new is allocated, so that
-        // this works on a full volume, too.
+        // Space reserved for staging is never read, so there are no reads to drain. Nothing is allocated, so this also
+        // works on a full volume.
         if (!FileExtents.Touch(context, inode, first, end)
             || !InodeAccess.Prepare(context, inode, changesData: false)
             || !context.Hold(isAllocating: false))
@@ -93,7 +91,7 @@ public struct DropOfflineOperation(ulong ino, ulong fromBlock, FileIoContext dat
         InodeAccess.Store(context, ref inode, changesData: false);
         data.Versions.Changed(ino, before);
 
-        // Whoever waits for one of them does so since before a truncation that is still under way.
+        // Any waiter for these blocks began to wait before a truncate that is still in progress.
         data.Waiters.Wake(ino, first, end);
     }
 }

@@ -8,15 +8,15 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Allocates a batch of the blocks that a range of a file lacks, in one transaction (engine §8.7).</summary>
-/// <remarks>Contents do not change: allocated blocks read as zeros, offline ones stay offline.</remarks>
+/// <summary>Allocates a batch of the unallocated blocks in a range of a file, in one transaction.</summary>
+/// <remarks>File data does not change: new blocks read as zeros, and offline blocks stay offline.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte of the whole range.</param>
 /// <param name="length">Bytes of the whole range, at least 1.</param>
-/// <param name="fromBlock">First block that earlier batches left.</param>
-/// <param name="keepsSize">The size stays; else it grows with the last batch.</param>
-/// <param name="now">Time of change of a file that grows.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="fromBlock">Block at which this batch starts.</param>
+/// <param name="keepsSize">True to keep the size; otherwise the last batch extends the file.</param>
+/// <param name="now">The mtime and ctime to set if the file grows.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct FallocateOperation(
     ulong ino,
     ulong offset,
@@ -34,10 +34,10 @@ public struct FallocateOperation(
     /// </summary>
     public FsError Error { get; private set; }
 
-    /// <summary>First block that is left to do.</summary>
+    /// <summary>First block of the next batch.</summary>
     public ulong NextBlock { get; private set; }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>True after the last batch.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>Extents that this batch allocated, to roll it back; empty for the last batch.</summary>
@@ -63,7 +63,7 @@ public struct FallocateOperation(
         if (mayGrow && !data.TouchTail(context, inode, inode.Item.Size))
             return false;
 
-        // Blocks are taken with the transaction held only: a commit counts what is left of them.
+        // Allocate only while holding the transaction, because a commit records the remaining free blocks.
         if (!context.Hold(isAllocating: true))
             return false;
 
@@ -113,7 +113,7 @@ public struct FallocateOperation(
         return offset + length > long.MaxValue ? FsError.FileTooLarge : FsError.None;
     }
 
-    // Space for holes, and for offline blocks to be staged into.
+    // Allocates space for holes, and for offline blocks so that they can be staged later.
     private readonly bool Plan(
         OperationContext context, in InodeHandle inode, ulong end, out List<DataExtent> plan, out ulong next)
     {

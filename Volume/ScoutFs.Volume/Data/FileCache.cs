@@ -6,17 +6,17 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>A state of a file that has one contents: whatever changes them changes it.</summary>
+/// <summary>Identifies one state of a file's data: every change of the data changes this value.</summary>
 /// <remarks>
-/// The count of changes alone would do, were it not for nodes that die: what they overwrote since their last commit
-/// stays on the device, and the count goes back. The data_version does not, since it grows durably before anything is
-/// overwritten (docs/internals/transactions.md). The kernel module does neither for a release, a
-/// punch-offline or an overwrite: the block counts and the lock generation cover those.
+/// The inode's change counter is not enough. If a node crashes, its overwrites since the last commit stay on the device
+/// while the counter reverts. The data_version does not revert, because it is durably incremented before any overwrite
+/// (docs/internals/transactions.md). The kernel module increments neither for a release, a punch-offline or an
+/// overwrite; the block counts and the lock generation cover those.
 /// </remarks>
 /// <param name="Ino">Inode number.</param>
-/// <param name="Version">The inode's count of changes.</param>
-/// <param name="DataVersion">Version of its contents.</param>
-/// <param name="Size">Bytes.</param>
+/// <param name="Version">The inode's change counter.</param>
+/// <param name="DataVersion">The inode's data_version.</param>
+/// <param name="Size">File size in bytes.</param>
 public readonly record struct ContentState(ulong Ino, ulong Version, ulong DataVersion, ulong Size)
 {
     /// <summary>Blocks on the data device.</summary>
@@ -41,18 +41,17 @@ public readonly record struct ContentState(ulong Ino, ulong Version, ulong DataV
     public bool HasSameItem(in ContentState other) => this with { LockGeneration = other.LockGeneration } == other;
 }
 
-/// <summary>Contents of files that were read, for front ends that may not keep them because other nodes change the
-/// volume, too.</summary>
+/// <summary>A read cache of file data, for front ends that cannot use the OS page cache in cluster mode.</summary>
 /// <remarks>
-/// <para>What is here belongs to a state of its file. Whoever reads learns the present state first, under the lock, and
-/// finds nothing of an older one. So nothing has to be dropped when a lock goes or a file changes. Pieces from an
-/// earlier grant of the lock are used only after <see cref="Revalidate"/>.</para>
-/// <para>Pieces of 64 KiB of a file, aligned; least recently used ones go first. Any thread, with or without the
-/// gate.</para>
+/// <para>Each cached chunk is tagged with the state of its file. A reader first gets the current state under the
+/// cluster lock and never matches an older one, so nothing has to be invalidated when a lock is released or a file
+/// changes. Chunks from an earlier grant of the lock are used only after <see cref="Revalidate"/>.</para>
+/// <para>Chunks are 64 KiB, aligned within the file, and evicted in LRU order. Thread-safe, with or without the
+/// mount-wide lock.</para>
 /// </remarks>
 public sealed class FileCache : IDisposable
 {
-    /// <summary>Bytes of a piece.</summary>
+    /// <summary>Size of a chunk in bytes.</summary>
     public const int PieceBytes = BlockPool.BlockBytes;
 
     private const int TouchCount = 4096;
@@ -64,15 +63,15 @@ public sealed class FileCache : IDisposable
     // Least recently used last.
     private readonly LinkedList<Piece> _order = [];
 
-    // Where reads of files ended, and pieces of which something was read; what collides is forgotten.
+    // Direct-mapped history of where reads ended and which chunks they touched. A collision replaces the entry.
     private readonly (ulong Ino, ulong End)[] _ends = new (ulong, ulong)[TouchCount];
     private readonly (ulong Ino, ulong Nr)[] _touched = new (ulong, ulong)[TouchCount];
 
     /// <summary>Creates an empty cache.</summary>
-    /// <param name="capacityBytes">Memory, at least 1 MiB; taken as it is used.</param>
+    /// <param name="capacityBytes">Capacity, at least 1 MiB; allocated on demand.</param>
     public FileCache(long capacityBytes) => _pool = new BlockPool((int)(capacityBytes / PieceBytes));
 
-    /// <summary>Memory of the contents, in bytes.</summary>
+    /// <summary>Memory used by cached data, in bytes.</summary>
     public long MemoryBytes
     {
         get
@@ -82,13 +81,13 @@ public sealed class FileCache : IDisposable
         }
     }
 
-    /// <summary>Whether a file is so small that reading all of it leaves room for others.</summary>
+    /// <summary>Whether a file is small enough to be cached whole without displacing all other files.</summary>
     public bool Fits(ulong fileBytes) => fileBytes <= (ulong)_pool.CapacityBlocks * PieceBytes / 4;
 
-    /// <summary>Copies a range, if all of it is here.</summary>
-    /// <param name="state">Present state of the file.</param>
+    /// <summary>Copies a range if all of it is cached.</summary>
+    /// <param name="state">Current state of the file.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="target">Receives the bytes, none behind the end of the file; undefined without all of them.</param>
+    /// <param name="target">Receives the bytes; must not extend past EOF. Undefined after a miss.</param>
     public bool TryRead(in ContentState state, ulong offset, Span<byte> target)
     {
         while (!target.IsEmpty)
@@ -119,14 +118,14 @@ public sealed class FileCache : IDisposable
         return true;
     }
 
-    /// <summary>Whether a piece of the file's present state is here.</summary>
+    /// <summary>Whether a chunk is cached for the file's current state.</summary>
     public bool Has(in ContentState state, ulong nr)
     {
         lock (_latch)
             return _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State == state;
     }
 
-    /// <summary>Whether a range has a piece whose state differs only in the lock generation.</summary>
+    /// <summary>Whether a range has a chunk whose state differs only in the lock generation.</summary>
     public bool NeedsRevalidation(in ContentState state, ulong offset, int bytes)
     {
         lock (_latch)
@@ -141,8 +140,8 @@ public sealed class FileCache : IDisposable
         }
     }
 
-    /// <summary>Accepts such pieces for the current grant; only if every writer of the volume changes the inode item.
-    /// </summary>
+    /// <summary>Accepts such chunks for the current grant. Valid only if every writer of the volume changes the inode
+    /// item.</summary>
     public void Revalidate(in ContentState state, ulong offset, int bytes)
     {
         lock (_latch)
@@ -155,8 +154,8 @@ public sealed class FileCache : IDisposable
         }
     }
 
-    /// <summary>Notes a read that found nothing here, and says whether reading whole pieces for it is worth the while:
-    /// where it begins a file, goes on where another ended, or comes back.</summary>
+    /// <summary>Records a cache miss and returns whether to read whole chunks for it: true if the read starts the file,
+    /// continues the previous read, or touches the same chunk again.</summary>
     public bool IsWorthWhole(ulong ino, ulong offset, int bytes)
     {
         ulong nr = offset / PieceBytes;
@@ -171,8 +170,8 @@ public sealed class FileCache : IDisposable
         }
     }
 
-    /// <summary>Takes memory for a piece; null when others are reading into all of it.</summary>
-    /// <remarks>Goes back with <see cref="Add"/> or <see cref="GiveBack"/>.</remarks>
+    /// <summary>Rents memory for a chunk. Returns null if in-flight reads are using all of it.</summary>
+    /// <remarks>Pass the memory to <see cref="Add"/> or <see cref="GiveBack"/>.</remarks>
     public PooledBlock? Rent()
     {
         var block = _pool.TryRent();
@@ -187,13 +186,13 @@ public sealed class FileCache : IDisposable
         return _pool.TryRent();
     }
 
-    /// <summary>Gives memory back that was not filled.</summary>
+    /// <summary>Returns rented memory that was not filled.</summary>
     public void GiveBack(PooledBlock block) => _pool.Return(block);
 
-    /// <summary>Keeps a piece.</summary>
+    /// <summary>Caches a chunk.</summary>
     /// <param name="state">The file's state when it was read.</param>
-    /// <param name="nr">Number of the piece.</param>
-    /// <param name="block">Its contents, up to the end of the file.</param>
+    /// <param name="nr">Index of the chunk in the file.</param>
+    /// <param name="block">The chunk's data, valid up to EOF.</param>
     public void Add(in ContentState state, ulong nr, PooledBlock block)
     {
         lock (_latch)
@@ -204,10 +203,10 @@ public sealed class FileCache : IDisposable
         }
     }
 
-    /// <summary>Keeps the whole pieces of what was read.</summary>
+    /// <summary>Caches the whole chunks within a range that was read.</summary>
     /// <param name="state">The file's state when it was read.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="bytes">Contents, perhaps up to the end of the file.</param>
+    /// <param name="bytes">The data, which may end at EOF.</param>
     public void Keep(in ContentState state, ulong offset, ReadOnlySpan<byte> bytes)
     {
         ulong end = offset + (ulong)bytes.Length;

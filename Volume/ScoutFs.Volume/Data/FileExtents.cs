@@ -7,33 +7,33 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>An extent of a file: consecutive blocks of 4 KiB in one state (engine §8.1).</summary>
+/// <summary>An extent of a file: consecutive 4 KiB blocks in the same state.</summary>
 /// <param name="Start">First logical block.</param>
 /// <param name="Count">Blocks, at least 1.</param>
-/// <param name="Blkno">First block on the data device, 0: none.</param>
+/// <param name="Blkno">First block on the data device; 0 if unallocated.</param>
 /// <param name="Flags">Bits of <see cref="DataExtentItem"/>.</param>
 public readonly record struct DataExtent(ulong Start, ulong Count, ulong Blkno, byte Flags)
 {
-    /// <summary>Last block of a file that can exist: byte offsets have 64 bits (format §10.6).</summary>
+    /// <summary>Highest possible logical block, given 64-bit byte offsets (format §10.6).</summary>
     public const ulong MaxBlock = (1UL << 52) - 1;
 
-    /// <summary>Block behind the last.</summary>
+    /// <summary>The block after the extent.</summary>
     public ulong End => Start + Count;
 
-    /// <summary>Contents are archived elsewhere.</summary>
+    /// <summary>The data is only in the archive.</summary>
     public bool IsOffline => (Flags & DataExtentItem.FlagOffline) != 0;
 
     /// <summary>Allocated, but reads as zeros.</summary>
     public bool IsUnwritten => (Flags & DataExtentItem.FlagUnwritten) != 0;
 
-    /// <summary>Contents are on the device.</summary>
+    /// <summary>The data is on the device.</summary>
     public bool IsOnline => Blkno != 0 && Flags == 0;
 
     /// <summary>Checks an extent against the format and the device.</summary>
     /// <param name="dataBlocks">Blocks of the data device.</param>
     public bool IsValid(ulong dataBlocks)
     {
-        // A written extent has a place, an offline one has either no place or is preallocated as well.
+        // A written extent has a blkno. An offline extent either has none or is also unwritten (preallocated).
         bool isKind = Blkno == 0
             ? Flags == DataExtentItem.FlagOffline
             : Flags is 0 or DataExtentItem.FlagUnwritten
@@ -50,32 +50,33 @@ public readonly record struct DataExtent(ulong Start, ulong Count, ulong Blkno, 
         return new DataExtent(from, end - from, Blkno == 0 ? 0 : Blkno + (from - Start), Flags);
     }
 
-    /// <summary>True when the other goes on where this one ends, in the same state.</summary>
+    /// <summary>Whether the given extent continues this one in the same state, so that the two can be merged.</summary>
     public bool IsFollowedBy(in DataExtent next) => next.Start == End && next.Flags == Flags
         && (Blkno == 0 ? next.Blkno == 0 : next.Blkno == Blkno + Count);
 }
 
-/// <summary>Extent items of a file, and the algebra of their changes (engine §8.2).</summary>
+/// <summary>Looks up, splits and merges the extent items of a file.</summary>
 /// <remarks>
-/// Called by attempts, with the gate held. <see cref="Touch"/> makes the neighbourhood known before the hold; then
-/// <see cref="Set"/> cannot fail. Counts of the inode change with the items; the caller stores it.
+/// Called from attempts, with the mount-wide lock held. <see cref="Touch"/> loads the surrounding items before the
+/// transaction is held, so that <see cref="Set"/> cannot fail. The inode's block counts are updated with the items; the
+/// caller stores the inode.
 /// </remarks>
 public static class FileExtents
 {
-    /// <summary>Finds the extent that contains a block, or the next behind it. False: attempt again.</summary>
-    /// <remarks>A damaged one ends the operation with Corrupt: walks over extents would not end, and blocks of others
-    /// would be read or freed.</remarks>
+    /// <summary>Finds the extent that contains a block, or the next one after it. Returns false to retry.</summary>
+    /// <remarks>An invalid extent fails the operation with Corrupt. Otherwise extent walks might not terminate, and
+    /// blocks of other files could be read or freed.</remarks>
     public static bool Next(
         OperationContext context, in InodeHandle inode, ulong block, out bool isFound, out DataExtent extent) =>
         NextFrom(context, inode, Keys.DataExtent(inode.Ino, block, 0), out isFound, out extent);
 
-    /// <summary>Finds where some extents from a block on end. False: attempt again.</summary>
+    /// <summary>Finds the end of a batch of extents that starts at a block. Returns false to retry.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="start">First block.</param>
-    /// <param name="most">How many extents.</param>
-    /// <param name="end">Block behind the last of them; the first block when there is none.</param>
-    /// <param name="hasMore">False: there are fewer.</param>
+    /// <param name="most">Maximum number of extents.</param>
+    /// <param name="end">The block after the last extent; the start block if there is none.</param>
+    /// <param name="hasMore">False if fewer extents than the maximum were found.</param>
     public static bool FindEnd(
         OperationContext context, in InodeHandle inode, ulong start, int most, out ulong end, out bool hasMore)
     {
@@ -96,9 +97,9 @@ public static class FileExtents
         return true;
     }
 
-    /// <summary>Makes every extent from the block before a range to the one behind it known.</summary>
-    /// <remarks>No key between them is left out, and the walk goes one extent further: later searches pass the keys of
-    /// extents that were removed or joined, and must find nothing unknown behind them.</remarks>
+    /// <summary>Loads every extent from the block before a range to the block after it into the item cache.</summary>
+    /// <remarks>The walk skips no key and goes one extent further. Later searches pass over the keys of removed or
+    /// merged extents and must not reach an uncached range after them.</remarks>
     public static bool Touch(OperationContext context, in InodeHandle inode, ulong start, ulong end)
     {
         var from = Keys.DataExtent(inode.Ino, start == 0 ? 0 : start - 1, 0);
@@ -117,7 +118,7 @@ public static class FileExtents
     }
 
     /// <summary>
-    /// Puts a range, which lies in one extent or in a hole, into a state; blkno 0 without flags makes a hole.
+    /// Sets the state of a range that is within one extent or one hole. A blkno of 0 without flags makes a hole.
     /// </summary>
     public static void Set(OperationContext context, ref InodeHandle inode, in DataExtent to)
     {
@@ -162,7 +163,7 @@ public static class FileExtents
         PutItem(context, inode, merged);
     }
 
-    /// <summary>Frees the blocks of a range whose extents are known: all, or all but unwritten ones.</summary>
+    /// <summary>Frees the blocks of a range whose extents are cached, optionally keeping unwritten ones.</summary>
     public static void FreeRange(
         OperationContext context,
         ref InodeHandle inode,
@@ -184,7 +185,7 @@ public static class FileExtents
         }
     }
 
-    /// <summary>Frees the blocks of an extent that was found, and removes it.</summary>
+    /// <summary>Removes an existing extent and frees its blocks.</summary>
     public static void Free(
         OperationContext context, ref InodeHandle inode, in DataExtent extent, DataBuffers buffers)
     {
@@ -193,8 +194,8 @@ public static class FileExtents
             return;
         var blocks = new FreeExtent(extent.Blkno, extent.Count);
 
-        // A crash before the next commit brings other blocks back, whose version somebody may have learnt: the last
-        // contents must get there.
+        // Discard buffered data only for blocks allocated in this transaction. A crash before the next commit restores
+        // older blocks under a version that may have been claimed, so their latest data must be written.
         if (context.Transaction.DataSpace.IsNew(blocks))
             buffers.Discard(extent.Blkno, extent.Count);
         context.Transaction.FreeData(blocks);
@@ -233,7 +234,7 @@ public static class FileExtents
         return extent.IsValid(dataBlocks);
     }
 
-    // Extents that overlap are damaged: one of them leads to blocks of somebody else.
+    // Overlapping extents are corruption: one of them maps blocks that the file does not own.
     private static bool IsBehind(OperationContext context, in DataExtent extent, ulong end)
     {
         if (extent.Start >= end)
@@ -254,7 +255,7 @@ public static class FileExtents
         context.Items.Put(KeyOf(inode, extent), context.ItemSeq(inode.Lock), Disk.Bytes(in item));
     }
 
-    // Online: mapped and written. Else offline when flagged so (engine §8.2).
+    // Mapped and written blocks count as online. Other blocks count as offline if they have the offline flag.
     private static void Count(OperationContext context, ref InodeItem item, in DataExtent extent, bool isAdded)
     {
         if (extent.Blkno != 0 && !extent.IsUnwritten)
@@ -263,7 +264,7 @@ public static class FileExtents
             item.OfflineBlocks = Sum(context, item.OfflineBlocks, extent.Count, isAdded);
     }
 
-    // A damaged count is no reason to refuse to remove anything (engine §11.7).
+    // A corrupt block count must not prevent removal, so clamp it at zero.
     private static ulong Sum(OperationContext context, ulong blocks, ulong count, bool isAdded)
     {
         if (isAdded)

@@ -13,8 +13,9 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>What the data operations of a mount share: buffers, waiters, block allocation, reads under way.</summary>
-/// <remarks>Guarded by the gate.</remarks>
+/// <summary>State shared by a mount's data operations: buffers, waiters, block allocation and in-flight
+/// reads.</summary>
+/// <remarks>Guarded by the mount-wide lock.</remarks>
 public sealed class FileIoContext : IDisposable
 {
     /// <summary>Default of the mount option data_prealloc_blocks: 8 MiB.</summary>
@@ -27,7 +28,7 @@ public sealed class FileIoContext : IDisposable
     private readonly Dictionary<ulong, ReadsOfInode> _reads = [];
     private readonly BlockPool _loadPool = new(16);
 
-    /// <summary>Creates the data side of a mount.</summary>
+    /// <summary>Creates the file I/O context of a mount.</summary>
     public FileIoContext(OperationRunner runner, DataBuffers buffers, AllocationPolicy policy, TimeProvider time)
     {
         _runner = runner;
@@ -37,7 +38,7 @@ public sealed class FileIoContext : IDisposable
         Versions = new ContentVersions(runner, buffers);
     }
 
-    /// <summary>File data on its way to the device.</summary>
+    /// <summary>Write-back buffers for file data.</summary>
     public DataBuffers Buffers { get; }
 
     /// <summary>Operations that wait for offline data.</summary>
@@ -46,19 +47,19 @@ public sealed class FileIoContext : IDisposable
     /// <summary>Which files may be overwritten in place.</summary>
     public ContentVersions Versions { get; }
 
-    /// <summary>How files get blocks; may change at any time.</summary>
+    /// <summary>The block allocation policy. May change at any time.</summary>
     public AllocationPolicy Policy { get; set; }
 
-    /// <summary>Blocks that so many bytes from the start of a file lie in.</summary>
+    /// <summary>Converts a size in bytes to blocks, rounding up.</summary>
     public static ulong BlocksOf(ulong bytes) => (bytes / BlockBytes) + (bytes % BlockBytes == 0 ? 0UL : 1);
 
-    /// <summary>Most blocks that writes can have preallocated past a file's EOF.</summary>
+    /// <summary>Maximum number of blocks that writes can have preallocated past a file's EOF.</summary>
     /// <param name="item">The inode.</param>
     /// <param name="preallocBlocks">The mount option data_prealloc_blocks.</param>
     public static ulong MaxBlocksAhead(in InodeItem item, ulong preallocBlocks) =>
         Math.Min(Math.Max(item.OnlineBlocks + item.OfflineBlocks, BlocksOf(item.Size)), preallocBlocks);
 
-    /// <summary>Whether quota rules allow the file more data (archive §10.8). False: attempt again.</summary>
+    /// <summary>Checks whether quota rules allow the file more data. Returns false to retry.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="error">None, QuotaExceeded or Corrupt.</param>
@@ -69,7 +70,7 @@ public sealed class FileIoContext : IDisposable
             context, QuotaOp.Data, inode.Item.Proj, inode.Item.Uid, inode.Item.Gid, out error);
     }
 
-    /// <summary>Makes the contents of a written block available in the buffers. False: attempt again.</summary>
+    /// <summary>Loads a block into the buffers if it is online. Returns false to retry.</summary>
     public bool TouchBlock(OperationContext context, in InodeHandle inode, ulong block)
     {
         if (!FileExtents.Next(context, inode, block, out bool isFound, out var extent))
@@ -83,11 +84,11 @@ public sealed class FileIoContext : IDisposable
         return false;
     }
 
-    /// <summary>Makes the block that a size ends in available in the buffers. False: attempt again.</summary>
+    /// <summary>Loads the block that contains the given EOF into the buffers. Returns false to retry.</summary>
     /// <remarks>
-    /// Needed wherever a size changes. Bytes behind the new end of a file must not show when it grows again; nor those
-    /// behind its old end: contents are written in place, outside of transactions, so that a crash leaves bytes there
-    /// that belong to a longer file.
+    /// Required for every size change. Bytes past the new EOF must not reappear when the file grows again. Neither must
+    /// bytes past the old EOF: data is written in place, outside transactions, so a crash can leave bytes there that
+    /// belong to an uncommitted, longer file.
     /// </remarks>
     public bool TouchTail(OperationContext context, in InodeHandle inode, ulong size)
     {
@@ -102,24 +103,25 @@ public sealed class FileIoContext : IDisposable
         return TouchBlock(context, inode, size / BlockBytes);
     }
 
-    /// <summary>Zeroes the rest of the block that a size ends in; after <see cref="TouchTail"/>, in a hold.</summary>
+    /// <summary>Zeroes the last block past the given EOF. Call after <see cref="TouchTail"/>, with the transaction
+    /// held.</summary>
     public void ClearTail(OperationContext context, in InodeHandle inode, ulong size)
     {
         if (size % BlockBytes == 0 || !IsOnline(context, inode, size / BlockBytes, out ulong blkno))
             return;
 
-        // Somebody's sync must not bring it to the device ahead of the new size: after a crash the file would have its
-        // old size, and zeros instead of what was cut off.
+        // An unrelated sync must not write this block before the new size is committed. After a crash the file would
+        // have its old size, with zeros in place of the truncated data.
         Buffers.Dirty(blkno)[(int)(size % BlockBytes)..].Clear();
         Buffers.WriteWithCommit(blkno);
         Buffers.Kick();
     }
 
-    /// <summary>Makes a part of a block available in the buffers. False: attempt again.</summary>
+    /// <summary>Loads the block that contains a byte range into the buffers. Returns false to retry.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="from">First byte.</param>
-    /// <param name="end">Byte behind the last, in the same block; the same byte for nothing at all.</param>
+    /// <param name="end">Exclusive end, in the same block; equal to the first byte for an empty range.</param>
     public bool TouchPart(OperationContext context, in InodeHandle inode, ulong from, ulong end)
     {
         const int twoParts = 4;
@@ -134,8 +136,8 @@ public sealed class FileIoContext : IDisposable
         return TouchBlock(context, inode, from / BlockBytes);
     }
 
-    /// <summary>Zeroes a part of a block, if it has contents; after <see cref="TouchPart"/> and <see
-    /// cref="MayOverwrite"/>, in a hold.</summary>
+    /// <summary>Zeroes part of a block if it is online. Call after <see cref="TouchPart"/> and
+    /// <see cref="MayOverwrite"/>, with the transaction held.</summary>
     public void ClearPart(OperationContext context, in InodeHandle inode, ulong from, ulong end)
     {
         if (from >= end || !IsOnline(context, inode, from / BlockBytes, out ulong blkno))
@@ -144,13 +146,14 @@ public sealed class FileIoContext : IDisposable
         Buffers.Kick();
     }
 
-    /// <summary>Whether a range of a file may be overwritten in place; in a hold. False: attempt again.</summary>
-    /// <remarks>Always where the last commit does not show it: behind the end that the file had, and in blocks that
-    /// were free.</remarks>
+    /// <summary>Checks, with the transaction held, that a range may be overwritten in place. False: attempt
+    /// again.</summary>
+    /// <remarks>Overwriting is always allowed where the range is not visible in the last commit: past the committed
+    /// EOF, and in blocks that were free.</remarks>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode, before it is changed.</param>
     /// <param name="from">First byte.</param>
-    /// <param name="end">Byte behind the last.</param>
+    /// <param name="end">Byte after the range.</param>
     public bool MayOverwrite(OperationContext context, in InodeHandle inode, ulong from, ulong end)
     {
         if (Versions.IsOpen(inode.Ino))
@@ -178,12 +181,11 @@ public sealed class FileIoContext : IDisposable
         return true;
     }
 
-    /// <summary>Whether <see cref="ClearTail"/> may be called, as <see cref="MayOverwrite"/> says.</summary>
+    /// <summary>Applies <see cref="MayOverwrite"/> to the block that <see cref="ClearTail"/> would change.</summary>
     public bool MayClearTail(OperationContext context, in InodeHandle inode, ulong size) =>
         size % BlockBytes == 0 || MayOverwrite(context, inode, size, size + 1);
 
-    /// <summary>Makes sure that no truncation of a file is still cutting blocks off, as one that was interrupted is.
-    /// False: attempt again.</summary>
+    /// <summary>Ensures that the file has no unfinished or interrupted truncate. Returns false to retry.</summary>
     public bool EndTruncation(OperationContext context, in InodeHandle inode)
     {
         if ((inode.Item.Flags & InodeItem.FlagTruncate) == 0)
@@ -192,10 +194,10 @@ public sealed class FileIoContext : IDisposable
         return false;
     }
 
-    /// <summary>Whether none of the first bytes of a file is in the archive alone. False: attempt again, once they are
+    /// <summary>Checks that a prefix of a file has no offline blocks. Returns false to retry after they are
     /// staged.</summary>
-    /// <remarks>The version is of the whole file: nobody could stage the rest of it after a change (engine
-    /// §8.5).</remarks>
+    /// <remarks>The data_version covers the whole file, so the remaining offline blocks could not be staged after a
+    /// change.</remarks>
     public bool HasAllOnline(OperationContext context, in InodeHandle inode, ulong bytes, DataWaitOp op)
     {
         if (inode.Item.OfflineBlocks == 0UL)
@@ -208,8 +210,7 @@ public sealed class FileIoContext : IDisposable
         return false;
     }
 
-    /// <summary>Makes sure that nothing past the last block of a file is offline (engine §8.10). False: attempt
-    /// again.</summary>
+    /// <summary>Ensures that no block past EOF is offline. Returns false to retry.</summary>
     /// <remarks>Needed before a file grows, and before space is allocated for offline blocks.</remarks>
     public bool DropOfflinePastEnd(OperationContext context, in InodeHandle inode)
     {
@@ -224,26 +225,28 @@ public sealed class FileIoContext : IDisposable
         return false;
     }
 
-    /// <summary>The list that plans are made in; one at a time, under the gate.</summary>
+    /// <summary>Clears and returns the shared list for allocation plans. The mount-wide lock allows one plan at a
+    /// time.</summary>
     public List<DataExtent> EmptyPlan()
     {
         _plan.Clear();
         return _plan;
     }
 
-    /// <summary>Takes free blocks for all holes and offline blocks of a range, and ahead of it. False: no more are in
-    /// memory, or the extents of the region before the range are not known; nothing is taken.</summary>
+    /// <summary>Reserves free blocks for all holes and offline blocks of a range, plus preallocation. Returns false and
+    /// reserves nothing if too few free extents are in memory, or if the extents of the region before the range are not
+    /// cached.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="first">First block.</param>
-    /// <param name="end">Block behind the last.</param>
+    /// <param name="end">Block after the range.</param>
     /// <param name="plan">Extents to add.</param>
     public bool Plan(
         OperationContext context, in InodeHandle inode, ulong first, ulong end, out List<DataExtent> plan) =>
         Plan(context, inode, first, end, isAhead: true, out plan)
         || Plan(context, inode, first, end, isAhead: false, out plan);
 
-    // What is wanted ahead may be more than there is: then only what is needed is taken.
+    // If preallocation asks for more than is available, only the required blocks are reserved.
     private bool Plan(
         OperationContext context,
         in InodeHandle inode,
@@ -286,7 +289,7 @@ public sealed class FileIoContext : IDisposable
                     return false;
                 }
 
-                // What is got of blocks from before the wanted one on must reach it.
+                // An allocation that starts before the requested block must still include that block.
                 if (at + taken.Count <= block)
                     at = block + 1 - taken.Count;
                 plan.Add(new DataExtent(at, taken.Count, taken.Start, flags));
@@ -299,7 +302,7 @@ public sealed class FileIoContext : IDisposable
         return true;
     }
 
-    /// <summary>Gives a plan's blocks back.</summary>
+    /// <summary>Returns a plan's blocks to the allocator.</summary>
     public static void GiveBack(OperationContext context, List<DataExtent> plan)
     {
         for (int i = plan.Count - 1; i >= 0; i--)
@@ -307,7 +310,7 @@ public sealed class FileIoContext : IDisposable
         plan.Clear();
     }
 
-    /// <summary>Puts a plan's extents into the file, unwritten; cannot fail.</summary>
+    /// <summary>Adds a plan's extents to the file as unwritten. Cannot fail.</summary>
     public static void Allocate(OperationContext context, ref InodeHandle inode, List<DataExtent> plan)
     {
         foreach (var extent in plan)
@@ -315,7 +318,7 @@ public sealed class FileIoContext : IDisposable
         plan.Clear();
     }
 
-    /// <summary>Notes a read of device blocks; freeing blocks of the file waits for it.</summary>
+    /// <summary>Registers an in-flight device read. No block of the file is freed until the read ends.</summary>
     public void BeginRead(ulong ino) => CollectionsMarshal.GetValueRefOrAddDefault(_reads, ino, out _).Count++;
 
     /// <summary>Ends <see cref="BeginRead"/>.</summary>
@@ -329,9 +332,9 @@ public sealed class FileIoContext : IDisposable
         drain?.Complete();
     }
 
-    /// <summary>Waits until no blocks of some inodes are being read that another mount may free; without the
-    /// gate.</summary>
-    /// <remarks>New reads must have been made impossible before: the mount has lost the lock.</remarks>
+    /// <summary>Waits for in-flight device reads of a range of inodes, whose blocks another mount may then free. Call
+    /// without the mount-wide lock.</summary>
+    /// <remarks>New reads must already be impossible, because the mount has lost the cluster lock.</remarks>
     public async ValueTask DrainReadsAsync(ulong firstIno, ulong lastIno)
     {
         while (true)
@@ -352,7 +355,7 @@ public sealed class FileIoContext : IDisposable
         }
     }
 
-    /// <summary>Whether blocks of the file may be freed. False: attempt again.</summary>
+    /// <summary>Checks that no in-flight read prevents freeing the file's blocks. Returns false to retry.</summary>
     public bool MayFree(OperationContext context, ulong ino)
     {
         if (!_reads.ContainsKey(ino))
@@ -368,7 +371,7 @@ public sealed class FileIoContext : IDisposable
         _loadPool.Dispose();
     }
 
-    /// <summary>Where a block with contents lies; its extent is known.</summary>
+    /// <summary>Gets the blkno of a block if it is online. Its extent must be cached.</summary>
     internal static bool IsOnline(OperationContext context, in InodeHandle inode, ulong block, out ulong blkno)
     {
         bool isKnown = FileExtents.Next(context, inode, block, out bool isFound, out var extent);
@@ -381,11 +384,11 @@ public sealed class FileIoContext : IDisposable
     private ReadDrain DrainOf(ulong ino) =>
         CollectionsMarshal.GetValueRefOrNullRef(_reads, ino).Drain ??= new ReadDrain();
 
-    // First block that may be allocated together with one.
+    // Returns the first block that may be preallocated together with the given block.
     private ulong RegionOf(ulong block) =>
         Policy.IsContiguousOnly ? block : block - (block % Policy.PreallocBlocks);
 
-    // Which blocks to allocate at once for one in a hole (engine §8.3): from start to what is returned, exclusive.
+    // Chooses the range to allocate for a block in a hole. Returns its exclusive end.
     private ulong Ahead(
         OperationContext context,
         in InodeHandle inode,
@@ -403,7 +406,7 @@ public sealed class FileIoContext : IDisposable
             return block + Math.Min(Math.Min(block, nextStart - block), Policy.PreallocBlocks);
         }
 
-        // Aligned regions, never more than the file has online already.
+        // Preallocate aligned regions, but never more blocks than the file already has online.
         ulong region = RegionOf(block);
         if (block == first && region < block)
         {
@@ -424,7 +427,7 @@ public sealed class FileIoContext : IDisposable
         var memory = _loadPool.TryRent();
         if (memory is null)
         {
-            // Many loads at a time: wait in line by trying again.
+            // All load buffers are in use: yield and let the operation retry.
             await Task.Yield();
             return FsError.None;
         }
@@ -436,7 +439,7 @@ public sealed class FileIoContext : IDisposable
         var error = await Buffers.Device.Blocking.ReadAsync((long)blkno * BlockBytes, bytes, cancellationToken);
         lock (_runner.Gate)
         {
-            // Another caller's change may have passed through the buffers meanwhile: then the block is read again.
+            // Another caller's change may have passed through the buffers during the read. If so, it is read again.
             Buffers.EndLoad(load, error == FsError.None ? bytes.Span : default);
             _loadPool.Return(memory);
         }
@@ -454,7 +457,7 @@ public sealed class FileIoContext : IDisposable
     {
         public int Count;
 
-        // Only where somebody waits.
+        // Null unless there is a waiter.
         public ReadDrain? Drain;
     }
 
@@ -480,7 +483,7 @@ public sealed class FileIoContext : IDisposable
             DropOfflineOperation.RunAsync(runner, port, ino, cancellationToken);
     }
 
-    // The new version is durable before the first block is overwritten; or the blocks are not overwritten, but others.
+    // Prepares an overwrite: either makes a new data_version durable first, or relocates the blocks (copy-on-write).
     private sealed class Opening(
         OperationRunner runner, FileIoContext port, ulong ino, (ulong First, ulong End) moved) : IHeldPrerequisite
     {
@@ -489,8 +492,8 @@ public sealed class FileIoContext : IDisposable
         /// <inheritdoc/>
         public ClusterLock? Lock { get; private set; }
 
-        // The lock stays until the write is done. Another mount that got it in between could learn the version, so that
-        // the write would need a further one: two mounts that write could take the lock from each other for ever.
+        // Hold the cluster lock until the write is done. Another mount that acquired it in between could claim the
+        // version, and the write would need yet another one. Two writing mounts could livelock that way.
         public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
         {
             (var error, Lock) = await runner.Locks.WaitAsync(
@@ -499,7 +502,7 @@ public sealed class FileIoContext : IDisposable
                 return error;
             if (moved.First < moved.End)
             {
-                // Where there is no space for that, the other way still goes.
+                // If there is no space to relocate, fall back to a new data_version.
                 (error, var moving) = await runner.RunAsync(
                     new RelocateBlocksOperation(ino, moved.First, moved.End, port), cancellationToken, Lock);
                 if (error == FsError.None && moving.Error == FsError.None)

@@ -13,7 +13,7 @@ namespace ScoutFs.Volume.Data;
 /// <param name="ino">Inode number.</param>
 /// <param name="fromBlock">First block of the range.</param>
 /// <param name="endBlock">Block after the range.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct FreeUnwrittenOperation(ulong ino, ulong fromBlock, ulong endBlock, FileIoContext data) : IOperation
 {
     /// <summary>None; NotFound, Corrupt.</summary>

@@ -6,25 +6,25 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Lists a file's extents, whole ones, from a block on (engine §8.8).</summary>
+/// <summary>Lists a file's extents, unclipped, starting at a block.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="fromBlock">First block; the extent that contains it is listed.</param>
-/// <param name="endBlock">Block behind the last.</param>
+/// <param name="endBlock">Block after the range.</param>
 /// <param name="extents">Receives up to <paramref name="limit"/> extents.</param>
-/// <param name="limit">Extents at most.</param>
+/// <param name="limit">Maximum number of extents.</param>
 public struct ListExtentsOperation(
     ulong ino, ulong fromBlock, ulong endBlock, List<DataExtent> extents, int limit) : IOperation
 {
     /// <summary>None; NotFound, IsDirectory, Invalid, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>True when the last one listed is the file's last.</summary>
+    /// <summary>True if the last extent listed is the file's last.</summary>
     public bool IsLast { get; private set; }
 
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
-        // They may have changed since an earlier attempt, and would not fit together.
+        // Extents from an earlier attempt may be stale and inconsistent with the rest.
         extents.Clear();
         if (!InodeAccess.Load(context, ino, LockMode.Read, out var inode, out var error))
             return false;

@@ -7,15 +7,15 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Blocks to move from one file to another (archive §9.13).</summary>
-/// <param name="FromIno">File that loses them.</param>
-/// <param name="FromOffset">First byte there, a multiple of 4096.</param>
-/// <param name="Length">Bytes; a multiple of 4096 unless they end with the file.</param>
-/// <param name="ToIno">File that gets them.</param>
-/// <param name="ToOffset">First byte there, a multiple of 4096.</param>
-/// <param name="IsStaging">They are the archived contents of offline blocks, which they replace.</param>
-/// <param name="DataVersion">Version of the contents that are staged.</param>
-/// <param name="IsPermitted">Whoever moves may write to both files.</param>
+/// <summary>A request to move blocks from one file to another.</summary>
+/// <param name="FromIno">Source inode.</param>
+/// <param name="FromOffset">Byte offset in the source, a multiple of 4096.</param>
+/// <param name="Length">Length in bytes; a multiple of 4096 unless the range ends at the source's EOF.</param>
+/// <param name="ToIno">Target inode.</param>
+/// <param name="ToOffset">Byte offset in the target, a multiple of 4096.</param>
+/// <param name="IsStaging">True if the blocks hold archived data and replace offline blocks of the target.</param>
+/// <param name="DataVersion">The data_version being staged.</param>
+/// <param name="IsPermitted">True if the caller has write permission for both files.</param>
 public readonly record struct BlockMove(
     ulong FromIno,
     ulong FromOffset,
@@ -26,30 +26,30 @@ public readonly record struct BlockMove(
     ulong DataVersion,
     bool IsPermitted = true);
 
-/// <summary>Moves a batch of extents from one file to another, in one transaction; contents are not copied.</summary>
+/// <summary>Moves a batch of extents from one file to another in one transaction, without copying data.</summary>
 /// <remarks>
-/// The source gets holes. Its own holes are skipped, so a batch ends however scattered or long the range is. What is
-/// still in buffers needs no care: they are found by device block.
+/// The moved ranges become holes in the source. Existing holes are skipped, so a batch is bounded however sparse or
+/// long the range is. Buffered data needs no handling, because buffers are indexed by device block.
 /// </remarks>
-/// <param name="move">The whole move, its ranges without overflow, of two files.</param>
-/// <param name="doneBlocks">Blocks of the range that earlier batches went over.</param>
+/// <param name="move">The whole request. The ranges must not overflow, and the files must differ.</param>
+/// <param name="doneBlocks">Blocks of the range that earlier batches covered.</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 16;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
     /// <summary>
-    /// None; NotFound, NotPermitted under retention of either file, Invalid, Stale for another data_version than the
-    /// staged one, IsDirectory, AccessDenied, FileTooLarge, Offline, Corrupt.
+    /// None; NotFound, NotPermitted if either file is under retention, Invalid, Stale if the target's data_version is
+    /// not the one being staged, IsDirectory, AccessDenied, FileTooLarge, Offline, Corrupt.
     /// </summary>
     public FsError Error { get; private set; }
 
     /// <summary>Blocks of the range that are done.</summary>
     public ulong DoneBlocks { get; private set; }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>True after the last batch.</summary>
     public bool IsDone { get; private set; }
 
     /// <inheritdoc/>
@@ -85,7 +85,7 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
             return true;
         ulong doneBytes = Math.Min(length, (at - (move.FromOffset / BlockBytes)) * BlockBytes);
 
-        // Staging gives a file back what it had, never more: it may be retained.
+        // Staging only restores data and never extends the file, which may be under retention.
         ulong size = move.IsStaging
             ? target.Item.Size
             : Math.Max(target.Item.Size, move.ToOffset + doneBytes);
@@ -130,7 +130,7 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
         return move.ToOffset > long.MaxValue - length ? FsError.FileTooLarge : FsError.None;
     }
 
-    // Not by the counts: what is offline past the end of a file is in no archive, and would keep its blocks for ever.
+    // Check extents, not counts: offline blocks past EOF are in no archive and would block the move forever.
     private bool CheckOffline(OperationContext context, in InodeHandle source, in InodeHandle target)
     {
         if (!IsOffline(context, source, out bool isSource) || !IsOffline(context, target, out bool isTarget))
@@ -149,7 +149,8 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
         return isKnown;
     }
 
-    // Looks how far this batch goes; what the target does not admit ends it, or the whole move.
+    // Finds the end of this batch. An extent that the target cannot accept ends the batch, or fails the move if it is
+    // the first.
     private bool Plan(
         OperationContext context,
         in InodeHandle source,
@@ -214,7 +215,7 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
         var sourceBefore = source.Item;
         var targetBefore = target.Item;
 
-        // The target may be longer than the source: what lies behind the source's end would show there.
+        // The target may be longer than the source, which would expose the bytes past the source's EOF.
         if (MovesTail(source.Item, end))
             data.ClearTail(context, source, source.Item.Size);
         if (size != target.Item.Size)
@@ -261,7 +262,7 @@ public struct MoveBlocksOperation(BlockMove move, ulong doneBlocks, Timespec now
         data.Versions.MovedIn(move.ToIno);
     }
 
-    // Space that was allocated to be staged into is not needed any more.
+    // Frees space that was preallocated for staging; the moved blocks replace it.
     private readonly void FreeReserved(OperationContext context, ref InodeHandle target, ulong start, ulong end)
     {
         bool isKnown = FileExtents.Next(context, target, start, out bool isFound, out var reserved);

@@ -8,7 +8,8 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>What waits for staged data; the archive agent's values, never renumber (engine §8.9).</summary>
+/// <summary>The kind of operation that waits for offline data. Archive agents see these values; never renumber
+/// them.</summary>
 [Flags]
 public enum DataWaitOp : byte
 {
@@ -28,22 +29,22 @@ public enum DataWaitOp : byte
 /// <summary>A waiting operation, as agents see it.</summary>
 /// <param name="Ino">Inode number.</param>
 /// <param name="Block">First offline block that it needs.</param>
-/// <param name="Op">What it does; all of it, where several wait for one block.</param>
+/// <param name="Op">The kind of operation; the union of all kinds if several wait for one block.</param>
 public readonly record struct DataWaiting(ulong Ino, ulong Block, DataWaitOp Op);
 
 /// <summary>One operation that waits for offline data.</summary>
-/// <param name="Id">A number of its own; greater ones began to wait later.</param>
+/// <param name="Id">Unique ID, increasing in the order in which waits began.</param>
 /// <param name="Ino">Inode number.</param>
 /// <param name="Block">First offline block that it needs.</param>
-/// <param name="Op">What it does.</param>
-/// <param name="SinceMs">When it began to wait for that block, in milliseconds since 1970.</param>
+/// <param name="Op">The kind of operation.</param>
+/// <param name="SinceMs">When the wait for this block began, in milliseconds since the Unix epoch.</param>
 public readonly record struct DataWait(ulong Id, ulong Ino, ulong Block, DataWaitOp Op, long SinceMs);
 
-/// <summary>Operations of this mount that wait for offline data (engine §8.9).</summary>
+/// <summary>The operations of this mount that wait for offline data.</summary>
 /// <remarks>
-/// Guarded by the gate. A waiter is registered by the attempt that saw the offline extent, so no wake-up is lost; it
-/// holds neither a lock nor a thread. They are kept in the order of inode and block, so that whoever stages a block
-/// meets those who wait for it, however many wait for others.
+/// Guarded by the mount-wide lock. The attempt that saw the offline extent registers the waiter, so no wakeup is lost.
+/// A waiter holds neither a lock nor a thread. Waiters are sorted by inode and block, so staging a block finds its
+/// waiters without scanning the others.
 /// </remarks>
 public sealed class OfflineWaiters
 {
@@ -51,24 +52,25 @@ public sealed class OfflineWaiters
     private readonly TimeProvider _time;
     private readonly SortedSet<Place> _waiters = new(PlaceOrder.Instance);
 
-    // Those of them that are alone: they are asked for again and again, beside any number of others.
+    // The exclusive waiters, indexed separately because they are polled often and there can be many others.
     private readonly SortedSet<Place> _alone = new(PlaceOrder.Instance);
     private readonly List<Place> _ending = [];
     private ulong _lastId;
     private TaskCompletionSource? _next;
 
-    /// <summary>Creates the set, empty.</summary>
+    /// <summary>Creates an empty set.</summary>
     public OfflineWaiters(Lock gate, TimeProvider time)
     {
         _gate = gate;
         _time = time;
     }
 
-    /// <summary>Registers a waiter; it is the operation's need, which gives its locks back.</summary>
+    /// <summary>Registers a waiter and returns the prerequisite on which the operation waits without its
+    /// locks.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="block">First offline block that it needs.</param>
-    /// <param name="op">What it does.</param>
-    /// <param name="isAlone">While it waits, the system lets nobody else write to the file.</param>
+    /// <param name="op">The kind of operation.</param>
+    /// <param name="isAlone">True if the OS blocks all other writers of the file during the wait.</param>
     public IPrerequisite Add(ulong ino, ulong block, DataWaitOp op, bool isAlone = false)
     {
         var waiter = new Waiter(this, op, _time.GetUtcNow().ToUnixTimeMilliseconds());
@@ -85,37 +87,37 @@ public sealed class OfflineWaiters
     public Task NextAsync() =>
         (_next ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    /// <summary>Wakes those that wait for blocks of a range, to look again.</summary>
+    /// <summary>Wakes the waiters for a range of blocks so that they retry.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="firstBlock">First block.</param>
-    /// <param name="endBlock">Block behind the last.</param>
+    /// <param name="endBlock">Block after the range.</param>
     public void Wake(ulong ino, ulong firstBlock, ulong endBlock)
     {
         if (endBlock > firstBlock)
             _ = End(ino, ino, firstBlock, endBlock - 1, DataWaitOp.None, FsError.None);
     }
 
-    /// <summary>Wakes all that wait for any of some inodes, to look again: another mount may have changed
-    /// them.</summary>
+    /// <summary>Wakes all waiters for a range of inodes so that they retry, because another mount may have changed the
+    /// inodes.</summary>
     public void Wake(ulong firstIno, ulong lastIno) =>
         End(firstIno, lastIno, 0, ulong.MaxValue, DataWaitOp.None, FsError.None);
 
     /// <summary>Finds an operation that waits for an inode.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">Only one that keeps everybody else from writing to the file while it waits.</param>
-    /// <returns>A number of its own for each wait; 0: there is none.</returns>
+    /// <param name="isAlone">True to find only a waiter that blocks all other writers of the file.</param>
+    /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
     public ulong Find(ulong ino, bool isAlone)
     {
         var waiters = isAlone ? _alone : _waiters;
         return waiters.Count == 0 ? 0 : Between(waiters, ino, 0, ino, ulong.MaxValue).Min.Id;
     }
 
-    /// <summary>Ends waiters with an error (engine §8.9).</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Fails the matching waiters with an error.</summary>
+    /// <returns>The number of waiters failed.</returns>
     public int Fail(ulong ino, ulong firstBlock, ulong lastBlock, DataWaitOp ops, FsError error) =>
         End(ino, ino, firstBlock, lastBlock, ops, error);
 
-    /// <summary>Ends every waiter: the mount is cut off.</summary>
+    /// <summary>Fails every waiter, because the mount is isolated.</summary>
     public void FailAll(FsError error)
     {
         foreach (var place in _waiters)
@@ -124,7 +126,7 @@ public sealed class OfflineWaiters
         _alone.Clear();
     }
 
-    /// <summary>The waiters behind a place, in order; those for one block as one.</summary>
+    /// <summary>Lists the waiters after a position, in order. Waiters for the same block are merged.</summary>
     public List<DataWaiting> List(ulong afterIno, ulong afterBlock, int limit)
     {
         var found = new List<DataWaiting>();
@@ -145,9 +147,9 @@ public sealed class OfflineWaiters
         return found;
     }
 
-    /// <summary>Lists each waiter that began after another, by inode and block.</summary>
-    /// <param name="afterId">Number of that other; 0: all.</param>
-    /// <param name="found">Receives them; emptied first.</param>
+    /// <summary>Lists the waits that began after a given one, sorted by inode and block.</summary>
+    /// <param name="afterId">ID of the given wait; 0 lists all.</param>
+    /// <param name="found">Cleared, then filled with the waits.</param>
     public void ListLater(ulong afterId, List<DataWait> found)
     {
         found.Clear();
@@ -160,7 +162,7 @@ public sealed class OfflineWaiters
         }
     }
 
-    // From a place to another, both included; found without looking at others.
+    // Returns an inclusive range without scanning other waiters.
     private static SortedSet<Place> Between(
         SortedSet<Place> waiters, ulong firstIno, ulong firstBlock, ulong lastIno, ulong lastBlock) =>
         waiters.GetViewBetween(
@@ -193,7 +195,7 @@ public sealed class OfflineWaiters
         _ = _alone.Remove(place);
     }
 
-    // Without a waiter: a place to search for.
+    // Waiter is null in a search key.
     private readonly record struct Place(ulong Ino, ulong Block, ulong Id, Waiter? Waiter);
 
     private sealed class PlaceOrder : IComparer<Place>
@@ -231,12 +233,12 @@ public sealed class OfflineWaiters
 /// <summary>Searches for offline extents.</summary>
 public static class OfflineExtents
 {
-    /// <summary>Finds the first offline block of a range. False: attempt again.</summary>
+    /// <summary>Finds the first offline block of a range. Returns false to retry.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="start">First block.</param>
-    /// <param name="end">Block behind the last.</param>
-    /// <param name="block">The block, or all ones when there is none.</param>
+    /// <param name="end">Block after the range.</param>
+    /// <param name="block">The block, or <c>ulong.MaxValue</c> if there is none.</param>
     public static bool FindFirst(
         OperationContext context, in InodeHandle inode, ulong start, ulong end, out ulong block)
     {

@@ -7,21 +7,27 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Makes a range of a file a hole: a batch of its extents, in one transaction.</summary>
+/// <summary>Punches a hole in a file, one batch of extents per transaction.</summary>
 /// <remarks>
-/// Whole blocks are freed, parts of blocks are filled with zeros, and what lies past the end of the file counts as
-/// whole. Contents change, so the file gets a new data_version, with every batch; like a write, it waits for whatever
-/// is in the archive alone.
+/// Whole blocks are freed and partial blocks are zeroed. A block counts as whole if the range covers it up to EOF.
+/// Every batch changes file data and so increments data_version. Like a write, the operation waits until all offline
+/// blocks are staged.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte of the whole range.</param>
-/// <param name="end">Byte behind the whole range.</param>
-/// <param name="fromBlock">First block that earlier batches left; 0: there was none.</param>
+/// <param name="end">Exclusive end of the whole range, in bytes.</param>
+/// <param name="fromBlock">Block at which to resume; 0 for the first batch.</param>
 /// <param name="keepsUnwritten">Unwritten extents, which read as zeros already, stay allocated.</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct PunchOperation(
-    ulong ino, ulong offset, ulong end, ulong fromBlock, bool keepsUnwritten, Timespec now, FileIoContext data) : IOperation
+    ulong ino,
+    ulong offset,
+    ulong end,
+    ulong fromBlock,
+    bool keepsUnwritten,
+    Timespec now,
+    FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -29,10 +35,10 @@ public struct PunchOperation(
     /// <summary>None; NotFound, IsDirectory, Invalid, NotPermitted under retention, Io, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>First block that is left to do.</summary>
+    /// <summary>First block of the next batch.</summary>
     public ulong NextBlock { get; private set; }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>True after the last batch.</summary>
     public bool IsDone { get; private set; }
 
     /// <inheritdoc/>
@@ -89,7 +95,7 @@ public struct PunchOperation(
         return true;
     }
 
-    // The parts of blocks that the range begins and ends with; empty where there is none.
+    // Returns the partial blocks at the start and end of the range. Either may be empty.
     private readonly ((ulong From, ulong End) Head, (ulong From, ulong End) Tail) Edges(ulong size)
     {
         ulong behind = Math.Min(end, size);

@@ -9,22 +9,23 @@ using ScoutFs.Volume.Transactions;
 namespace ScoutFs.Volume.Data;
 
 /// <summary>A part of a read that must come from the device.</summary>
-/// <param name="TargetOffset">Byte of the caller's buffer it goes to.</param>
+/// <param name="TargetOffset">Byte offset in the caller's buffer.</param>
 /// <param name="DeviceOffset">First byte on the data device.</param>
 /// <param name="Bytes">Length.</param>
 public readonly record struct DeviceRead(int TargetOffset, long DeviceOffset, int Bytes);
 
-/// <summary>Reads what is in memory of a range, and says where the rest is (engine §8.4).</summary>
+/// <summary>Copies the buffered parts of a range and lists the device reads needed for the rest.</summary>
 /// <remarks>
-/// When device reads are left, <see cref="FileIoContext.BeginRead"/> was called for the inode: the caller reads and ends it.
+/// If device reads remain, <see cref="FileIoContext.BeginRead"/> has been called for the inode. The caller performs the
+/// reads and then calls <c>EndRead</c>.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">First byte.</param>
 /// <param name="target">Receives the bytes.</param>
-/// <param name="reads">Receives what is left to read.</param>
-/// <param name="waits">Wait for staging where contents are offline; else fail.</param>
-/// <param name="data">The mount's data side.</param>
-/// <param name="accessed">Time of the read where it counts as one; null: it does not.</param>
+/// <param name="reads">Receives the remaining device reads.</param>
+/// <param name="waits">True to wait for offline data to be staged; false to fail with Offline.</param>
+/// <param name="data">The mount's file I/O context.</param>
+/// <param name="accessed">The time to record as atime, or null to leave atime unchanged.</param>
 public struct ReadOperation(
     ulong ino,
     ulong offset,
@@ -39,10 +40,10 @@ public struct ReadOperation(
     /// <summary>None; NotFound, IsDirectory, Invalid, Offline, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Bytes to be had; less than asked for at the end of the file.</summary>
+    /// <summary>Bytes available; fewer than requested at EOF.</summary>
     public int Bytes { get; private set; }
 
-    /// <summary>State of the file that the bytes are of.</summary>
+    /// <summary>The state of the file that the bytes belong to.</summary>
     public ContentState State { get; private set; }
 
     /// <inheritdoc/>
@@ -102,7 +103,7 @@ public struct ReadOperation(
         return true;
     }
 
-    // Blocks that are still in buffers are copied; runs of others become device reads.
+    // Copies buffered blocks and turns runs of other blocks into device reads.
     private readonly void Map(in DataExtent extent, ulong at, ulong to)
     {
         while (at < to)
@@ -120,7 +121,7 @@ public struct ReadOperation(
         }
     }
 
-    // Extents may go on on the device where another ends.
+    // Merges reads, because consecutive extents can be contiguous on the device.
     private readonly void AddRead(in DeviceRead read)
     {
         if (reads.Count > 0 && reads[^1] is var last

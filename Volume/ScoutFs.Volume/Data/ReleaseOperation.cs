@@ -10,43 +10,48 @@ namespace ScoutFs.Volume.Data;
 /// <summary>What happens to the blocks of a range.</summary>
 public enum OfflineChange
 {
-    /// <summary>Blocks are freed and become offline, past the file's last one holes (archive §9.5).</summary>
+    /// <summary>Blocks are freed and become offline; blocks past EOF become holes.</summary>
     Release,
 
-    /// <summary>Offline blocks become holes (archive §9.15).</summary>
+    /// <summary>Offline blocks become holes.</summary>
     Punch,
 
-    /// <summary>Blocks past the size are freed, if nothing of the file is online (engine §8.10).</summary>
+    /// <summary>Blocks past EOF are freed if the file has no online blocks.</summary>
     DropPastEnd,
 }
 
 /// <summary>
-/// Frees a batch of a file's blocks whose contents are archived, or gives up offline ones, in one transaction.
+/// Releases a batch of a file's archived blocks, or punches out offline blocks, in one transaction.
 /// </summary>
 /// <remarks>Neither changes data_version, so that an archived copy stays valid.</remarks>
-/// <param name="change">What happens.</param>
+/// <param name="change">The change to make.</param>
 /// <param name="ino">Inode number.</param>
-/// <param name="dataVersion">Version that the caller has archived; another one is Stale.</param>
+/// <param name="dataVersion">The data_version that the caller archived; a mismatch fails with Stale.</param>
 /// <param name="fromBlock">First block.</param>
-/// <param name="endBlock">Block behind the last.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="endBlock">Block after the range.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct ReleaseOperation(
-    OfflineChange change, ulong ino, ulong dataVersion, ulong fromBlock, ulong endBlock, FileIoContext data) : IOperation
+    OfflineChange change,
+    ulong ino,
+    ulong dataVersion,
+    ulong fromBlock,
+    ulong endBlock,
+    FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
 
     /// <summary>
-    /// None; NotFound, Invalid, Stale for another data_version, NotPermitted under retention, Corrupt.
+    /// None; NotFound, Invalid, Stale if the data_version differs, NotPermitted under retention, Corrupt.
     /// </summary>
     public FsError Error { get; private set; }
 
-    /// <summary>First block that is left to do.</summary>
+    /// <summary>First block of the next batch.</summary>
     public ulong NextBlock { get; private set; }
 
-    /// <summary>Nothing is left to do.</summary>
+    /// <summary>True after the last batch.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>No online block is left and the file has a size: what lies past it may go.</summary>
+    /// <summary>True if the file is not empty and has no online blocks left, so blocks past EOF may be freed.</summary>
     public bool IsFullyOffline { get; private set; }
 
     /// <inheritdoc/>
@@ -74,7 +79,7 @@ public struct ReleaseOperation(
 
             if (change == OfflineChange.Punch && !(extent.IsOffline && extent.Blkno == 0))
             {
-                // What comes before it is done first.
+                // Finish the preceding extents first; the next batch then fails.
                 if (count > 0)
                     break;
                 Error = FsError.Invalid;
@@ -111,7 +116,7 @@ public struct ReleaseOperation(
         return change == OfflineChange.Punch && InodeAccess.IsRetained(item) ? FsError.NotPermitted : FsError.None;
     }
 
-    // Somebody may have written, or grown the file, since the caller looked.
+    // The file may have been written or extended since the caller checked.
     private readonly bool MayDrop(in InodeItem item) => item.OnlineBlocks == 0UL
         && fromBlock >= FileIoContext.BlocksOf(item.Size);
 
@@ -129,7 +134,7 @@ public struct ReleaseOperation(
             ulong start = Math.Max(at, extent.Start);
             ulong stop = Math.Min(end, extent.End);
 
-            // No archive has contents for blocks past the last one, so nobody could bring them back.
+            // No archive has data for blocks past EOF, so they could never be staged.
             bool staysOffline = change == OfflineChange.Release && start < pastEnd;
             var part = extent.Slice(start, staysOffline ? Math.Min(stop, pastEnd) : stop);
             at = part.End;
@@ -144,13 +149,13 @@ public struct ReleaseOperation(
         if (isChanged)
             data.Versions.Changed(ino, before);
 
-        // Whoever names a version knows it.
+        // The caller named this version, so it counts as claimed.
         data.Versions.Claim(ino);
         if (!isChanged)
             return;
         InodeAccess.Store(context, ref inode, changesData: false);
 
-        // Whoever waits for a block past the end does so since before a truncation that is still under way.
+        // Any waiter for a block past EOF began to wait before a truncate that is still in progress.
         data.Waiters.Wake(ino, change == OfflineChange.Punch ? fromBlock : Math.Max(fromBlock, pastEnd), end);
     }
 }

@@ -7,20 +7,20 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Moves a few blocks of a file to where the last commit shows nothing, so that they may be overwritten at
-/// once (archive §9.16).</summary>
-/// <remarks>Contents, version and times stay. It spares the commit that <see cref="BumpDataVersionOperation"/> needs, but
-/// scatters files.</remarks>
+/// <summary>Copies a few blocks of a file to space that is free in the last commit (copy-on-write), so that they may be
+/// overwritten immediately.</summary>
+/// <remarks>File data, data_version and timestamps do not change. This avoids the commit that
+/// <see cref="BumpDataVersionOperation"/> needs, but fragments the file.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="first">First block.</param>
-/// <param name="end">Block behind the last, up to <see cref="MaxBlocks"/> later.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="end">Block after the range, which has at most <see cref="MaxBlocks"/> blocks.</param>
+/// <param name="data">The mount's file I/O context.</param>
 internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileIoContext data) : IOperation
 {
-    /// <summary>Most blocks that are moved at once.</summary>
+    /// <summary>Maximum number of blocks relocated by one operation.</summary>
     public const int MaxBlocks = 4;
 
-    // Each may lie in a buffer of its own, before and after.
+    // The old and the new location of each block may all be in different chunks.
     private const int NeededChunks = 2 * MaxBlocks;
 
     /// <summary>None; NotFound, Corrupt.</summary>
@@ -73,7 +73,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
         return true;
     }
 
-    // False: there are too few free blocks in memory, and none was taken.
+    // Returns false and reserves nothing if too few free blocks are in memory.
     private readonly bool TryPlan(OperationContext context, in InodeHandle inode, out List<DataExtent> plan)
     {
         plan = data.EmptyPlan();

@@ -7,7 +7,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Archive attributes by the bits that agents name them with, never renumber (archive §9.7).</summary>
+/// <summary>Mask of archive attributes. Archive agents use these values; never renumber them.</summary>
 [Flags]
 public enum AttributeFields : ulong
 {
@@ -17,22 +17,22 @@ public enum AttributeFields : ulong
     /// <summary>Seq of the last change.</summary>
     MetaSeq = 1 << 0,
 
-    /// <summary>Seq of the last change of contents.</summary>
+    /// <summary>Seq of the last data change.</summary>
     DataSeq = 1 << 1,
 
-    /// <summary>Version of the contents.</summary>
+    /// <summary>The data_version.</summary>
     DataVersion = 1 << 2,
 
-    /// <summary>Blocks with contents.</summary>
+    /// <summary>Number of online blocks.</summary>
     OnlineBlocks = 1 << 3,
 
-    /// <summary>Blocks whose contents are archived.</summary>
+    /// <summary>Number of offline blocks.</summary>
     OfflineBlocks = 1 << 4,
 
-    /// <summary>Last change of the inode.</summary>
+    /// <summary>Time of the last inode change.</summary>
     Ctime = 1 << 5,
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time.</summary>
     Crtime = 1 << 6,
 
     /// <summary>Size.</summary>
@@ -41,41 +41,42 @@ public enum AttributeFields : ulong
     /// <summary>Retention.</summary>
     Retention = 1 << 8,
 
-    /// <summary>Project id.</summary>
+    /// <summary>Project ID.</summary>
     Project = 1 << 9,
 
-    /// <summary>Those that format version 1 lacks.</summary>
+    /// <summary>The fields that need format version 2.</summary>
     SinceVersion2 = Retention | Project,
 
-    /// <summary>All of them.</summary>
+    /// <summary>All fields.</summary>
     All = (1 << 10) - 1,
 }
 
-/// <summary>Archive attributes to set on an inode; null leaves one alone (archive §9.7).</summary>
+/// <summary>Archive attributes to set on an inode. Null leaves an attribute unchanged.</summary>
 public readonly record struct ArchiveAttributes
 {
-    /// <summary>Version of the contents, not 0; for a file whose version is 0 still.</summary>
+    /// <summary>The data_version. Must not be 0, and the file's current data_version must be 0.</summary>
     public ulong? DataVersion { get; init; }
 
-    /// <summary>Size in bytes; together with the version unless 0.</summary>
+    /// <summary>Size in bytes. A nonzero size requires a data_version.</summary>
     public ulong? Size { get; init; }
 
-    /// <summary>All blocks up to the size are archived elsewhere; the file must have none.</summary>
+    /// <summary>Marks all blocks up to the size offline. The file must have no extents.</summary>
     public bool IsOffline { get; init; }
 
-    /// <summary>Last change of the inode.</summary>
+    /// <summary>Time of the last inode change.</summary>
     public Timespec? Ctime { get; init; }
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time.</summary>
     public Timespec? Crtime { get; init; }
 
-    /// <summary>Whether contents and most attributes are immutable; needs format version 2.</summary>
+    /// <summary>Whether the data and most attributes are immutable; needs format version 2.</summary>
     public bool? IsRetained { get; init; }
 
-    /// <summary>Project id; needs format version 2.</summary>
+    /// <summary>Project ID; needs format version 2.</summary>
     public ulong? Project { get; init; }
 
-    /// <summary>What the older call SETATTR_MORE sets: size and both times always, the version unless 0.</summary>
+    /// <summary>Builds the attributes of the older SETATTR_MORE call: always the size and both times, and the
+    /// data_version unless it is 0.</summary>
     public static ArchiveAttributes Older(
         ulong dataVersion, ulong size, bool isOffline, Timespec ctime, Timespec crtime) => new()
         {
@@ -87,16 +88,16 @@ public readonly record struct ArchiveAttributes
         };
 }
 
-/// <summary>Sets archive attributes, as when a file is restored whose contents stay in the archive.</summary>
+/// <summary>Sets archive attributes, for example to restore a file whose data stays in the archive.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="changes">What to set.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct RestoreOperation(ulong ino, ArchiveAttributes changes, FileIoContext data) : IOperation
 {
     /// <summary>None; NotFound, Invalid, NotPermitted under retention, Unsupported, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The inode, changed.</summary>
+    /// <summary>The updated inode.</summary>
     public InodeItem Item { get; private set; }
 
     /// <inheritdoc/>

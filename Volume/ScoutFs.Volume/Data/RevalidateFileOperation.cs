@@ -6,18 +6,18 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Learns the present state of a file that is to be read.</summary>
+/// <summary>Reads the current state of a file before a cached read.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="accessed">Time of the read where it counts as one; null: it does not.</param>
+/// <param name="accessed">The time to record as atime, or null to leave atime unchanged.</param>
 public struct RevalidateFileOperation(ulong ino, Timespec? accessed) : IOperation
 {
     /// <summary>None; NotFound, IsDirectory, Invalid, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The state.</summary>
+    /// <summary>The file's current state.</summary>
     public ContentState State { get; private set; }
 
-    /// <summary>Whether some of it is in the archive alone.</summary>
+    /// <summary>Whether the file has offline blocks.</summary>
     public bool IsOffline { get; private set; }
 
     /// <inheritdoc/>

@@ -7,10 +7,10 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Finds the next data or hole of a file (engine §8.8): offline counts as data, unwritten as hole.</summary>
+/// <summary>Implements SEEK_DATA and SEEK_HOLE. Offline extents count as data, unwritten extents as holes.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="offset">Byte to start from.</param>
-/// <param name="isHole">Look for a hole; the end of the file is one.</param>
+/// <param name="isHole">True to find a hole. EOF counts as one.</param>
 public struct SeekOperation(ulong ino, ulong offset, bool isHole) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -18,7 +18,7 @@ public struct SeekOperation(ulong ino, ulong offset, bool isHole) : IOperation
     /// <summary>None; NotFound, Invalid, PastEnd when there is none, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Where it begins, at or after the offset.</summary>
+    /// <summary>Start of the data or hole, at or after the offset.</summary>
     public ulong Found { get; private set; }
 
     /// <inheritdoc/>

@@ -9,33 +9,33 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>Sets a file's size (engine §6.5).</summary>
+/// <summary>Sets a file's size.</summary>
 /// <remarks>
-/// The first transaction sets the size and, when blocks past it have to go, a persistent flag; <see
-/// cref="FinishAsync"/>
-/// removes them in transactions of bounded size and clears the flag. Whoever meets the flag after a crash goes on.
+/// The first transaction sets the size and, if blocks past it must be freed, the persistent truncate flag.
+/// <see cref="FinishAsync"/> frees them in transactions of bounded size and clears the flag. After a crash, the next
+/// operation that finds the flag finishes the truncate.
 /// </remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="size">New size in bytes, at most 2^63-1.</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="data">The mount's data side.</param>
-/// <param name="changes">Times and xattrs that change in the same step, and what else must be so.</param>
+/// <param name="data">The mount's file I/O context.</param>
+/// <param name="changes">Timestamps and xattrs to change atomically with the size, and preconditions.</param>
 public struct TruncateOperation(
     ulong ino, ulong size, Timespec now, FileIoContext data, AttributeChanges changes = default) : IOperation
 {
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
-    /// <summary>None; NotFound, IsDirectory, Invalid, NotPermitted, FileTooLarge, Stale, what setting one of the xattrs
-    /// would end with, Io, Corrupt.</summary>
+    /// <summary>None; NotFound, IsDirectory, Invalid, NotPermitted, FileTooLarge, Stale, any error of setting an xattr,
+    /// Io, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The inode, changed.</summary>
+    /// <summary>The updated inode.</summary>
     public InodeItem Item { get; private set; }
 
     /// <summary>Blocks remain to be removed: call <see cref="FinishAsync"/>.</summary>
     public bool MustFinish { get; private set; }
 
-    /// <summary>Sets a size and removes what lies behind it.</summary>
+    /// <summary>Sets the size and frees the blocks past it.</summary>
     public static async ValueTask<(FsError Error, InodeItem Item)> RunAsync(
         OperationRunner runner,
         FileIoContext data,
@@ -50,17 +50,17 @@ public struct TruncateOperation(
         if (error != FsError.None || !done.MustFinish)
             return (error, done.Item);
 
-        // The size has changed, so the call can no longer be cancelled.
+        // The size has changed, so the call can no longer be canceled.
         error = await FinishAsync(runner, data, ino, CancellationToken.None);
         if (error != FsError.None)
             return (error, done.Item);
 
-        // With the blocks that are left.
+        // Read the inode again for its final block counts.
         (error, var left) = await runner.RunAsync(new GetInodeOperation(ino), CancellationToken.None);
         return (error, left.Item);
     }
 
-    /// <summary>Removes the blocks past the size of a file whose truncation was begun.</summary>
+    /// <summary>Frees the blocks past EOF of a file whose truncate has begun.</summary>
     public static ValueTask<FsError> FinishAsync(
         OperationRunner runner, FileIoContext data, ulong ino, CancellationToken cancellationToken) =>
         RemoveExtentsOperation.RunAsync(runner, data, ino, isDeleting: false, cancellationToken);
@@ -85,7 +85,7 @@ public struct TruncateOperation(
             return false;
         }
 
-        // A file that does not grow loses all that lies past its end.
+        // Only needed when growing. Otherwise the truncate itself removes everything past EOF.
         if (size > old && !data.DropOfflinePastEnd(context, inode))
             return false;
         ulong tail = Math.Min(size, old);
@@ -105,8 +105,8 @@ public struct TruncateOperation(
         if (!context.Hold(isAllocating: XattrChanges.TakeSpace(changes.Xattrs)))
             return false;
 
-        // A file that is partly archived cannot get a new version first. What is cut off stays behind the end then, to
-        // be cleared when the file grows.
+        // A partly offline file cannot get a new data_version first. The truncated bytes then stay past EOF and are
+        // zeroed when the file grows.
         bool mayLeave = size < old && inode.Item.OfflineBlocks != 0UL;
         if (size != old && !mayLeave && !data.MayClearTail(context, inode, tail))
             return false;
@@ -146,8 +146,8 @@ public struct TruncateOperation(
 /// Removes a batch of a file's extents, in one transaction: those past the size, or all of a deleted file.
 /// </summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="isDeleting">The file has no link left and goes.</param>
-/// <param name="data">The mount's data side.</param>
+/// <param name="isDeleting">True if the file has no links left and is being deleted.</param>
+/// <param name="data">The mount's file I/O context.</param>
 public struct RemoveExtentsOperation(ulong ino, bool isDeleting, FileIoContext data) : IOperation
 {
     private const int BatchExtents = 32;
@@ -158,7 +158,7 @@ public struct RemoveExtentsOperation(ulong ino, bool isDeleting, FileIoContext d
     /// <summary>No extent is left to remove.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Removes all of them, batch after batch.</summary>
+    /// <summary>Removes all such extents, one batch at a time.</summary>
     public static async ValueTask<FsError> RunAsync(
         OperationRunner runner,
         FileIoContext data,

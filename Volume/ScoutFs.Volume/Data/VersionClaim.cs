@@ -1,21 +1,22 @@
 namespace ScoutFs.Volume.Data;
 
-/// <summary>What has to be durable before somebody outside may learn a version that was claimed for him.</summary>
-/// <remarks>From <c>FileSystem.PinVersionAsync</c>, for <c>FileSystem.WaitUntilDurableAsync</c>.</remarks>
+/// <summary>What must be durable before a claimed data_version is reported to an external observer.</summary>
+/// <remarks>Returned by <c>FileSystem.PinVersionAsync</c> and passed to
+/// <c>FileSystem.WaitUntilDurableAsync</c>.</remarks>
 public readonly record struct VersionClaim
 {
-    /// <summary>Claims a version.</summary>
-    /// <param name="durableAt">Commits after which version, size and extents are durable.</param>
-    /// <param name="writeStamp">The last change of contents (<see cref="DataBuffers.WriteStamp"/>).</param>
+    /// <summary>Creates a claim.</summary>
+    /// <param name="durableAt">Commit stamp at which the version, size and extents are durable.</param>
+    /// <param name="writeStamp">Stamp of the last data change (<see cref="DataBuffers.WriteStamp"/>).</param>
     internal VersionClaim(ulong durableAt, long writeStamp)
     {
         DurableAt = durableAt;
         WriteStamp = writeStamp;
     }
 
-    /// <summary>Commits after which version, size and extents are durable.</summary>
+    /// <summary>Commit stamp at which the version, size and extents are durable.</summary>
     internal ulong DurableAt { get; }
 
-    /// <summary>The last change of contents.</summary>
+    /// <summary>Write stamp of the last data change.</summary>
     internal long WriteStamp { get; }
 }

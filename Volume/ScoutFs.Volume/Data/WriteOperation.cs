@@ -8,44 +8,44 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Data;
 
-/// <summary>How files get blocks (engine §8.3).</summary>
-/// <param name="PreallocBlocks">Most blocks allocated ahead, 1..2^52-1.</param>
-/// <param name="IsContiguousOnly">Only streams get blocks ahead; else aligned regions do.</param>
+/// <summary>The preallocation policy for file data.</summary>
+/// <param name="PreallocBlocks">Maximum number of blocks to preallocate, 1..2^52-1.</param>
+/// <param name="IsContiguousOnly">True to preallocate only for streaming writes; false to preallocate aligned
+/// regions.</param>
 public readonly record struct AllocationPolicy(ulong PreallocBlocks, bool IsContiguousOnly);
 
-/// <summary>What is special about a write.</summary>
+/// <summary>Options of a write.</summary>
 [Flags]
 public enum WriteFlags
 {
-    /// <summary>Nothing: a program's own write, which keeps others from writing to the file while it waits.</summary>
+    /// <summary>An application's own write. The OS blocks other writers of the file while it waits.</summary>
     None = 0,
 
-    /// <summary>The system writes out what programs have changed in its cache, and nobody's write waits for
-    /// that.</summary>
+    /// <summary>Writeback from the OS page cache. It blocks no application's write while it waits.</summary>
     IsWriteBack = 1 << 0,
 
-    /// <summary>Ends with Offline where it would have to wait for the archive.</summary>
+    /// <summary>Fails with Offline instead of waiting for offline data to be staged.</summary>
     NeverWaits = 1 << 1,
 
-    /// <summary>The change was made before the file got the time that it has.</summary>
+    /// <summary>Keeps mtime and ctime, because the data was changed before the current mtime was set.</summary>
     KeepsTime = 1 << 2,
 
-    /// <summary>Waits for the archive as the write would, and writes nothing.</summary>
+    /// <summary>Waits for offline data as the write would, but writes nothing.</summary>
     OnlyWaits = 1 << 3,
 
     /// <summary>Fails with Stale unless the offset equals the size of the file.</summary>
     OnlyAtEnd = 1 << 4,
 }
 
-/// <summary>Writes a piece of a file into buffers (engine §8.5).</summary>
+/// <summary>Writes a range of a file into the write-back buffers.</summary>
 public struct WriteOperation : IOperation
 {
-    /// <summary>Most bytes in one operation: a piece of a larger write.</summary>
+    /// <summary>Maximum bytes per operation. Larger writes are split.</summary>
     public const int MaxBytes = 1 << 20;
 
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
 
-    // Tail of the file before, and blocks that begin or end in the middle of a chunk.
+    // Extra chunks for the file's old last block and for a range that starts or ends mid-chunk.
     private const int EdgeChunks = 3;
 
     private readonly ulong _ino;
@@ -62,14 +62,14 @@ public struct WriteOperation : IOperation
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; ignored for an append.</param>
     /// <param name="bytes">1..<see cref="MaxBytes"/> bytes.</param>
-    /// <param name="isAppend">Write at the end of the file, wherever that is then.</param>
-    /// <param name="clearsSetId">Whether set-id bits go, as for unprivileged callers.</param>
+    /// <param name="isAppend">True to write at the EOF that is current when the operation runs.</param>
+    /// <param name="clearsSetId">True to clear the setuid and setgid bits, as for an unprivileged caller.</param>
     /// <param name="now">Time of the call.</param>
-    /// <param name="data">The mount's data side.</param>
+    /// <param name="data">The mount's file I/O context.</param>
     /// <param name="stagedVersion">
-    /// Not null: the bytes come back from the archive, where this data_version was kept (archive §9.6).
+    /// If not null, the write stages data that was archived at this data_version.
     /// </param>
-    /// <param name="traits">What else is special.</param>
+    /// <param name="traits">Options of the write.</param>
     public WriteOperation(
         ulong ino,
         ulong offset,
@@ -93,18 +93,18 @@ public struct WriteOperation : IOperation
         _traits = traits;
     }
 
-    /// <summary>None; NotFound, Invalid, IsDirectory, NotPermitted, Stale for another data_version than the staged one,
-    /// FileTooLarge, Offline where it must not wait, Io, Corrupt.</summary>
+    /// <summary>None; NotFound, Invalid, IsDirectory, NotPermitted, Stale if the data_version is not the one being
+    /// staged or <c>OnlyAtEnd</c> is violated, FileTooLarge, Offline with <c>NeverWaits</c>, Io, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Where it was written.</summary>
+    /// <summary>The offset at which the data was written.</summary>
     public ulong Offset { get; private set; }
 
-    /// <summary>The inode, changed.</summary>
+    /// <summary>The updated inode.</summary>
     public InodeItem Item { get; private set; }
 
-    /// <summary>Checks whether a range can be staged (archive §9.6).</summary>
-    /// <returns>None; Invalid; Stale for another version.</returns>
+    /// <summary>Checks whether a range can be staged.</summary>
+    /// <returns>None; Invalid; Stale if the data_version differs.</returns>
     public static FsError CheckStage(in InodeItem item, ulong offset, ulong end, ulong version)
     {
         bool isWhole = offset % BlockBytes == 0 && (end % BlockBytes == 0 || end == item.Size);
@@ -125,7 +125,7 @@ public struct WriteOperation : IOperation
         if (!_data.EndTruncation(context, inode))
             return false;
 
-        // The version is of the whole file: nothing of it may be in the archive alone (engine §8.5).
+        // The data_version covers the whole file, so no block may be offline when it changes.
         if (inode.Item.OfflineBlocks != 0UL && _stagedVersion is null)
         {
             if (!OfflineExtents.FindFirst(context, inode, 0, FileIoContext.BlocksOf(inode.Item.Size), out ulong block))
@@ -149,7 +149,7 @@ public struct WriteOperation : IOperation
         if (!_data.DropOfflinePastEnd(context, inode))
             return false;
 
-        // Changes through mappings are made already: quota has no say in them (archive §10.8).
+        // Changes made through mmap have already happened, so quotas do not apply to writeback.
         if (_stagedVersion is null && !Has(WriteFlags.IsWriteBack))
         {
             if (!FileIoContext.CheckQuota(context, inode, out error))
@@ -162,7 +162,7 @@ public struct WriteOperation : IOperation
         ulong first = Offset / BlockBytes;
         ulong end = ((Offset + (ulong)_bytes.Length - 1) / BlockBytes) + 1;
 
-        // For blocks that lie together; how much more it takes shows when all have their places.
+        // Assumes contiguous blocks. The exact need is checked once all blocks are allocated.
         if (_data.Buffers.RoomChunks < (int)((end - first) / DataBuffers.ChunkBlocks) + EdgeChunks)
         {
             context.Need(_data.Buffers, releasesLocks: false);
@@ -176,11 +176,11 @@ public struct WriteOperation : IOperation
             return false;
         }
 
-        // Blocks are taken with the transaction held only: a commit counts what is left of them.
+        // Allocate only while holding the transaction, because a commit records the remaining free blocks.
         if (!context.Hold(isAllocating: true))
             return false;
 
-        // What is staged are the contents of the version that is known.
+        // Staging restores the data of the claimed version, so it needs no new version.
         ulong size = inode.Item.Size;
         ulong endOffset = Offset + (ulong)_bytes.Length;
         if (_stagedVersion is null && !_data.MayOverwrite(context, inode, Math.Min(Offset, size), endOffset))
@@ -227,7 +227,7 @@ public struct WriteOperation : IOperation
         return Offset > long.MaxValue - (ulong)_bytes.Length ? FsError.FileTooLarge : FsError.None;
     }
 
-    // A block that is written in part needs the rest of its contents.
+    // A partial block write needs the rest of the block's data.
     private readonly bool TouchEdges(OperationContext context, in InodeHandle inode, ulong first, ulong end)
     {
         ulong endOffset = Offset + (ulong)_bytes.Length;
@@ -237,7 +237,7 @@ public struct WriteOperation : IOperation
             && (!isTailPartial || _data.TouchBlock(context, inode, end - 1));
     }
 
-    // At most, when every part lies elsewhere: places it has, and places it is to get.
+    // Upper bound on the chunks needed, counting the existing and the planned extents as if none shared a chunk.
     private static int CountChunks(
         OperationContext context, in InodeHandle inode, ulong first, ulong end, List<DataExtent> plan)
     {
@@ -267,7 +267,7 @@ public struct WriteOperation : IOperation
         (int)(((extent.Blkno + extent.Count - 1) / DataBuffers.ChunkBlocks) - (extent.Blkno / DataBuffers.ChunkBlocks))
         + 1;
 
-    // Whether a range without holes has contents already.
+    // Whether every block of a range without holes has been written.
     private static bool IsWritten(OperationContext context, in InodeHandle inode, ulong first, ulong end)
     {
         for (ulong block = first; block < end;)
@@ -324,7 +324,7 @@ public struct WriteOperation : IOperation
         ref var item = ref inode.Item;
         item.Size = Math.Max(item.Size.Value, Offset + (ulong)_bytes.Length);
 
-        // As many as Linux counts (engine §8.5).
+        // Add one per block written, as Linux scoutfs does.
         item.DataVersion = item.DataVersion + (keepsVersion ? 0UL : end - first);
         if (!Has(WriteFlags.KeepsTime))
             item.Mtime = item.Ctime = _now;
@@ -338,15 +338,15 @@ public struct WriteOperation : IOperation
         Item = item;
     }
 
-    // As many blocks as lie together in a buffer.
+    // Copies as many blocks as are in the same chunk.
     private readonly int CopyBlocks(ulong blkno, ulong most, int done, bool isNew, ref ulong block)
     {
         int start = done == 0 ? (int)(Offset % BlockBytes) : 0;
         var target = _data.Buffers.Dirty(blkno, most);
         int length = Math.Min(target.Length - start, _bytes.Length - done);
 
-        // What was not written before reads as zeros; what was, and is replaced in part, is held. Staging replaces
-        // whole blocks.
+        // The rest of a previously unwritten block must read as zeros. A partly overwritten block is already buffered.
+        // Staging replaces whole blocks.
         if (isNew || _stagedVersion is not null)
         {
             target[..start].Clear();

@@ -4,8 +4,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Gives a file a new place among those whose contents have changed, without a change (archive
-/// §9.16).</summary>
+/// <summary>Advances a file's data_seq without changing it, so that it reappears in the change feed.</summary>
 /// <param name="ino">Inode number.</param>
 public struct BumpDataSeqOperation(ulong ino) : IOperation
 {

@@ -7,31 +7,31 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Who creates, and when.</summary>
-/// <param name="Uid">Owner of what is created.</param>
-/// <param name="Gid">Group, unless the directory passes its own on.</param>
+/// <summary>The credentials and time of a create.</summary>
+/// <param name="Uid">Owner of the new inode.</param>
+/// <param name="Gid">Group of the new inode, unless the directory is setgid.</param>
 /// <param name="Now">Time of the call.</param>
-/// <param name="Umask">Permission bits that are not given, unless the directory has a default ACL.</param>
+/// <param name="Umask">Permission bits to clear, unless the directory has a default ACL.</param>
 public readonly record struct Creator(uint Uid, uint Gid, Timespec Now, uint Umask = 0);
 
-/// <summary>An xattr that a new inode has from the start.</summary>
-/// <param name="Name">Name with prefix, without tags; a POSIX ACL's only where the inode inherits none.</param>
+/// <summary>An xattr that is created together with a new inode.</summary>
+/// <param name="Name">Full name, without tags. May name a POSIX ACL only if the inode inherits none.</param>
 /// <param name="Value">Value.</param>
 public readonly record struct NewXattr(byte[] Name, byte[] Value);
 
-/// <summary>What a creation brings along, and what it depends on.</summary>
+/// <summary>Additional inputs and preconditions of a create.</summary>
 /// <param name="Xattrs">Xattrs of the new inode.</param>
-/// <param name="Pos">Position that its name must get: nothing was added to the directory since somebody looked. 0: any.
-/// </param>
-/// <param name="InheritsAcl">The directory's default ACL counts. Else the mode does, and says the same as a POSIX ACL
-/// among the xattrs.</param>
-/// <param name="Made">Gets the inode's number before anybody else can find it: under the gate, and must not wait.
-/// </param>
+/// <param name="Pos">Readdir position that the entry must get, which proves that nothing was added to the directory
+/// since the caller read it; 0 for any.</param>
+/// <param name="InheritsAcl">True to apply the directory's default ACL. Otherwise the mode applies and must agree with
+/// any POSIX ACL among the xattrs.</param>
+/// <param name="Made">Called with the inode number before any other operation can find the inode. Runs under the
+/// mount-wide lock and must not block.</param>
 public sealed record CreationOptions(
     IReadOnlyList<NewXattr> Xattrs, ulong Pos, bool InheritsAcl = true, Action<ulong>? Made = null);
 
-/// <summary>Creates an inode with a name, or without one (O_TMPFILE) (engine §6.4).</summary>
-/// <remarks>The name is checked before anything is made, so a lost race leaves nothing behind.</remarks>
+/// <summary>Creates an inode, with a directory entry or without one (O_TMPFILE).</summary>
+/// <remarks>The name is checked before anything is created, so losing a race leaves nothing behind.</remarks>
 public struct CreateOperation : IOperation
 {
     private const uint SetGid = 0x400;
@@ -55,10 +55,10 @@ public struct CreateOperation : IOperation
     /// <param name="mode">Type and permissions, before the umask.</param>
     /// <param name="rdev">Device number of a device.</param>
     /// <param name="target">Target of a symlink, without NUL.</param>
-    /// <param name="creator">Who creates.</param>
-    /// <param name="numbers">Pool for the type.</param>
-    /// <param name="openInodes">Takes the new inode into use there; null: not.</param>
-    /// <param name="terms">What else belongs to it; null: nothing.</param>
+    /// <param name="creator">The caller's credentials.</param>
+    /// <param name="numbers">The inode number pool for this file type.</param>
+    /// <param name="openInodes">If not null, a reference to the new inode is taken in this table.</param>
+    /// <param name="terms">Additional inputs and preconditions, or null.</param>
     public CreateOperation(
         ulong directory,
         ReadOnlyMemory<byte> name,
@@ -82,8 +82,8 @@ public struct CreateOperation : IOperation
         _terms = terms;
     }
 
-    /// <summary>None; Exists, NotFound, NotDirectory, NameTooLong, Invalid, TooManyLinks, Corrupt; Stale when the name
-    /// would get another position; what setting one of the xattrs would end with.</summary>
+    /// <summary>None; Exists, NotFound, NotDirectory, NameTooLong, Invalid, TooManyLinks, Corrupt; Stale if the entry
+    /// would get a different position; any error of setting an xattr.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>Number of the new inode.</summary>
@@ -92,7 +92,7 @@ public struct CreateOperation : IOperation
     /// <summary>The new inode.</summary>
     public readonly InodeItem Item => _item;
 
-    /// <summary>Count of changes of the directory, this one included.</summary>
+    /// <summary>The directory's change counter after the create.</summary>
     public ulong ParentVersion { get; private set; }
 
     /// <inheritdoc/>
@@ -187,7 +187,7 @@ public struct CreateOperation : IOperation
             || context.Quota.Check(context, QuotaOp.Inode, parent.Item.Proj, _creator.Uid, gid, out error);
     }
 
-    // Most directories never had an xattr.
+    // Skips the lookup if the directory never had an xattr, which is the common case.
     private bool FindDefaultAcl(OperationContext context, in InodeHandle parent)
     {
         _inherited = null;
@@ -258,7 +258,7 @@ public struct CreateOperation : IOperation
         _openInodes?.Open(Ino);
         _terms?.Made?.Invoke(Ino);
 
-        // The last use ends it, unless it gets a name meanwhile.
+        // Delete the file when its last reference is dropped, unless it has been linked by then.
         if (_isUnnamed)
             _ = _openInodes?.PutOff(Ino);
     }

@@ -5,15 +5,14 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Removes an inode without links together with its orphan item, unless it still has extents or xattrs
-/// (engine §6.8).</summary>
+/// <summary>Removes an unlinked inode and its orphan item, unless it still has extents or xattrs.</summary>
 /// <param name="ino">Inode number.</param>
 public struct DeleteInodeOperation(ulong ino) : IOperation
 {
-    /// <summary>None, also when it was gone or has links; Corrupt.</summary>
+    /// <summary>None, even if the inode does not exist or has links; Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>It has extents or xattrs, which must go first; nothing was changed.</summary>
+    /// <summary>True if nothing was changed because extents or xattrs must be removed first.</summary>
     public bool HasParts { get; private set; }
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Removes the first xattr of an inode without links, with all that its tags entail (engine §6.8).</summary>
+/// <summary>Removes the first xattr of an unlinked inode, and its contributions to srch, totl and indx.</summary>
 /// <param name="ino">Inode number.</param>
 public struct DeleteXattrOperation(ulong ino) : IOperation
 {

@@ -13,12 +13,13 @@ namespace ScoutFs.Volume.Inodes;
 /// <param name="Type">Type of the target.</param>
 public readonly record struct EntryRef(ulong Ino, ulong Hash, ulong Pos, DirentType Type);
 
-/// <summary>Entries of directories: three items each (engine §7.1).</summary>
-/// <remarks>Called by attempts, with the gate held. A call that returns false ends the attempt with false.</remarks>
+/// <summary>Reads and changes directory entries. Each has three items: dirent, readdir and link backref.</summary>
+/// <remarks>Called from attempts, with the mount-wide lock held. If a call returns false, the attempt must return false
+/// too.</remarks>
 public static class Directories
 {
-    /// <summary>Checks a name that is looked up or made.</summary>
-    /// <returns>None; Invalid for an empty name, "." and "..", "/" or NUL in it; NameTooLong.</returns>
+    /// <summary>Validates a name to look up or create.</summary>
+    /// <returns>None; Invalid if the name is empty, "." or "..", or contains "/" or NUL; NameTooLong.</returns>
     public static FsError CheckName(ReadOnlySpan<byte> name)
     {
         if (name.Length > FormatConstants.MaxNameBytes)
@@ -29,7 +30,7 @@ public static class Directories
             : FsError.None;
     }
 
-    /// <summary>Loads a directory that entries can be looked up or changed in.</summary>
+    /// <summary>Loads a directory in order to look up or change its entries.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="ino">Inode number.</param>
     /// <param name="mode">Read or Write.</param>
@@ -47,12 +48,12 @@ public static class Directories
         return true;
     }
 
-    /// <summary>Looks a name up.</summary>
+    /// <summary>Looks up a name.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="directory">A loaded directory.</param>
     /// <param name="name">Name, 1..255 bytes.</param>
     /// <param name="isFound">Whether it exists.</param>
-    /// <param name="entry">The entry; one that is damaged is found with inode 0, which nothing has.</param>
+    /// <param name="entry">The entry. A corrupt entry is reported as found, with the invalid inode number 0.</param>
     public static bool FindEntry(
         OperationContext context,
         in InodeHandle directory,
@@ -87,10 +88,10 @@ public static class Directories
         return false;
     }
 
-    /// <summary>Makes sure that an entry's other two items are known, so that it can be removed.</summary>
+    /// <summary>Loads an entry's readdir and backref items, so that it can be removed.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="directory">The directory.</param>
-    /// <param name="target">The inode it names.</param>
+    /// <param name="target">The inode that the entry refers to.</param>
     /// <param name="entry">The entry.</param>
     /// <param name="error">None, or Corrupt when one is missing.</param>
     public static bool PrepareRemoval(

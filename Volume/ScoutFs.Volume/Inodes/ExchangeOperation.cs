@@ -6,22 +6,22 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>An entry by its name.</summary>
-/// <param name="Directory">Directory that it is in.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Ino">Inode that it must lead to; 0: any.</param>
+/// <summary>Identifies a directory entry by name.</summary>
+/// <param name="Directory">The parent directory.</param>
+/// <param name="Name">The entry's name.</param>
+/// <param name="Ino">Inode that the entry must refer to; 0 for any.</param>
 public readonly record struct NamedEntry(ulong Directory, ReadOnlyMemory<byte> Name, ulong Ino);
 
-/// <summary>Lets two entries change places, whatever they are: nobody ever sees one of the names missing.</summary>
-/// <remarks>Between directories the caller holds the rename lock and has checked ancestors, as for a
+/// <summary>Atomically swaps two directory entries of any type (RENAME_EXCHANGE).</summary>
+/// <remarks>If the directories differ, the caller must hold the rename lock and have checked ancestry, as for a
 /// <see cref="RenameOperation"/>.</remarks>
-/// <param name="first">One of them.</param>
-/// <param name="second">The other.</param>
+/// <param name="first">The first entry.</param>
+/// <param name="second">The second entry.</param>
 /// <param name="now">Time of the call.</param>
 public struct ExchangeOperation(NamedEntry first, NamedEntry second, Timespec now) : IOperation
 {
     /// <summary>None; NotFound, NotDirectory, NameTooLong, TooManyLinks, NotPermitted under retention, Corrupt;
-    /// Stale when a name leads to another inode.</summary>
+    /// Stale if an entry refers to an unexpected inode.</summary>
     public FsError Error { get; private set; }
 
     /// <inheritdoc/>
@@ -54,7 +54,7 @@ public struct ExchangeOperation(NamedEntry first, NamedEntry second, Timespec no
         if (Error != FsError.None)
             return true;
 
-        // Two names of one inode.
+        // Both entries are hard links to the same inode.
         if (one.Ino == other.Ino && one.Ino != 0)
             return true;
         if (!InodeAccess.Load(context, one.Ino, LockMode.Write, out var oneInode, out error)
@@ -87,7 +87,7 @@ public struct ExchangeOperation(NamedEntry first, NamedEntry second, Timespec no
             return false;
         }
 
-        // One copy of the directory when both are the same.
+        // If both parents are the same directory, change only one copy of its inode.
         ref var into = ref oneParent;
         if (!isOneParent)
             into = ref otherParent;

@@ -5,11 +5,11 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Finds a parent of an inode by its first back reference (engine §6.9, §7.6).</summary>
+/// <summary>Finds a parent of an inode from its first link backref.</summary>
 /// <param name="ino">Inode number.</param>
 public struct GetParentOperation(ulong ino) : IOperation
 {
-    /// <summary>None; NotFound for the root, and for inodes without a name.</summary>
+    /// <summary>None; NotFound for the root and for unlinked inodes.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>The parent.</summary>

@@ -7,10 +7,10 @@ namespace ScoutFs.Volume.Inodes;
 
 /// <summary>Reads an xattr's value.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="name">Name with prefix.</param>
+/// <param name="name">Full name, including the namespace.</param>
 public struct GetXattrOperation(ulong ino, ReadOnlyMemory<byte> name) : IOperation
 {
-    /// <summary>None, NotFound for the inode, NoXattr, Unsupported for a name of no namespace, Corrupt.</summary>
+    /// <summary>None, NotFound for the inode, NoXattr, Unsupported for an unknown namespace, Corrupt.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>The value.</summary>

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Adds to a total without an xattr: for repairs and tests (archive §9.14).</summary>
+/// <summary>Adds a delta to a totl total without an xattr, for repairs and tests.</summary>
 /// <param name="name">The three numbers of the total.</param>
 /// <param name="total">Added to the sum, modulo 2^64.</param>
 /// <param name="count">Added to the count, modulo 2^64.</param>
@@ -29,7 +29,7 @@ public struct InjectTotalOperation(TotalName name, ulong total, ulong count) : I
     }
 }
 
-/// <summary>What totals are named by: the last three numbers in the names of their xattrs.</summary>
+/// <summary>The key of a total: the last three numbers in the names of its xattrs.</summary>
 /// <param name="A">First, most significant.</param>
 /// <param name="B">Second.</param>
 /// <param name="C">Third.</param>

@@ -6,8 +6,9 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>What every operation does with inodes: load, predict index locks, store (engine §6).</summary>
-/// <remarks>Called by attempts, with the gate held. A call that returns false ends the attempt with false.</remarks>
+/// <summary>Inode steps common to all operations: load, acquire the index locks in advance, and store.</summary>
+/// <remarks>Called from attempts, with the mount-wide lock held. If a call returns false, the attempt must return false
+/// too.</remarks>
 public static class InodeAccess
 {
     /// <summary>Loads an inode under a lock of its group.</summary>
@@ -37,7 +38,7 @@ public static class InodeAccess
         return true;
     }
 
-    /// <summary>Reads an inode item's value; false when it has neither length.</summary>
+    /// <summary>Parses an inode item. Returns false if its length matches neither format version.</summary>
     public static bool TryParse(ReadOnlySpan<byte> value, out InodeItem item)
     {
         item = default;
@@ -50,7 +51,7 @@ public static class InodeAccess
         return true;
     }
 
-    /// <summary>Takes the index locks that a change of the inode will need (engine §6.6).</summary>
+    /// <summary>Takes the index locks that a change of the inode will need.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="changesData">Whether data_seq will be set too.</param>
@@ -74,9 +75,9 @@ public static class InodeAccess
 
     /// <summary>Stores a changed inode and moves its index items; cannot fail.</summary>
     /// <param name="context">The running operation.</param>
-    /// <param name="inode">The inode, prepared.</param>
+    /// <param name="inode">The inode, after <c>Prepare</c>.</param>
     /// <param name="changesData">Whether data_seq is set too.</param>
-    /// <param name="isCounted">Whether the inode's count of changes grows.</param>
+    /// <param name="isCounted">Whether to increment the inode's change counter.</param>
     public static void Store(
         OperationContext context, ref InodeHandle inode, bool changesData, bool isCounted = true)
     {
@@ -100,7 +101,7 @@ public static class InodeAccess
         Put(context, inode);
     }
 
-    /// <summary>Stores the time of access that a loaded inode has, and changes nothing else; cannot fail.</summary>
+    /// <summary>Stores the atime of a loaded inode and changes nothing else; cannot fail.</summary>
     public static void StoreAccessTime(OperationContext context, in InodeHandle inode) => Put(context, inode);
 
     /// <summary>Stores a new inode and its index items; cannot fail.</summary>
@@ -119,7 +120,7 @@ public static class InodeAccess
     /// <summary>True for a regular file.</summary>
     public static bool IsRegular(in InodeItem item) => (item.Mode & FileMode.TypeMask) == FileMode.Regular;
 
-    /// <summary>Checks that an inode has contents.</summary>
+    /// <summary>Checks that an inode is a regular file.</summary>
     /// <returns>None for a regular file; IsDirectory; Invalid for everything else.</returns>
     public static FsError CheckRegular(in InodeItem item)
     {
@@ -128,8 +129,8 @@ public static class InodeAccess
         return IsDirectory(item) ? FsError.IsDirectory : FsError.Invalid;
     }
 
-    /// <summary>Checks that an inode has contents which may be changed.</summary>
-    /// <returns>None; what <see cref="CheckRegular"/> says; NotPermitted under retention.</returns>
+    /// <summary>Checks that an inode is a regular file whose data may be changed.</summary>
+    /// <returns>None; an error of <see cref="CheckRegular"/>; NotPermitted under retention.</returns>
     public static FsError CheckChangeable(in InodeItem item)
     {
         var error = CheckRegular(item);
@@ -142,16 +143,16 @@ public static class InodeAccess
     /// <summary>True for a symlink.</summary>
     public static bool IsSymlink(in InodeItem item) => (item.Mode & FileMode.TypeMask) == FileMode.Symlink;
 
-    /// <summary>Size as programs see it: that of a symlink is the length of its target, without the NUL that is stored
-    /// with it (format §10.4).</summary>
+    /// <summary>The size that applications see. For a symlink, it excludes the NUL that is stored after the target
+    /// (format §10.4).</summary>
     public static ulong VisibleSize(in InodeItem item) =>
         IsSymlink(item) && item.Size != 0UL ? item.Size.Value - 1 : item.Size.Value;
 
-    /// <summary>True when the retention bit forbids changes (archive §10.7).</summary>
+    /// <summary>True when the retention bit forbids changes.</summary>
     public static bool IsRetained(in InodeItem item) => (item.Flags & InodeItem.FlagRetention) != 0;
 
-    /// <summary>A mode after a change by somebody without privilege: set-user-id goes, and set-group-id where the group
-    /// may execute. Elsewhere that bit means mandatory locking, and stays.</summary>
+    /// <summary>Returns the mode after a change by an unprivileged caller. Clears setuid, and setgid if the group has
+    /// execute permission; otherwise setgid means mandatory locking and is kept.</summary>
     public static uint WithoutSetId(uint mode)
     {
         const uint setUid = 0x800;
@@ -202,7 +203,7 @@ public static class InodeAccess
     private static ItemKey IndexKey(byte type, ulong major, ulong ino) =>
         type == KeyType.MetaSeq ? Keys.MetaSeqIndex(major, ino) : Keys.DataSeqIndex(major, ino);
 
-    // The primary orders versions of write-only holders (engine §4.5).
+    // The inode's lock is the primary lock: it orders the item versions of concurrent write-only holders.
     private static ulong IndexSeq(OperationContext context, in InodeHandle inode, byte type, ulong major)
     {
         bool isHeld = context.Lock(LockRange.InodeIndex(type, major), LockMode.WriteOnly, out var indexLock);
@@ -227,9 +228,9 @@ public struct InodeHandle
     /// <summary>Inode number.</summary>
     public ulong Ino;
 
-    /// <summary>Lock of its group.</summary>
+    /// <summary>The cluster lock of the inode's group.</summary>
     public ClusterLock Lock;
 
-    /// <summary>Its item, as loaded or changed since.</summary>
+    /// <summary>The inode item, including changes made since it was loaded.</summary>
     public InodeItem Item;
 }

@@ -6,8 +6,9 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Free inode numbers of the mount: one instance for directories, one for the rest (engine §6.2).</summary>
-/// <remarks>Guarded by the gate. As a need it asks the leader for more, once for all that wait.</remarks>
+/// <summary>A pool of free inode numbers. A mount has one for directories and one for all other inodes.</summary>
+/// <remarks>Guarded by the mount-wide lock. As a prerequisite, it requests more numbers from the leader, with one
+/// request for all waiters.</remarks>
 public sealed class InodeNumbers : IPrerequisite
 {
     private const ulong RequestCount = 10240;
@@ -19,9 +20,9 @@ public sealed class InodeNumbers : IPrerequisite
     private Task<FsError>? _asking;
 
     /// <summary>Creates an empty pool.</summary>
-    /// <param name="gate">The mount's gate.</param>
-    /// <param name="leader">Where numbers come from.</param>
-    /// <param name="perLock">Numbers to use of each group of 1024, 1..1024.</param>
+    /// <param name="gate">The mount-wide lock.</param>
+    /// <param name="leader">The leader, which allocates the numbers.</param>
+    /// <param name="perLock">How many numbers to use in each lock group of 1024, 1..1024.</param>
     public InodeNumbers(Lock gate, ILeader leader, ulong perLock)
     {
         Invariant.Require(perLock is >= 1 and <= FormatConstants.LockGroupSize);
@@ -30,10 +31,11 @@ public sealed class InodeNumbers : IPrerequisite
         PerLock = perLock;
     }
 
-    /// <summary>Numbers to use of each group of 1024, 1..1024; may change at any time.</summary>
+    /// <summary>How many numbers to use in each lock group of 1024, 1..1024. May change at any time.</summary>
     public ulong PerLock { get; set; }
 
-    /// <summary>Takes a number; false: make this the operation's need.</summary>
+    /// <summary>Takes a number. If it returns false, the operation must wait on this pool as its
+    /// prerequisite.</summary>
     public bool TryTake(out ulong ino)
     {
         while (_next < _end && (_next & (FormatConstants.LockGroupSize - 1)) >= PerLock)

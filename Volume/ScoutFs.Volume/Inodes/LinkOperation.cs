@@ -6,22 +6,22 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Gives an inode another name (engine §7.7).</summary>
-/// <param name="ino">The inode; with no link left only when it was made without a name.</param>
+/// <summary>Creates a hard link.</summary>
+/// <param name="ino">The inode. It may have no links only if it was created unnamed (O_TMPFILE).</param>
 /// <param name="directory">Directory of the new name.</param>
 /// <param name="name">The new name.</param>
-/// <param name="isUnnamed">The caller holds an unnamed file that is to get its first name.</param>
+/// <param name="isUnnamed">True if the caller holds an unnamed file that may get its first link.</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="pos">Position that the new name must get: nothing was added to its directory since somebody looked. 0:
-/// any.</param>
+/// <param name="pos">Readdir position that the entry must get, which proves that nothing was added to the directory
+/// since the caller read it; 0 for any.</param>
 public struct LinkOperation(
     ulong ino, ulong directory, ReadOnlyMemory<byte> name, bool isUnnamed, Timespec now, ulong pos = 0) : IOperation
 {
-    /// <summary>None; Exists, NotFound, NotDirectory, NotPermitted for a directory, TooManyLinks; Stale when the name
-    /// would get another position…</summary>
+    /// <summary>None; Exists, NotFound, NotDirectory, NotPermitted for a directory, TooManyLinks, Invalid, NameTooLong,
+    /// Corrupt; Stale if the entry would get a different position.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The inode, changed.</summary>
+    /// <summary>The updated inode.</summary>
     public InodeItem Item { get; private set; }
 
     /// <inheritdoc/>

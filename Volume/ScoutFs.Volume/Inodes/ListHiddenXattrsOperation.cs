@@ -6,12 +6,12 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Lists a batch of an inode's hidden xattrs in storage order (archive §10.3).</summary>
+/// <summary>Lists a batch of an inode's hidden xattrs in storage order.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="fromHash">Hash of the place to start from.</param>
-/// <param name="fromId">Id of the place to start from.</param>
+/// <param name="fromHash">Name hash of the starting position.</param>
+/// <param name="fromId">Xattr ID of the starting position.</param>
 /// <param name="names">Receives xattrs.</param>
-/// <param name="limitBytes">Bytes that the names may have, each with a NUL.</param>
+/// <param name="limitBytes">Maximum total length of the names, including one NUL each.</param>
 public struct ListHiddenXattrsOperation(
     ulong ino, uint fromHash, ulong fromId, List<ListedXattr> names, int limitBytes) : IOperation
 {

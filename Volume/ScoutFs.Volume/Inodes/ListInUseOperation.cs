@@ -6,19 +6,20 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>An entry of a listing with its inode, which is in use.</summary>
-/// <param name="Pos">Its position; the listing goes on at the next one.</param>
+/// <summary>A readdir entry together with its inode, on which a reference is held.</summary>
+/// <param name="Pos">The entry's position; readdir resumes at the next one.</param>
 /// <param name="Ino">Target.</param>
 /// <param name="Name">Name.</param>
 /// <param name="Item">The target.</param>
 public readonly record struct EntryInUse(ulong Pos, ulong Ino, byte[] Name, InodeItem Item);
 
-/// <summary>Lists a batch of a directory's entries with their inodes, and takes those into use (engine §7.3).</summary>
+/// <summary>Lists a batch of a directory's entries with their inodes (readdirplus) and takes a reference on each
+/// inode.</summary>
 /// <param name="directory">Directory.</param>
 /// <param name="fromPos">First position; 0 and 1 are the caller's "." and "..".</param>
-/// <param name="entries">Receives entries; empty at first.</param>
-/// <param name="room">Room for them.</param>
-/// <param name="openInodes">Takes the inodes into use.</param>
+/// <param name="entries">Receives the entries; must be empty initially.</param>
+/// <param name="room">Buffer space available for the entries.</param>
+/// <param name="openInodes">The table in which the references are taken.</param>
 public struct ListInUseOperation(
     ulong directory,
     ulong fromPos,
@@ -26,17 +27,18 @@ public struct ListInUseOperation(
     ReaddirBudget room,
     OpenInodes openInodes) : IOperation
 {
-    // Each may need a lock of its own, and an operation holds a few dozen at most.
+    // Each inode group needs its own lock, and an operation can hold only a few dozen locks.
     private const int MaxGroups = 16;
 
     private ReaddirBudget _room = room;
     private int _groups;
     private ulong _group;
 
-    /// <summary>None, NotFound, NotDirectory or Corrupt. Entries that were listed before an error are in use.</summary>
+    /// <summary>None, NotFound, NotDirectory or Corrupt. Entries listed before an error keep their
+    /// references.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Position of the next entry when the listing ended before it; 0: there may be none.</summary>
+    /// <summary>Position of the first entry that did not fit in the batch; 0 if there may be none.</summary>
     public ulong NextPos { get; private set; }
 
     /// <inheritdoc/>
@@ -48,7 +50,7 @@ public struct ListInUseOperation(
             error = FsError.NotDirectory;
         Error = error;
 
-        // What an earlier attempt listed stays: its last position says where to go on.
+        // Keep the entries of an earlier attempt and resume after the last one.
         ulong pos = entries.Count > 0 ? entries[^1].Pos + 1 : fromPos < 2 ? 2 : fromPos;
         var last = Keys.Readdir(directory, _room.LastPos);
         for (var from = Keys.Readdir(directory, pos); Error == FsError.None && from <= last;)
@@ -59,7 +61,7 @@ public struct ListInUseOperation(
                 return true;
             int nameBytes = value.Length - Disk.SizeOf<DirentHeader>();
 
-            // Behind the greatest position a listing would begin again.
+            // After the maximum position, readdir would wrap around and restart.
             if (nameBytes <= 0 || key.Second == ulong.MaxValue)
                 Error = FsError.Corrupt;
             if (Error != FsError.None)
@@ -78,7 +80,7 @@ public struct ListInUseOperation(
                 return false;
             if (error != FsError.None)
             {
-                // An entry without an inode: no transaction leaves that behind.
+                // No transaction leaves an entry without its inode, so this is corruption.
                 Error = error == FsError.NotFound ? FsError.Corrupt : error;
                 return true;
             }

@@ -6,10 +6,10 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Lists the inodes of a lock group that have any item (archive §9.12).</summary>
-/// <param name="first">First number wanted; the listing ends with its group of 1024.</param>
+/// <summary>Lists the inodes of a lock group that have any item.</summary>
+/// <param name="first">First inode number. The listing stops at the end of its lock group of 1024.</param>
 /// <param name="inos">Receives up to <paramref name="limit"/> numbers, ascending.</param>
-/// <param name="limit">Numbers at most.</param>
+/// <param name="limit">Maximum number of inodes.</param>
 public struct ListInodesOperation(ulong first, List<ulong> inos, int limit) : IOperation
 {
     private readonly LockRange _range = LockRange.InodeGroup(first);

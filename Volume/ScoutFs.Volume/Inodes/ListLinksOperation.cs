@@ -6,19 +6,19 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>A directory entry that names an inode.</summary>
-/// <param name="Directory">Directory it is in.</param>
+/// <summary>A directory entry that refers to an inode.</summary>
+/// <param name="Directory">The parent directory.</param>
 /// <param name="Pos">Position in the directory.</param>
 /// <param name="Type">Type of the inode.</param>
 /// <param name="Name">Name.</param>
 public readonly record struct InodeLink(ulong Directory, ulong Pos, DirentType Type, byte[] Name);
 
-/// <summary>Lists the entries that name an inode, by its back references (archive §9.12).</summary>
+/// <summary>Lists the hard links of an inode from its link backrefs.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="directory">Directory of the place to start from, inclusive.</param>
-/// <param name="pos">Position of the place to start from, inclusive.</param>
+/// <param name="directory">Directory at which to start, inclusive.</param>
+/// <param name="pos">Position in that directory at which to start, inclusive.</param>
 /// <param name="links">Receives up to <paramref name="limit"/> entries, ordered by directory and position.</param>
-/// <param name="limit">Entries at most.</param>
+/// <param name="limit">Maximum number of entries.</param>
 public struct ListLinksOperation(ulong ino, ulong directory, ulong pos, List<InodeLink> links, int limit)
     : IOperation
 {
@@ -29,7 +29,7 @@ public struct ListLinksOperation(ulong ino, ulong directory, ulong pos, List<Ino
     /// <summary>None or Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>True when nothing follows.</summary>
+    /// <summary>True at the end of the list.</summary>
     public bool IsEnd { get; private set; }
 
     /// <inheritdoc/>

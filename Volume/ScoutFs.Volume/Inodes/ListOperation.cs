@@ -7,19 +7,19 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>One entry of a listing.</summary>
-/// <param name="Pos">Its position; the listing goes on at the next one.</param>
+/// <summary>A readdir entry.</summary>
+/// <param name="Pos">The entry's position; readdir resumes at the next one.</param>
 /// <param name="Ino">Target.</param>
 /// <param name="Type">Type of the target.</param>
 /// <param name="Name">Name.</param>
 public readonly record struct ListedEntry(ulong Pos, ulong Ino, DirentType Type, byte[] Name);
 
-/// <summary>Lists a batch of a directory's entries in order of their positions (engine §7.3).</summary>
+/// <summary>Lists a batch of a directory's entries in order of their positions.</summary>
 /// <param name="directory">Directory.</param>
 /// <param name="fromPos">First position; 0 and 1 are the caller's "." and "..".</param>
 /// <param name="entries">Receives up to <paramref name="limit"/> entries.</param>
-/// <param name="limit">Entries at most.</param>
-/// <param name="room">Room for them.</param>
+/// <param name="limit">Maximum number of entries.</param>
+/// <param name="room">Buffer space available for the entries.</param>
 public struct ListOperation(
     ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ReaddirBudget room) : IOperation
 {
@@ -28,10 +28,10 @@ public struct ListOperation(
     /// <summary>None, NotFound, NotDirectory or Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>True when nothing follows.</summary>
+    /// <summary>True at the end of the list.</summary>
     public bool IsEnd { get; private set; }
 
-    /// <summary>Position of the next entry when the room has ended the listing; 0: there may be none.</summary>
+    /// <summary>Position of the first entry that did not fit in the buffer; 0 if there may be none.</summary>
     public ulong NextPos { get; private set; }
 
     /// <inheritdoc/>
@@ -45,7 +45,7 @@ public struct ListOperation(
         if (error != FsError.None)
             return true;
 
-        // What an earlier attempt listed stays: its last position says where to go on.
+        // Keep the entries of an earlier attempt and resume after the last one.
         ulong pos = entries.Count > 0 ? entries[^1].Pos + 1 : Math.Max(fromPos, 2);
         var last = Keys.Readdir(directory, _room.LastPos);
         var from = Keys.Readdir(directory, pos);
@@ -65,7 +65,7 @@ public struct ListOperation(
                 return true;
             }
 
-            // Behind the greatest position a listing would begin again.
+            // After the maximum position, readdir would wrap around and restart.
             if (value.Length <= Disk.SizeOf<DirentHeader>() || key.Second == ulong.MaxValue)
             {
                 context.Counters.AddGated(Counter.CorruptDirentReaddirNameLen);

@@ -8,13 +8,13 @@ using ScoutFs.Volume.Transactions;
 namespace ScoutFs.Volume.Inodes;
 
 /// <summary>A listed xattr.</summary>
-/// <param name="Name">Name with prefix.</param>
+/// <param name="Name">Full name, including the namespace.</param>
 /// <param name="Hash">Hash of the name, first part of the storage order.</param>
 /// <param name="Id">Id, second part of the storage order.</param>
 /// <param name="ValueBytes">Length of the value.</param>
 public readonly record struct ListedXattr(byte[] Name, uint Hash, ulong Id, int ValueBytes)
 {
-    /// <summary>True when ordinary listings leave it out.</summary>
+    /// <summary>True if listxattr omits it.</summary>
     public bool IsHidden => (XattrName.TagsOf(Name) & XattrTags.Hide) != 0;
 
     /// <summary>The value, if the caller asked for it.</summary>
@@ -23,8 +23,8 @@ public readonly record struct ListedXattr(byte[] Name, uint Hash, ulong Id, int 
 
 /// <summary>Lists all xattrs of an inode in storage order.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="names">Receives them.</param>
-/// <param name="wantsValue">Chooses by name those whose values are read too; null: none.</param>
+/// <param name="names">Receives the xattrs.</param>
+/// <param name="wantsValue">Selects by name the xattrs whose values are also read; null for none.</param>
 public struct ListXattrsOperation(ulong ino, List<ListedXattr> names, Func<byte[], bool>? wantsValue = null)
     : IOperation
 {

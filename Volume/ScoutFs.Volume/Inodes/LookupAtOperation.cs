@@ -9,8 +9,8 @@ namespace ScoutFs.Volume.Inodes;
 /// <summary>Reads the entry at a position of a directory, and its inode.</summary>
 /// <param name="directory">Directory.</param>
 /// <param name="pos">Position.</param>
-/// <param name="name">Receives the name; 255 bytes at least.</param>
-/// <param name="openInodes">Takes the inode into use there; null: not.</param>
+/// <param name="name">Receives the name; must hold at least 255 bytes.</param>
+/// <param name="openInodes">If not null, a reference to the inode is taken in this table.</param>
 public struct LookupAtOperation(ulong directory, ulong pos, Memory<byte> name, OpenInodes? openInodes) : IOperation
 {
     /// <summary>None, NotFound, NotDirectory or Corrupt.</summary>

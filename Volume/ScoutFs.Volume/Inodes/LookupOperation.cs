@@ -6,10 +6,10 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Looks a name up in a directory and reads the inode.</summary>
+/// <summary>Looks up a name in a directory and reads the inode.</summary>
 /// <param name="directory">Directory.</param>
-/// <param name="name">Name; "." and ".." are the caller's.</param>
-/// <param name="openInodes">Takes the inode into use there; null: not.</param>
+/// <param name="name">The name. The caller handles "." and "..".</param>
+/// <param name="openInodes">If not null, a reference to the inode is taken in this table.</param>
 public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenInodes? openInodes = null) : IOperation
 {
     /// <summary>None, NotFound, NotDirectory, NameTooLong, Invalid or Corrupt.</summary>
@@ -18,10 +18,10 @@ public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenIn
     /// <summary>Inode number.</summary>
     public ulong Ino { get; private set; }
 
-    /// <summary>The inode; where the directory has no such name, the directory.</summary>
+    /// <summary>The inode, or the directory's inode if the name does not exist.</summary>
     public InodeItem Item { get; private set; }
 
-    /// <summary>Position that the directory gives to the next name.</summary>
+    /// <summary>The readdir position that the directory's next new entry will get.</summary>
     public ulong NextPos { get; private set; }
 
     /// <inheritdoc/>
@@ -48,7 +48,7 @@ public struct LookupOperation(ulong directory, ReadOnlyMemory<byte> name, OpenIn
         if (!InodeAccess.Load(context, entry.Ino, LockMode.Read, out var inode, out error))
             return false;
 
-        // An entry without an inode: no transaction leaves that behind.
+        // No transaction leaves an entry without its inode, so this is corruption.
         Error = error == FsError.NotFound ? FsError.Corrupt : error;
         Ino = entry.Ino;
         Item = inode.Item;

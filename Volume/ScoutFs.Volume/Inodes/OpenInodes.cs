@@ -7,8 +7,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Inodes that are in use on this mount: open, or known to the host's kernel (engine §6.7).</summary>
-/// <remarks>An inode in use is not deleted, here or elsewhere, however many links it has. Takes the gate
+/// <summary>Reference counts of the inodes in use on this mount: open, or cached by the host's kernel.</summary>
+/// <remarks>No mount deletes an inode that is in use, even if it has no links. Acquires the mount-wide lock
 /// itself.</remarks>
 public sealed class OpenInodes
 {
@@ -17,10 +17,10 @@ public sealed class OpenInodes
     private readonly HashSet<ulong> _unlinked = [];
     private readonly HashSet<ulong> _recalling = [];
 
-    /// <summary>Creates the set, empty.</summary>
+    /// <summary>Creates an empty table.</summary>
     public OpenInodes(Lock gate) => _gate = gate;
 
-    /// <summary>Inodes in use.</summary>
+    /// <summary>Number of inodes in use.</summary>
     public int Count
     {
         get
@@ -30,7 +30,7 @@ public sealed class OpenInodes
         }
     }
 
-    /// <summary>One more use.</summary>
+    /// <summary>Takes a reference.</summary>
     public void Open(ulong ino)
     {
         lock (_gate)
@@ -45,7 +45,8 @@ public sealed class OpenInodes
     }
 
     /// <summary>Whether an unlinked inode is being recalled: from the first wait for its offline data until its last
-    /// use ends. The first staged block wakes the reader, and the recall must be able to continue.</summary>
+    /// reference is dropped. The first staged block wakes the reader, and the recall must be able to
+    /// continue.</summary>
     public bool KeepRecalling(ulong ino, bool hasWaiter)
     {
         lock (_gate)
@@ -56,7 +57,7 @@ public sealed class OpenInodes
         }
     }
 
-    /// <summary>Lists all in use, ascending: neighbours are stored together.</summary>
+    /// <summary>Lists all inodes in use, in ascending order because adjacent inodes are stored together.</summary>
     public ulong[] List()
     {
         ulong[] inos;
@@ -66,10 +67,10 @@ public sealed class OpenInodes
         return inos;
     }
 
-    /// <summary>Lists those of a lock's range that are in use, ascending.</summary>
-    /// <param name="first">First number.</param>
-    /// <param name="last">Last number, fewer than a lock group behind it.</param>
-    /// <param name="always">One that counts as in use.</param>
+    /// <summary>Lists the inodes in use within a lock's range, in ascending order.</summary>
+    /// <param name="first">First inode number.</param>
+    /// <param name="last">Last inode number; the range spans at most one lock group.</param>
+    /// <param name="always">An inode that always counts as in use.</param>
     public ulong[] List(ulong first, ulong last, ulong always)
     {
         var inos = new List<ulong>();
@@ -86,11 +87,11 @@ public sealed class OpenInodes
         return [.. inos];
     }
 
-    /// <summary>Ends uses.</summary>
+    /// <summary>Drops references.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="uses">How many.</param>
-    /// <param name="isUnlinked">After the last: a deletion was put off until now.</param>
-    /// <returns>True when it was the last.</returns>
+    /// <param name="uses">Number of references to drop.</param>
+    /// <param name="isUnlinked">True if the last reference was dropped and a deferred deletion is now due.</param>
+    /// <returns>True if the last reference was dropped.</returns>
     public bool Close(ulong ino, int uses, out bool isUnlinked)
     {
         isUnlinked = false;
@@ -110,8 +111,8 @@ public sealed class OpenInodes
         }
     }
 
-    /// <summary>Puts a deletion off until the last use of the inode ends.</summary>
-    /// <returns>False when nobody uses it: it may be deleted now.</returns>
+    /// <summary>Defers a deletion until the inode's last reference is dropped.</summary>
+    /// <returns>False if the inode is not in use and may be deleted now.</returns>
     public bool PutOff(ulong ino)
     {
         lock (_gate)
@@ -123,13 +124,13 @@ public sealed class OpenInodes
         }
     }
 
-    /// <summary>Sets the bits of a group's inodes in use.</summary>
+    /// <summary>Fills a bitmap of the inodes in use in a lock group.</summary>
     public void Read(ulong group, Span<byte> bits)
     {
         bits.Clear();
         lock (_gate)
         {
-            // Millions may be in use, but a group has few numbers.
+            // Iterate over the group, not the table: millions of inodes may be in use.
             for (int bit = 0; bit < (int)FormatConstants.LockGroupSize; bit++)
             {
                 if (_counts.ContainsKey((group * FormatConstants.LockGroupSize) + (ulong)bit))

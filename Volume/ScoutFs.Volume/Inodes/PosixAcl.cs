@@ -21,10 +21,10 @@ public struct PosixAclEntry
     /// <summary>A group, by id.</summary>
     public const ushort TagGroup = 8;
 
-    /// <summary>Most that users, groups and the file's group get.</summary>
+    /// <summary>Upper limit on the permissions of named users, named groups and the owning group.</summary>
     public const ushort TagMask = 16;
 
-    /// <summary>Everybody else.</summary>
+    /// <summary>All other users.</summary>
     public const ushort TagOther = 32;
 
     /// <summary>One of the tags.</summary>
@@ -40,8 +40,8 @@ public struct PosixAclEntry
     public Le32 Id;
 }
 
-/// <summary>POSIX ACLs in their xattr form: version 2, then entries of 8 bytes (archive §10.6).</summary>
-/// <remarks>Pure functions, any thread.</remarks>
+/// <summary>POSIX ACLs in their xattr form: version 2, then entries of 8 bytes.</summary>
+/// <remarks>Pure functions; thread-safe.</remarks>
 public static class PosixAcl
 {
     private const int HeaderBytes = 4;
@@ -51,10 +51,10 @@ public static class PosixAcl
     /// <summary>Name of the xattr that holds a file's ACL.</summary>
     public static ReadOnlySpan<byte> AccessName => "system.posix_acl_access"u8;
 
-    /// <summary>Name of the xattr that holds what a directory's new files get.</summary>
+    /// <summary>Name of the xattr that holds a directory's default ACL.</summary>
     public static ReadOnlySpan<byte> DefaultName => "system.posix_acl_default"u8;
 
-    /// <summary>True for a well-formed ACL with the entries that every ACL has, in their order.</summary>
+    /// <summary>True if the ACL is well formed and has the required entries in the required order.</summary>
     public static bool IsValid(ReadOnlySpan<byte> acl)
     {
         if (acl.Length < HeaderBytes || (acl.Length - HeaderBytes) % EntryBytes != 0
@@ -85,10 +85,11 @@ public static class PosixAcl
     public static ReadOnlySpan<PosixAclEntry> EntriesOf(ReadOnlySpan<byte> acl) =>
         IsValid(acl) ? Entries(acl) : default;
 
-    /// <summary>True when the permission bits alone say the same.</summary>
+    /// <summary>True if the ACL is equivalent to plain mode bits.</summary>
     public static bool IsTrivial(ReadOnlySpan<byte> acl) => Entries(acl).Length == 3;
 
-    /// <summary>A mode with the permission bits of a valid ACL; the group's are the mask, where there is one.</summary>
+    /// <summary>Returns the mode with its permission bits taken from a valid ACL. The group bits come from the mask
+    /// entry if there is one.</summary>
     public static uint ToMode(ReadOnlySpan<byte> acl, uint mode)
     {
         uint permissions = 0;
@@ -138,9 +139,10 @@ public static class PosixAcl
         }
     }
 
-    /// <summary>Makes a directory's default ACL the ACL of a new file: what the mode does not ask for goes.</summary>
-    /// <param name="acl">A copy of a valid default ACL; becomes the file's.</param>
-    /// <param name="mode">Mode asked for, without a umask.</param>
+    /// <summary>Turns a directory's default ACL into the access ACL of a new file, removing permissions that the mode
+    /// does not request.</summary>
+    /// <param name="acl">A copy of a valid default ACL; modified in place.</param>
+    /// <param name="mode">The requested mode, with no umask applied.</param>
     /// <returns>The file's mode.</returns>
     public static uint Inherit(Span<byte> acl, uint mode)
     {
@@ -165,18 +167,18 @@ public static class PosixAcl
         return ToMode(acl, mode);
     }
 
-    /// <summary>Whether a valid ACL gives somebody an access, as Linux decides it.</summary>
+    /// <summary>Whether a valid ACL grants an access, by the rules of Linux.</summary>
     /// <param name="acl">The ACL.</param>
     /// <param name="owner">The file's owner.</param>
     /// <param name="group">The file's group.</param>
-    /// <param name="uid">Who asks.</param>
-    /// <param name="isIn">Whether whoever asks is in a group.</param>
+    /// <param name="uid">The caller's UID.</param>
+    /// <param name="isIn">Tests whether the caller is a member of a group.</param>
     /// <param name="access">Permission bits wanted, 0..7.</param>
     public static bool Allows(
         ReadOnlySpan<byte> acl, uint owner, uint group, uint uid, Func<uint, bool> isIn, uint access)
     {
-        // The mask limits all but owner and others. One group that gives the access is enough; if there are only
-        // others, those who have no group here are meant.
+        // The mask limits every entry except owner and other. One matching group that grants the access is enough. The
+        // other entry applies only if no group matches.
         uint mask = 7;
         foreach (ref readonly var entry in Entries(acl))
         {

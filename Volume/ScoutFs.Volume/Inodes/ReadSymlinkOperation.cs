@@ -10,7 +10,7 @@ namespace ScoutFs.Volume.Inodes;
 /// <param name="ino">Inode number.</param>
 public struct ReadSymlinkOperation(ulong ino) : IOperation
 {
-    /// <summary>None, NotFound, Invalid when it is no symlink, or Corrupt.</summary>
+    /// <summary>None, NotFound, Invalid if the inode is not a symlink, or Corrupt.</summary>
     public FsError Error { get; private set; }
 
     /// <summary>Target without NUL.</summary>

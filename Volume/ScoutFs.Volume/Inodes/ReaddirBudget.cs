@@ -1,23 +1,23 @@
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Room for the entries of a listing, as kernels lay them out.</summary>
-/// <param name="overheadBytes">What an entry costs besides its name; the sum is rounded up to 8 bytes.</param>
-/// <param name="limitBytes">What all entries may cost.</param>
+/// <summary>Tracks the space left in a readdir buffer, using the kernel's entry layout.</summary>
+/// <param name="overheadBytes">Size of an entry without its name. The total is rounded up to 8 bytes.</param>
+/// <param name="limitBytes">Size of the buffer.</param>
 public struct ReaddirBudget(int overheadBytes, int limitBytes)
 {
     private int _leftBytes = limitBytes;
 
-    /// <summary>Last position that is listed. Entries that are renamed meanwhile get new ones behind all others: a
-    /// listing that took those as well might never end.</summary>
+    /// <summary>Last position to list. An entry renamed during a readdir gets a new, highest position, so a readdir
+    /// without this limit might never end.</summary>
     public ulong LastPos { get; init; } = ulong.MaxValue;
 
-    /// <summary>Room for any number of entries.</summary>
+    /// <summary>A budget without a limit.</summary>
     public static ReaddirBudget Unlimited => new(0, int.MaxValue);
 
-    /// <summary>Whether there is room for an entry whose name has that length.</summary>
+    /// <summary>Whether an entry with a name of this length fits.</summary>
     public readonly bool Fits(int nameBytes) => CostOf(nameBytes) <= _leftBytes;
 
-    /// <summary>Takes room for an entry that fits.</summary>
+    /// <summary>Charges an entry that fits to the budget.</summary>
     public void Take(int nameBytes) => _leftBytes -= CostOf(nameBytes);
 
     private readonly int CostOf(int nameBytes) => (nameBytes + overheadBytes + 7) & ~7;

@@ -6,32 +6,32 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>What a rename depends on, besides names.</summary>
-/// <param name="Ino">Inode that the old name must lead to; 0: any.</param>
-/// <param name="Pos">Position that the new name must get: nothing was added to its directory since somebody looked. 0:
-/// any. </param>
-/// <param name="ReplacesDirectories">A file may replace an empty directory, and a directory a file.</param>
-/// <param name="Replaced">Name in the new directory that goes instead of the new name, which must not be there; empty:
-/// the new name itself.</param>
+/// <summary>Preconditions and options of a rename.</summary>
+/// <param name="Ino">Inode that the old name must refer to; 0 for any.</param>
+/// <param name="Pos">Readdir position that the new entry must get, which proves that nothing was added to the directory
+/// since the caller read it; 0 for any.</param>
+/// <param name="ReplacesDirectories">A file may replace an empty directory, and a directory may replace a file.</param>
+/// <param name="Replaced">If not empty, the entry to replace in the new directory; the new name must then not exist. If
+/// empty, the new name itself is replaced.</param>
 public readonly record struct RenamePreconditions(
     ulong Ino = 0, ulong Pos = 0, bool ReplacesDirectories = false, ReadOnlyMemory<byte> Replaced = default)
 {
-    /// <summary>Name that goes, if it is there.</summary>
+    /// <summary>The name of the entry that the rename replaces, if it exists.</summary>
     internal ReadOnlyMemory<byte> NameThatGoes(ReadOnlyMemory<byte> newName) => Replaced.IsEmpty ? newName : Replaced;
 }
 
-/// <summary>Gives an entry another name or directory, replacing what is there (engine §7.6).</summary>
+/// <summary>Renames or moves a directory entry, replacing any existing target.</summary>
 /// <remarks>
-/// Between directories the caller holds the rename lock and has checked ancestors with
-/// <see cref="GetParentOperation"/>: while it is held, no directory changes its parent.
+/// If the directories differ, the caller must hold the rename lock and have checked ancestry with
+/// <see cref="GetParentOperation"/>. No directory changes its parent while that lock is held.
 /// </remarks>
 /// <param name="oldDirectory">Directory of the entry.</param>
-/// <param name="oldName">Its name.</param>
-/// <param name="newDirectory">Directory it goes to.</param>
+/// <param name="oldName">Old name.</param>
+/// <param name="newDirectory">Destination directory.</param>
 /// <param name="newName">New name.</param>
-/// <param name="isNoReplace">Exists instead of replacing.</param>
+/// <param name="isNoReplace">True to fail with Exists instead of replacing (RENAME_NOREPLACE).</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="terms">What else must be so.</param>
+/// <param name="terms">Additional preconditions.</param>
 public struct RenameOperation(
     ulong oldDirectory,
     ReadOnlyMemory<byte> oldName,
@@ -42,12 +42,12 @@ public struct RenameOperation(
     RenamePreconditions terms = default) : IOperation
 {
     /// <summary>
-    /// None; NotFound, also when the old name leads to another inode; Exists, NotDirectory, IsDirectory, NotEmpty,
-    /// NameTooLong, TooManyLinks, NotPermitted, Corrupt; Stale when the new name would get another position.
+    /// None; NotFound, also if the old name refers to an unexpected inode; Exists, NotDirectory, IsDirectory, NotEmpty,
+    /// NameTooLong, TooManyLinks, NotPermitted, Corrupt; Stale if the new entry would get a different position.
     /// </summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The old name leads to another inode than was meant.</summary>
+    /// <summary>True if the old name refers to an unexpected inode.</summary>
     public bool IsOther { get; private set; }
 
     /// <summary>Inode that was moved.</summary>
@@ -56,7 +56,7 @@ public struct RenameOperation(
     /// <summary>Inode that was replaced, or 0.</summary>
     public ulong ReplacedIno { get; private set; }
 
-    /// <summary>Links that the replaced inode has left; with 0 it is an orphan now.</summary>
+    /// <summary>Remaining link count of the replaced inode; at 0 it is an orphan.</summary>
     public uint ReplacedLinksLeft { get; private set; }
 
     /// <inheritdoc/>
@@ -97,7 +97,7 @@ public struct RenameOperation(
             return true;
         }
 
-        // Two names of one inode: nothing happens. Damaged entries say nothing about their inodes.
+        // Renaming onto another link of the same inode is a no-op. Corrupt entries (inode 0) never count as such.
         if (isReplacing && replaced.Ino == entry.Ino && entry.Ino != 0)
             return true;
         var victim = default(InodeHandle);
@@ -139,7 +139,7 @@ public struct RenameOperation(
         if (!context.Hold(isAllocating: true))
             return false;
 
-        // One copy of the directory when both are the same.
+        // If both parents are the same directory, change only one copy of its inode.
         ref var into = ref source;
         if (!isOneDirectory)
             into = ref target;

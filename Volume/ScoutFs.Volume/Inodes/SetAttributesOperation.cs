@@ -6,14 +6,14 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Attributes to set; null leaves one alone. The size is <c>TruncateOperation</c>'s.</summary>
+/// <summary>Attributes to set. Null leaves an attribute unchanged. <c>TruncateOperation</c> sets the size.</summary>
 public readonly record struct AttributeChanges
 {
     /// <summary>Permission bits, without the type.</summary>
     public uint? Permissions { get; init; }
 
-    /// <summary>Set-id bits go, as when somebody without privilege changes a file: set-user-id, and set-group-id where
-    /// the group may execute. Directories keep them.</summary>
+    /// <summary>Clears setuid, and setgid if the group has execute permission, as when an unprivileged caller changes a
+    /// file. Ignored for directories.</summary>
     public bool ClearsSetId { get; init; }
 
     /// <summary>Owner.</summary>
@@ -22,30 +22,31 @@ public readonly record struct AttributeChanges
     /// <summary>Group.</summary>
     public uint? Gid { get; init; }
 
-    /// <summary>Last access.</summary>
+    /// <summary>Time of the last access.</summary>
     public Timespec? Atime { get; init; }
 
-    /// <summary>Last change of contents.</summary>
+    /// <summary>Time of the last data change.</summary>
     public Timespec? Mtime { get; init; }
 
-    /// <summary>Last change of the inode; the time of the call when null.</summary>
+    /// <summary>Time of the last inode change; null means the time of the call.</summary>
     public Timespec? Ctime { get; init; }
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time.</summary>
     public Timespec? Crtime { get; init; }
 
-    /// <summary>Project id; needs format version 2.</summary>
+    /// <summary>Project ID; needs format version 2.</summary>
     public ulong? Project { get; init; }
 
-    /// <summary>Xattrs to set or remove; no POSIX ACL among them.</summary>
+    /// <summary>Xattrs to set or remove; must not include a POSIX ACL.</summary>
     public IReadOnlyList<XattrChange>? Xattrs { get; init; }
 
-    /// <summary>The inode's count of changes when somebody looked; Stale when it is another one. Null: any.</summary>
+    /// <summary>Expected value of the inode's change counter; a mismatch fails with Stale. Null skips the
+    /// check.</summary>
     public ulong? Version { get; init; }
 
     /// <summary>Sets the times.</summary>
     /// <param name="item">The inode.</param>
-    /// <param name="now">Time of the call, which that of the last change gets unless it is given.</param>
+    /// <param name="now">Time of the call, the default for ctime.</param>
     internal void SetTimes(ref InodeItem item, in Timespec now)
     {
         item.Atime = Atime ?? item.Atime;
@@ -55,17 +56,17 @@ public readonly record struct AttributeChanges
     }
 }
 
-/// <summary>Sets attributes of an inode (engine §6.5).</summary>
+/// <summary>Sets attributes of an inode.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="changes">What to set.</param>
 /// <param name="now">Time of the call.</param>
 public struct SetAttributesOperation(ulong ino, AttributeChanges changes, Timespec now) : IOperation
 {
     /// <summary>None; NotFound, NotPermitted under retention, Unsupported (project id in format version 1,
-    /// permissions of a symlink), Stale, what setting one of the xattrs would end with, Corrupt.</summary>
+    /// permissions of a symlink), Stale, any error of setting an xattr, Corrupt.</summary>
     public FsError Error { get; private set; }
 
-    /// <summary>The inode, changed.</summary>
+    /// <summary>The updated inode.</summary>
     public InodeItem Item { get; private set; }
 
     /// <inheritdoc/>

@@ -6,23 +6,23 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>All that says who may do what with an inode.</summary>
+/// <summary>The ownership, mode and security xattrs of an inode.</summary>
 /// <param name="Uid">Owner.</param>
 /// <param name="Gid">Group.</param>
-/// <param name="Mode">Type and permissions; they say the same as a POSIX ACL among the xattrs.</param>
-/// <param name="Xattrs">Xattrs; others stay as they are.</param>
+/// <param name="Mode">Type and permissions; must agree with any POSIX ACL among the xattrs.</param>
+/// <param name="Xattrs">Xattrs to set or remove. Other xattrs do not change.</param>
 public sealed record InodeRights(uint Uid, uint Gid, uint Mode, IReadOnlyList<XattrChange> Xattrs);
 
-/// <summary>Replaces owner, group, mode and the xattrs that go with them in one step: at no moment has anybody more
-/// rights than before or afterwards.</summary>
+/// <summary>Atomically replaces the owner, group, mode and related xattrs, so that no intermediate state grants extra
+/// access.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="before">The inode as the caller knows it.</param>
-/// <param name="rights">Its new rights.</param>
+/// <param name="before">The inode as the caller last read it.</param>
+/// <param name="rights">The new permissions.</param>
 /// <param name="now">Time of the call.</param>
 public struct SetRightsOperation(ulong ino, InodeItem before, InodeRights rights, Timespec now) : IOperation
 {
-    /// <summary>None; NotFound, NotPermitted under retention; Stale when owner, group or mode have changed since the
-    /// caller looked; what setting one of the xattrs would end with; Corrupt.</summary>
+    /// <summary>None; NotFound, NotPermitted under retention; Stale if the owner, group or mode changed since the
+    /// caller read them; any error of setting an xattr; Corrupt.</summary>
     public FsError Error { get; private set; }
 
     /// <inheritdoc/>

@@ -6,10 +6,10 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>What an xattr that is set must or must not be before.</summary>
+/// <summary>Whether an xattr must already exist when it is set, like the flags of setxattr(2).</summary>
 public enum XattrMode
 {
-    /// <summary>Anything.</summary>
+    /// <summary>It may or may not exist.</summary>
     Any,
 
     /// <summary>It must not exist.</summary>
@@ -19,16 +19,16 @@ public enum XattrMode
     Replace,
 }
 
-/// <summary>Sets or removes an xattr (archive §10.1–10.3).</summary>
+/// <summary>Sets or removes an xattr.</summary>
 /// <param name="ino">Inode number.</param>
-/// <param name="name">Name with prefix.</param>
+/// <param name="name">Full name, including the namespace.</param>
 /// <param name="value">The value; null removes the xattr.</param>
-/// <param name="mode">What it must be before.</param>
+/// <param name="mode">Whether the xattr must already exist.</param>
 /// <param name="now">Time of the call.</param>
 public struct SetXattrOperation(
     ulong ino, ReadOnlyMemory<byte> name, byte[]? value, XattrMode mode, Timespec now) : IOperation
 {
-    // An ACL that says no more than the mode is folded into it.
+    // An ACL that is equivalent to mode bits is folded into the mode and not stored.
     private readonly byte[]? _stored = value is not null && name.Span.SequenceEqual(PosixAcl.AccessName)
         && PosixAcl.IsValid(value) && PosixAcl.IsTrivial(value)
         ? null
@@ -68,7 +68,7 @@ public struct SetXattrOperation(
             return true;
         }
 
-        // A position in the index is there or not: setting it again changes nothing.
+        // An indx xattr has no value to update, so setting it again is a no-op.
         if (isFound && value is not null && (tags & XattrTags.Indx) != 0)
             return true;
         byte[]? before = null;

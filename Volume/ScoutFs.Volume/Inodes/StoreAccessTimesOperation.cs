@@ -5,8 +5,9 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Stores times of access that reads have moved, of inodes of one lock group.</summary>
-/// <remarks>Agents follow meta_seq to find what has changed, and read files to archive them: it stays.</remarks>
+/// <summary>Stores the pending atime updates of inodes in one lock group.</summary>
+/// <remarks>Does not change meta_seq. Archive agents follow meta_seq to find changes, and their own reads must not
+/// appear as changes.</remarks>
 /// <param name="inos">Inode numbers.</param>
 public struct StoreAccessTimesOperation(ReadOnlyMemory<ulong> inos) : IOperation
 {

@@ -6,25 +6,25 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Removes a name: of a file, or of an empty directory (engine §7.7).</summary>
+/// <summary>Removes the directory entry of a file (unlink) or of an empty directory (rmdir).</summary>
 /// <param name="directory">Directory.</param>
 /// <param name="name">Name.</param>
-/// <param name="isRmdir">A directory is to be removed, nothing else.</param>
+/// <param name="isRmdir">True for rmdir, false for unlink.</param>
 /// <param name="now">Time of the call.</param>
-/// <param name="ino">Inode that the name must lead to; 0: any.</param>
+/// <param name="ino">Inode that the name must refer to; 0 for any.</param>
 public struct UnlinkOperation(
     ulong directory, ReadOnlyMemory<byte> name, bool isRmdir, Timespec now, ulong ino = 0) : IOperation
 {
     /// <summary>
-    /// None; NotFound, NotDirectory, IsDirectory, NotEmpty, NotPermitted under retention, Corrupt; Stale when the name
-    /// leads to another inode.
+    /// None; NotFound, NotDirectory, IsDirectory, NotEmpty, NotPermitted under retention, Corrupt; Stale if the name
+    /// refers to an unexpected inode.
     /// </summary>
     public FsError Error { get; private set; }
 
-    /// <summary>Inode that the name led to.</summary>
+    /// <summary>The inode that the name referred to.</summary>
     public ulong Ino { get; private set; }
 
-    /// <summary>Links that are left; with 0 the inode is an orphan now.</summary>
+    /// <summary>Remaining link count; at 0 the inode is an orphan.</summary>
     public uint LinksLeft { get; private set; }
 
     /// <inheritdoc/>

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>Notes that a directory or symlink was read.</summary>
+/// <summary>Updates the atime of a directory or symlink that was read.</summary>
 /// <param name="ino">Inode number.</param>
 /// <param name="now">Time of the call.</param>
 public struct UpdateAtimeOperation(ulong ino, Timespec now) : IOperation

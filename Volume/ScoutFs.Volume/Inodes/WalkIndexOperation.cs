@@ -6,31 +6,31 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>An index of all inodes; the archive agent's values, never renumber (archive §9.3).</summary>
+/// <summary>Selects an inode index. Archive agents use these values; never renumber them.</summary>
 public enum InodeIndex : byte
 {
     /// <summary>By the last change of the inode.</summary>
     MetaSeq = 0,
 
-    /// <summary>By the last change of contents; regular files only.</summary>
+    /// <summary>By the last data change; regular files only.</summary>
     DataSeq = 1,
 }
 
-/// <summary>A place in an index of inodes.</summary>
+/// <summary>A position in an inode index.</summary>
 /// <param name="Seq">Seq of the change.</param>
 /// <param name="Ino">Inode number.</param>
 public readonly record struct IndexedInode(ulong Seq, ulong Ino);
 
 /// <summary>Lists entries of an inode index inside one lock's range.</summary>
 /// <param name="first">First key.</param>
-/// <param name="last">Last key wanted, inclusive; may lie behind the lock's range.</param>
+/// <param name="last">Last key, inclusive; may be past the lock's range.</param>
 /// <param name="entries">Receives entries, up to <paramref name="limit"/> in all.</param>
-/// <param name="limit">Entries at most.</param>
+/// <param name="limit">Maximum number of entries.</param>
 public struct WalkIndexOperation(ItemKey first, ItemKey last, List<IndexedInode> entries, int limit) : IOperation
 {
     private readonly LockRange _range = LockRange.Covering(first);
 
-    // Moves on with the entries: an attempt goes on where the one before it stopped.
+    // Advances with each entry, so that a retry resumes where the previous attempt stopped.
     private ItemKey _at = first;
 
     /// <summary>None.</summary>

@@ -5,17 +5,18 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>An xattr that is changed in one step with others, or with the inode.</summary>
-/// <param name="Name">Name with prefix, without tags.</param>
-/// <param name="Value">Value; null: the inode is to have none.</param>
+/// <summary>An xattr change that is applied atomically with other changes of the inode.</summary>
+/// <param name="Name">Full name, without tags.</param>
+/// <param name="Value">The value; null removes the xattr if it exists.</param>
 public readonly record struct XattrChange(byte[] Name, byte[]? Value);
 
-/// <summary>Several xattrs that an operation changes with the inode that it has loaded.</summary>
-/// <remarks>Called by attempts, with the gate held. A call that returns false ends the attempt with false.</remarks>
+/// <summary>Applies a list of xattr changes to an inode that an operation has loaded.</summary>
+/// <remarks>Called from attempts, with the mount-wide lock held. If a call returns false, the attempt must return false
+/// too.</remarks>
 internal static class XattrChanges
 {
-    /// <summary>Checks them before anything is looked up.</summary>
-    /// <returns>None; what setting one of them would end with.</returns>
+    /// <summary>Validates the changes before any lookup.</summary>
+    /// <returns>None, or the first error that setting one of the xattrs would return.</returns>
     public static FsError Check(IReadOnlyList<XattrChange>? changes, ulong formatVersion)
     {
         var error = FsError.None;
@@ -28,11 +29,11 @@ internal static class XattrChanges
         return error;
     }
 
-    /// <summary>Finds those that are there, so that they can be replaced or removed.</summary>
+    /// <summary>Loads the existing xattrs so that they can be replaced or removed.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
-    /// <param name="changes">The changes; null: none.</param>
-    /// <param name="present">The xattr of each name; null where there is none.</param>
+    /// <param name="changes">The changes, or null.</param>
+    /// <param name="present">The existing xattr for each change, or null if there is none.</param>
     /// <param name="error">None or Corrupt.</param>
     public static bool Prepare(
         OperationContext context,
@@ -59,7 +60,7 @@ internal static class XattrChanges
         return true;
     }
 
-    /// <summary>Whether one of them takes space.</summary>
+    /// <summary>Whether any of the changes needs metadata space.</summary>
     public static bool TakeSpace(IReadOnlyList<XattrChange>? changes)
     {
         for (int i = 0; i < (changes?.Count ?? 0); i++)
@@ -71,7 +72,7 @@ internal static class XattrChanges
         return false;
     }
 
-    /// <summary>Makes them; cannot fail. The inode is stored by the caller.</summary>
+    /// <summary>Applies the changes; cannot fail. The caller stores the inode.</summary>
     public static void Apply(
         OperationContext context, ref InodeHandle inode, IReadOnlyList<XattrChange>? changes, XattrRef?[] present)
     {

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Inodes;
 
-/// <summary>One xattr of an inode, as found.</summary>
+/// <summary>Identifies a stored xattr of an inode.</summary>
 /// <param name="Id">Its id, constant while it exists.</param>
 /// <param name="Hash">Hash of its name.</param>
 /// <param name="NameBytes">Length of its name.</param>
@@ -17,13 +17,14 @@ public readonly record struct XattrRef(ulong Id, uint Hash, int NameBytes, int V
     public int Parts => Xattrs.PartsOf(NameBytes, ValueBytes);
 }
 
-/// <summary>Items of xattrs, and what their tags entail (archive §10.1–10.4).</summary>
-/// <remarks>Called by attempts, with the gate held. A call that returns false ends the attempt with false.</remarks>
+/// <summary>Reads and changes xattr items, and maintains the srch, totl and indx data of tagged xattrs.</summary>
+/// <remarks>Called from attempts, with the mount-wide lock held. If a call returns false, the attempt must return false
+/// too.</remarks>
 public static class Xattrs
 {
     private static readonly int HeaderBytes = Disk.SizeOf<XattrHeader>();
 
-    /// <summary>Checks what is to be set (archive §10.2, §10.3).</summary>
+    /// <summary>Validates the name and value of an xattr to set.</summary>
     /// <returns>None; Invalid, Unsupported, BufferTooSmall for a long name, FileTooLarge for a long value.</returns>
     public static FsError Check(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value, ulong formatVersion)
     {
@@ -38,12 +39,12 @@ public static class Xattrs
         return CheckTagged(name, value, formatVersion);
     }
 
-    /// <summary>True when setting or removing it is the administrator's (archive §10.3).</summary>
+    /// <summary>True if only an administrator may set or remove the xattr.</summary>
     public static bool NeedsPrivilege(ReadOnlySpan<byte> name) =>
         name.StartsWith("trusted."u8) || XattrName.TagsOf(name) != XattrTags.None;
 
-    /// <summary>Reads the tags of a name, as strictly as who sets an xattr must (archive §10.3).</summary>
-    /// <returns>False without any, with one given twice, and with both totl and indx.</returns>
+    /// <summary>Parses the tags of a name, with the strict rules that apply when setting an xattr.</summary>
+    /// <returns>False if there are no tags, a tag is repeated, or both totl and indx are present.</returns>
     public static bool TryParseTags(ReadOnlySpan<byte> name, out XattrTags tags)
     {
         tags = XattrTags.None;
@@ -63,14 +64,14 @@ public static class Xattrs
         return tags != XattrTags.None && (tags & both) != both;
     }
 
-    /// <summary>Parts of an xattr.</summary>
+    /// <summary>Number of items in which an xattr is stored.</summary>
     public static int PartsOf(int nameBytes, int valueBytes) =>
         (HeaderBytes + nameBytes + valueBytes + FormatConstants.MaxValueBytes - 1) / FormatConstants.MaxValueBytes;
 
     /// <summary>Finds an xattr by name.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
-    /// <param name="name">Name with prefix.</param>
+    /// <param name="name">Full name, including the namespace.</param>
     /// <param name="isFound">Whether it exists.</param>
     /// <param name="xattr">The xattr.</param>
     public static bool Find(
@@ -96,11 +97,11 @@ public static class Xattrs
         return false;
     }
 
-    /// <summary>Finds the first xattr from a place on, in storage order.</summary>
+    /// <summary>Finds the first xattr at or after a position, in storage order.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
-    /// <param name="hash">Hash of the place.</param>
-    /// <param name="id">Id of the place.</param>
+    /// <param name="hash">Name hash of the position.</param>
+    /// <param name="id">Xattr ID of the position.</param>
     /// <param name="isFound">Whether there is one.</param>
     /// <param name="xattr">The xattr.</param>
     /// <param name="name">Its name, valid until the next change.</param>
@@ -166,7 +167,7 @@ public static class Xattrs
         return true;
     }
 
-    /// <summary>Makes sure that every part is known, so that it can be replaced or removed.</summary>
+    /// <summary>Loads every part of an xattr, so that it can be replaced or removed.</summary>
     public static bool PrepareParts(
         OperationContext context, in InodeHandle inode, in XattrRef xattr, out FsError error)
     {
@@ -183,18 +184,18 @@ public static class Xattrs
         return true;
     }
 
-    /// <summary>Takes the locks of the tags' zones.</summary>
+    /// <summary>Acquires the totl and indx zone locks that the tags require.</summary>
     public static bool PrepareTags(OperationContext context, XattrTags tags)
     {
         return ((tags & XattrTags.Totl) == 0 || context.Lock(LockRange.Totals, LockMode.WriteOnly, out _))
             && ((tags & XattrTags.Indx) == 0 || context.Lock(LockRange.XattrIndex, LockMode.WriteOnly, out _));
     }
 
-    /// <summary>Stores an xattr in place of the present one, if there is one; cannot fail.</summary>
+    /// <summary>Stores an xattr, replacing any existing one; cannot fail.</summary>
     /// <param name="context">The running operation.</param>
-    /// <param name="inode">The inode, whose next id a new xattr takes.</param>
-    /// <param name="present">The xattr of that name, prepared; null: there is none.</param>
-    /// <param name="name">Name with prefix.</param>
+    /// <param name="inode">The inode; a new xattr consumes its next xattr ID.</param>
+    /// <param name="present">The existing xattr of that name, after <c>PrepareParts</c>, or null.</param>
+    /// <param name="name">Full name, including the namespace.</param>
     /// <param name="value">Value.</param>
     /// <returns>Its id.</returns>
     public static ulong Store(
@@ -208,7 +209,8 @@ public static class Xattrs
         if (present is null)
             inode.Item.NextXattrId = id + 1;
 
-        // Some xattrs make a directory something that paths do not lead through. A new one has no seq yet.
+        // Some xattrs (reparse points) change how paths resolve through a directory. A new directory has no seq yet and
+        // is on no path.
         if (InodeAccess.IsDirectory(inode.Item) && inode.Item.MetaSeq != 0UL)
             context.Items.ChangePaths();
         var xattr = new XattrRef(id, XattrName.Hash(name), name.Length, value.Length);
@@ -216,7 +218,7 @@ public static class Xattrs
         return id;
     }
 
-    /// <summary>Writes all parts; surplus parts of the present value are removed. Cannot fail.</summary>
+    /// <summary>Writes all parts and removes surplus parts of the old value. Cannot fail.</summary>
     public static void WriteParts(
         OperationContext context,
         in InodeHandle inode,
@@ -254,7 +256,7 @@ public static class Xattrs
         RemoveParts(context, inode, xattr, number, presentParts);
     }
 
-    /// <summary>Removes parts that are known; cannot fail.</summary>
+    /// <summary>Removes parts that are cached; cannot fail.</summary>
     public static void RemoveParts(
         OperationContext context, in InodeHandle inode, in XattrRef xattr, int from, int to)
     {
@@ -263,13 +265,13 @@ public static class Xattrs
             context.Items.Remove(Keys.Xattr(inode.Ino, xattr.Hash, xattr.Id, (byte)part), seq);
     }
 
-    /// <summary>Applies what the tags of a created, changed or removed xattr entail; cannot fail.</summary>
+    /// <summary>Updates the srch, totl and indx data for a created, changed or removed xattr; cannot fail.</summary>
     /// <param name="context">The running operation.</param>
     /// <param name="inode">The inode.</param>
-    /// <param name="name">Name with prefix.</param>
+    /// <param name="name">Full name, including the namespace.</param>
     /// <param name="id">Id of the xattr.</param>
-    /// <param name="before">Value before; null when it did not exist.</param>
-    /// <param name="after">Value from now on; null when it is removed.</param>
+    /// <param name="before">The old value; null if the xattr did not exist.</param>
+    /// <param name="after">The new value; null if the xattr is removed.</param>
     public static void ApplyTags(
         OperationContext context,
         in InodeHandle inode,
@@ -312,7 +314,7 @@ public static class Xattrs
         return number;
     }
 
-    // Of a first part; others have no header. Nothing could follow the greatest id: it is no xattr's.
+    // Only the first part has a header. The maximum ID is invalid, because iteration could not advance past it.
     private static bool TryParse(in ItemKey key, ReadOnlySpan<byte> value, out XattrRef xattr)
     {
         xattr = default;
@@ -326,7 +328,7 @@ public static class Xattrs
     private static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> value, scoped in XattrRef xattr) =>
         value.Slice(HeaderBytes, xattr.NameBytes);
 
-    /// <summary>Whether a name begins with one of the prefixes that filesystems serve (archive §10.2).</summary>
+    /// <summary>Whether a name is in a supported xattr namespace.</summary>
     public static bool IsKnownNamespace(ReadOnlySpan<byte> name) =>
         (name.StartsWith("user."u8) && name.Length > 5)
         || (name.StartsWith("trusted."u8) && name.Length > 8)

@@ -8,18 +8,18 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Free blocks that somebody holds (archive §9.10).</summary>
-/// <param name="Id">0: the leader. Else the mount that they are lent to, or the srch compaction.</param>
-/// <param name="Blocks">Blocks, of 64 KiB for metadata, else of 4 KiB.</param>
-/// <param name="IsMeta">They are of the metadata device.</param>
-/// <param name="IsAvailable">They may be used as they are; else they were freed and wait for a commit.</param>
+/// <summary>The free blocks that one allocator holds.</summary>
+/// <param name="Id">0 for the leader; otherwise the rid of the mount or the ID of the srch compaction.</param>
+/// <param name="Blocks">Number of blocks: 64 KiB for metadata, 4 KiB for data.</param>
+/// <param name="IsMeta">True if the blocks are on the metadata device.</param>
+/// <param name="IsAvailable">True if they can be allocated now; false if they were freed and await a commit.</param>
 public readonly record struct AllocatorDetail(ulong Id, ulong Blocks, bool IsMeta, bool IsAvailable);
 
 /// <summary>Lists every allocator of one committed state.</summary>
 internal static class AllocatorDetails
 {
     /// <summary>Lists the allocators that a super block refers to.</summary>
-    /// <returns>None; Stale when they have changed since; Corrupt, Io, NoBuffers, Cancelled.</returns>
+    /// <returns>None; Stale if they have changed since; Corrupt, Io, NoBuffers, Cancelled.</returns>
     public static async ValueTask<FsError> ReadAsync(
         BlockCache cache, SuperBlock super, List<AllocatorDetail> details, CancellationToken cancellationToken)
     {

@@ -9,21 +9,20 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Work that a mount does for its leader in the background: log merges and srch compactions (engine
-/// §11.4).</summary>
+/// <summary>Runs log merges and srch compactions for the leader, in the background.</summary>
 /// <remarks>
-/// Each piece comes with its own block lists and is written by its own writer, apart from the mount's transaction. A
-/// piece that fails goes back with the error flag: never silently, its blocks would be lost. The next one is asked for
-/// after the pause then, or damage would keep node and disk busy for ever.
+/// Each request has its own block lists and its own writer, independent of the mount's transaction. A failed request is
+/// always returned with the error flag, because its blocks would otherwise leak. The worker then waits one poll
+/// interval, so that corruption cannot keep the node and disk busy forever.
 /// </remarks>
 internal sealed class CompactionWorker
 {
     private static readonly TimeSpan MergePoll = TimeSpan.FromSeconds(5);
 
-    // While changes are refused until a merge frees blocks, and when one is about to begin.
+    // Poll interval while changes are refused until a merge frees blocks, and when a merge is about to start.
     private static readonly TimeSpan SoonMergePoll = TimeSpan.FromMilliseconds(250);
 
-    // Until all mounts have finalised their trees, half a second by default, and some more.
+    // Enough fast polls to outlast the wait for all mounts to finalize their log trees (500 ms by default).
     private const int QuestionsSoon = 8;
 
     private readonly ILeader _leader;
@@ -35,13 +34,13 @@ internal sealed class CompactionWorker
     private volatile TaskCompletionSource _hint = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Creates the workers of a mount.</summary>
-    /// <param name="meta">Metadata device; each worker is a user of its own.</param>
-    /// <param name="cache">Its cache.</param>
-    /// <param name="leader">Who gives the work.</param>
+    /// <param name="meta">Metadata device; each worker opens it separately.</param>
+    /// <param name="cache">The metadata block cache.</param>
+    /// <param name="leader">The leader, which assigns the work.</param>
     /// <param name="time">Clock.</param>
-    /// <param name="prng">Randomness.</param>
-    /// <param name="isMetaLow">Tells whether free metadata blocks are scarce.</param>
-    /// <param name="compactPoll">Tells the pause between questions for compactions when there was none.</param>
+    /// <param name="prng">Random number generator.</param>
+    /// <param name="isMetaLow">Returns whether free metadata blocks are low.</param>
+    /// <param name="compactPoll">Returns the interval at which to poll for compactions when idle.</param>
     public CompactionWorker(
         SharedDevice meta,
         BlockCache cache,
@@ -59,11 +58,12 @@ internal sealed class CompactionWorker
         _compactor = new SrchCompactor(meta.Open(), cache, prng.Fork("compactions"));
     }
 
-    /// <summary>The leader has finalised the mount's log tree: a merge begins as soon as all others are. Any thread,
-    /// with or without the gate.</summary>
+    /// <summary>Signals that the leader finalized this mount's log tree, so a merge starts once all others are
+    /// finalized too. Thread-safe, with or without the mount-wide lock.</summary>
     public void OnLogFinalized() => _ = _hint.TrySetResult();
 
-    /// <summary>Merges until it is cancelled; asks again at once after work, else after a pause.</summary>
+    /// <summary>Runs merges until canceled. Polls again immediately after a merge, otherwise after an
+    /// interval.</summary>
     public async Task MergeAsync(CancellationToken cancellationToken)
     {
         int soon = 0;
@@ -88,7 +88,8 @@ internal sealed class CompactionWorker
         }
     }
 
-    /// <summary>Compacts until it is cancelled; asks again at once after work, else after the pause.</summary>
+    /// <summary>Runs compactions until canceled. Polls again immediately after one, otherwise after an
+    /// interval.</summary>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -109,7 +110,7 @@ internal sealed class CompactionWorker
         }
     }
 
-    // The leader holds back whoever wants more blocks while a merge runs: nobody must sleep over that.
+    // The leader blocks mounts that need more blocks while a merge is pending, so a hint must cut the sleep short.
     private async ValueTask<bool> WaitForHintAsync(TimeSpan pause, CancellationToken cancellationToken)
     {
         using var passed = new CancellationTokenSource(pause, _time);

@@ -24,7 +24,7 @@ internal sealed class DeferredDeletions(Mount mount)
     // Enough for another node to evict an inode that it has only cached.
     private static readonly TimeSpan EvictionTime = TimeSpan.FromSeconds(3);
 
-    // Guarded by the gate.
+    // Guarded by the mount-wide lock.
     private readonly SortedSet<ulong> _inos = [];
     private TaskCompletionSource _added = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _addedAt;
@@ -50,7 +50,7 @@ internal sealed class DeferredDeletions(Mount mount)
         }
     }
 
-    /// <summary>Polls until it is cancelled.</summary>
+    /// <summary>Polls until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var interval = FirstInterval;

@@ -25,12 +25,12 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Allocates all blocks that a range lacks, or none; file data does not change.</summary>
+    /// <summary>Allocates all unallocated blocks of a range, or none. File data does not change.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; 0 does nothing.</param>
-    /// <param name="keepsSize">The size stays.</param>
-    /// <param name="cancellationToken">Ends a wait; the call then frees what it has allocated.</param>
+    /// <param name="keepsSize">True to leave the file size unchanged.</param>
+    /// <param name="cancellationToken">Cancels a wait; the call then frees what it has allocated.</param>
     /// <returns>None; Invalid for a range that wraps, FileTooLarge; NotPermitted, QuotaExceeded, NoSpace…</returns>
     public async ValueTask<FsError> FallocateAsync(
         ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
@@ -65,8 +65,8 @@ public sealed partial class FileSystem
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; 0 does nothing.</param>
-    /// <param name="keepsSize">The size stays; else the file grows to the end of the range.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="keepsSize">True to keep the size; otherwise the file grows to the end of the range.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>As <see cref="PunchAsync"/> and <see cref="FallocateAsync"/>.</returns>
     public async ValueTask<FsError> ZeroAsync(
         ulong ino, ulong offset, ulong length, bool keepsSize, CancellationToken cancellationToken)
@@ -88,12 +88,12 @@ public sealed partial class FileSystem
             : (await TruncateAsync(ino, offset + length, CancellationToken.None)).Error;
     }
 
-    /// <summary>Makes a range of a file read as zeros, and gives its blocks back.</summary>
+    /// <summary>Punches a hole: makes a range of a file read as zeros and frees its blocks.</summary>
     /// <remarks>Runs in transactions of bounded size: after a device error, the finished ones stay.</remarks>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; 0 does nothing. The size stays.</param>
-    /// <param name="cancellationToken">Ends a wait, until the first data is gone.</param>
+    /// <param name="cancellationToken">Cancels a wait, but only until the first batch has been punched.</param>
     /// <returns>None; Invalid for a range that wraps, FileTooLarge; IsDirectory, NotPermitted, NotFound, Corrupt,
     /// Io.</returns>
     public ValueTask<FsError> PunchAsync(ulong ino, ulong offset, ulong length, CancellationToken cancellationToken) =>
@@ -117,7 +117,7 @@ public sealed partial class FileSystem
 
     /// <summary>Checks whether the volume has enough free data blocks; reserves nothing.</summary>
     /// <param name="countBlocks">Blocks of 4 KiB.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, NoSpace, Corrupt, Io.</returns>
     public async ValueTask<FsError> CheckFreeSpaceAsync(ulong countBlocks, CancellationToken cancellationToken)
     {
@@ -129,7 +129,7 @@ public sealed partial class FileSystem
         if (countBlocks > counts.TotalDataBlocks)
             return FsError.NoSpace;
 
-        // The leader counts committed state. A close call needs this mount's changes and pending deletions in it.
+        // The leader counts committed state. When space is tight, include this mount's changes and pending deletions.
         long returned;
         do
         {
@@ -154,7 +154,7 @@ public sealed partial class FileSystem
     /// count.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="item">The inode, just read.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>Blocks of 4 KiB. 0 if writes alone can have preallocated them, and if the extents cannot be read.
     /// </returns>
     public ValueTask<ulong> CountPreallocatedAsync(ulong ino, in InodeItem item, CancellationToken cancellationToken) =>
@@ -167,7 +167,8 @@ public sealed partial class FileSystem
     {
         if (!InodeAccess.IsRegular(item) || Volatile.Read(ref PreallocationSlot(ino)) == HashOf(ino, item))
             return true;
-        var batch = new CountBlocksOperation(ino, FileIoContext.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
+        var batch = new CountBlocksOperation(
+            ino, FileIoContext.BlocksOf(item.Size), EndOfBlocks, isForAllocation: false);
         return _runner.TryRead(ref batch) && batch.NextBlock == EndOfBlocks
             && Preallocated(ino, item, batch.UnwrittenBlocks) == 0;
     }
@@ -233,7 +234,7 @@ public sealed partial class FileSystem
         return (error, mapped, unwritten);
     }
 
-    // Not cancellable: the caller may have been cancelled already. Only the commit makes the blocks usable again.
+    // Not cancelable: the caller may already have been canceled. The blocks are reusable only after a commit.
     private async ValueTask RollBackAsync(ulong ino, List<DataExtent> allocated)
     {
         foreach (var extent in allocated)

@@ -11,16 +11,16 @@ using ScoutFs.Volume.Quota;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>What archive agents do to files, and quota rules (archive §§9–10).</content>
+/// <content>Operations for archive agents, and quota rules.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>Frees blocks whose contents the archive has (archive §9.5).</summary>
+    /// <summary>Releases archived blocks: frees them and marks them offline.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte, a multiple of 4096.</param>
     /// <param name="length">Bytes, a multiple of 4096; 0 does nothing.</param>
-    /// <param name="dataVersion">Version that the archive has.</param>
-    /// <param name="cancellationToken">Ends a wait; what was released stays so.</param>
-    /// <returns>None; Invalid, Stale for another version, NotFound, NoSpace, Corrupt, Io.</returns>
+    /// <param name="dataVersion">The data_version that was archived.</param>
+    /// <param name="cancellationToken">Cancels a wait; released blocks stay released.</param>
+    /// <returns>None; Invalid, Stale if the data_version differs, NotFound, NoSpace, Corrupt, Io.</returns>
     public async ValueTask<FsError> ReleaseAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
     {
@@ -34,18 +34,19 @@ public sealed partial class FileSystem
         if (error != FsError.None || !isFullyOffline)
             return error;
 
-        // Space past the end of a file that has nothing online any more is of no use.
+        // A fully offline file has no use for preallocation past EOF.
         (error, var inode) = await GetAttributesAsync(ino, cancellationToken);
         ulong size = inode.Size;
         if (error != FsError.None || inode.OnlineBlocks != 0UL || size == 0)
             return error;
         (error, _) = await ChangeOfflineAsync(
-            OfflineChange.DropPastEnd, ino, FileIoContext.BlocksOf(size), ulong.MaxValue, dataVersion, cancellationToken);
+            OfflineChange.DropPastEnd, ino, FileIoContext.BlocksOf(size), ulong.MaxValue, dataVersion,
+            cancellationToken);
         return error;
     }
 
-    /// <summary>Makes offline blocks holes (archive §9.15).</summary>
-    /// <returns>None; Overflow for a range that is not of whole blocks; Invalid, Stale, NotPermitted…</returns>
+    /// <summary>Turns offline blocks into holes.</summary>
+    /// <returns>None; Overflow if the range wraps or is not block-aligned; Invalid, Stale, NotPermitted…</returns>
     public async ValueTask<FsError> PunchOfflineAsync(
         ulong ino, ulong offset, ulong length, ulong dataVersion, CancellationToken cancellationToken)
     {
@@ -59,14 +60,15 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Moves blocks of one file into a hole, or offline blocks, of another (archive §9.13).</summary>
-    /// <remarks>Goes in transactions of bounded size: after an error, what was moved before stays moved.</remarks>
+    /// <summary>Moves blocks of one file into a hole or an offline range of another.</summary>
+    /// <remarks>Runs in transactions of bounded size. After an error, blocks that were already moved stay
+    /// moved.</remarks>
     /// <param name="move">What to move.</param>
-    /// <param name="cancellationToken">Ends a wait; what was moved stays.</param>
+    /// <param name="cancellationToken">Cancels a wait; what was moved stays.</param>
     /// <returns>
-    /// None; Overflow for a range that ends too far; Invalid for one that is not of whole blocks, or lies in one file,
-    /// or where the target has blocks already; Stale, NotPermitted, AccessDenied, Offline, IsDirectory, FileTooLarge,
-    /// NotFound, NoSpace, Corrupt, Io.
+    /// None; Overflow if a range wraps; Invalid if a range is not block-aligned, both files are the same, or the target
+    /// already has blocks there; Stale, NotPermitted, AccessDenied, Offline, IsDirectory, FileTooLarge, NotFound,
+    /// NoSpace, Corrupt, Io.
     /// </returns>
     public async ValueTask<FsError> MoveBlocksAsync(BlockMove move, CancellationToken cancellationToken)
     {
@@ -86,13 +88,14 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Brings contents back from the archive (archive §9.6).</summary>
+    /// <summary>Stages data: writes archived data back into offline blocks.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte, a multiple of 4096.</param>
     /// <param name="bytes">Whole blocks, except at the end of the file.</param>
-    /// <param name="dataVersion">Version that the contents are of.</param>
-    /// <param name="cancellationToken">Ends a wait; what was staged stays.</param>
-    /// <returns>Bytes staged with None; Invalid, Stale for another version, NotFound, NoSpace, Corrupt, Io.</returns>
+    /// <param name="dataVersion">The data_version that the data belongs to.</param>
+    /// <param name="cancellationToken">Cancels a wait; what was staged stays.</param>
+    /// <returns>None and the bytes staged; Invalid, Stale if the data_version differs, NotFound, NoSpace, Corrupt,
+    /// Io.</returns>
     public async ValueTask<(FsError Error, int Staged)> StageAsync(
         ulong ino,
         ulong offset,
@@ -105,7 +108,7 @@ public sealed partial class FileSystem
         if (bytes.IsEmpty)
             return (FsError.None, 0);
 
-        // Each piece is checked where it is written; the whole range before the first.
+        // Each chunk is validated as it is written. Validate the whole range before the first one.
         if (bytes.Length > WriteOperation.MaxBytes)
         {
             var (error, inode) = await GetAttributesAsync(ino, cancellationToken);
@@ -119,7 +122,8 @@ public sealed partial class FileSystem
             ino, offset, bytes, false, false, dataVersion, WriteFlags.None, cancellationToken);
     }
 
-    /// <summary>Lets agents hear of a file once more, as if its contents had changed: they could not copy it.</summary>
+    /// <summary>Puts a file into the change feed again, as if its data had changed, because an agent could not copy
+    /// it.</summary>
     /// <returns>None, NotFound, NoSpace, Corrupt, Io.</returns>
     public async ValueTask<FsError> ShowAgainAsync(ulong ino, CancellationToken cancellationToken)
     {
@@ -127,10 +131,10 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Reads archive attributes by their names in a mask (archive §9.7).</summary>
+    /// <summary>Reads the archive attributes selected by a mask.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="fields">What is asked for.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="fields">The requested attributes.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None and the inode, which has them all; Invalid for unknown fields; Unsupported for fields that the
     /// volume's format version lacks; NotFound, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeItem Item)> GetFieldsAsync(
@@ -143,7 +147,7 @@ public sealed partial class FileSystem
         return fields == 0 ? new((FsError.None, default)) : GetAttributesAsync(ino, cancellationToken);
     }
 
-    /// <summary>Sets archive attributes (archive §9.7); nothing to set changes nothing.</summary>
+    /// <summary>Sets archive attributes. An empty request changes nothing.</summary>
     /// <returns>None and the inode; NotFound, Invalid, NotPermitted under retention, Unsupported, NoSpace, Corrupt,
     /// Io.</returns>
     public async ValueTask<(FsError Error, InodeItem Item)> RestoreAsync(
@@ -156,7 +160,7 @@ public sealed partial class FileSystem
         return (error, done.Item);
     }
 
-    /// <summary>Adds a quota rule, or deletes one (archive §9.14).</summary>
+    /// <summary>Adds a quota rule, or deletes one.</summary>
     /// <returns>None; Exists, NotFound, Invalid, Unsupported on a volume of format version 1, NoSpace.</returns>
     public async ValueTask<FsError> ChangeQuotaRuleAsync(
         QuotaRuleItem rule, bool isAdded, CancellationToken cancellationToken)
@@ -166,12 +170,13 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Lists quota rules in storage order (archive §9.14).</summary>
-    /// <param name="from">First place; all zero at the beginning.</param>
-    /// <param name="rules">Receives rules; emptied first. None: there are no more.</param>
-    /// <param name="limit">Rules at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, and the place to go on from; Unsupported on a volume of format version 1; Corrupt, Io.</returns>
+    /// <summary>Lists quota rules in storage order.</summary>
+    /// <param name="from">Starting position; all zeros for the first call.</param>
+    /// <param name="rules">Cleared, then filled with rules. Empty at the end of the list.</param>
+    /// <param name="limit">Maximum number of rules.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None and the position to resume from; Unsupported on a volume of format version 1; Corrupt,
+    /// Io.</returns>
     public async ValueTask<(FsError Error, QuotaRulePosition Next)> ListQuotaRulesAsync(
         QuotaRulePosition from, List<QuotaRuleItem> rules, int limit, CancellationToken cancellationToken)
     {
@@ -180,44 +185,43 @@ public sealed partial class FileSystem
         return (error, done.Next);
     }
 
-    /// <summary>Operations of this mount that wait for staging, behind a place, in order (archive §9.8).</summary>
-    /// <remarks>All that wait for one block of a file come as one.</remarks>
+    /// <summary>Lists this mount's operations that wait for staging, in order, after a position.</summary>
+    /// <remarks>Waiters for the same block of a file are merged into one entry.</remarks>
     public List<DataWaiting> ListWaiting(ulong afterIno, ulong afterBlock, int limit)
     {
         lock (_mount.Gate)
             return _mount.Data.Waiters.List(afterIno, afterBlock, limit);
     }
 
-    /// <summary>Lists each operation of this mount that waits for staging and began to do so after another, by inode
-    /// and block.</summary>
-    /// <param name="afterId">Number of that other; 0: all.</param>
-    /// <param name="waiting">Receives them; emptied first.</param>
+    /// <summary>Lists this mount's waits for staging that began after a given one, sorted by inode and block.</summary>
+    /// <param name="afterId">ID of the given wait; 0 lists all.</param>
+    /// <param name="waiting">Cleared, then filled with the waits.</param>
     public void ListLaterWaits(ulong afterId, List<DataWait> waiting)
     {
         lock (_mount.Gate)
             _mount.Data.Waiters.ListLater(afterId, waiting);
     }
 
-    /// <summary>Completes when the next operation of this mount begins to wait for staging: whoever asks before he
-    /// lists them misses none.</summary>
+    /// <summary>Completes when the next operation of this mount begins to wait for staging. Call it before listing the
+    /// waiters so that none is missed.</summary>
     public Task NextWaitAsync()
     {
         lock (_mount.Gate)
             return _mount.Data.Waiters.NextAsync();
     }
 
-    /// <summary>Finds an operation on a file that waits for the archive.</summary>
+    /// <summary>Finds an operation on a file that waits for staging.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="isAlone">Only one that keeps everybody else from writing to the file meanwhile.</param>
-    /// <returns>A number of its own for each wait; 0: there is none.</returns>
+    /// <param name="isAlone">True to find only a waiter that blocks all other writers of the file.</param>
+    /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
     public ulong FindWaiting(ulong ino, bool isAlone)
     {
         lock (_mount.Gate)
             return _mount.Data.Waiters.Find(ino, isAlone);
     }
 
-    /// <summary>Ends waiting operations with an error (archive §9.8).</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Fails waiting operations with an error.</summary>
+    /// <returns>The number of operations failed.</returns>
     public int FailWaiting(ulong ino, ulong firstBlock, ulong lastBlock, DataWaitOp ops, FsError error)
     {
         Invariant.Require(error != FsError.None);
@@ -225,14 +229,13 @@ public sealed partial class FileSystem
             return _mount.Data.Waiters.Fail(ino, firstBlock, lastBlock, ops, error);
     }
 
-    /// <summary>Ends operations that wait for a range of a file with an error, as agents ask for it
-    /// (archive §9.8).</summary>
+    /// <summary>Fails the operations that wait for a byte range of a file, at an agent's request.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; the range is widened to blocks.</param>
-    /// <param name="length">Bytes; 0 ends nothing.</param>
-    /// <param name="ops">Which of them.</param>
-    /// <param name="error">What they end with.</param>
-    /// <returns>None and how many there were; Invalid; Stale for an inode that is not known here.</returns>
+    /// <param name="length">Length in bytes; 0 does nothing.</param>
+    /// <param name="ops">The kinds of operations to fail.</param>
+    /// <param name="error">The error that they return.</param>
+    /// <returns>None and the number failed; Invalid; Stale if the inode is neither cached nor in use here.</returns>
     public (FsError Error, int Count) FailWaitingRange(
         ulong ino, ulong offset, ulong length, DataWaitOp ops, FsError error)
     {
@@ -254,7 +257,7 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>True for a range of whole blocks that ends where offsets do, or before; not for an empty one.</summary>
+    /// <summary>True if a nonempty range is block-aligned and does not wrap around.</summary>
     public static bool IsBlockRange(ulong offset, ulong length) => !Wraps(offset, length)
         && offset % FormatConstants.SmallBlockBytes == 0 && length % FormatConstants.SmallBlockBytes == 0;
 

@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>When changes are safe, and versions of contents that others remember.</content>
+/// <content>Syncs, and data versions that are reported to external observers.</content>
 public sealed partial class FileSystem
 {
     private static readonly TimeSpan DeletionTimeout = TimeSpan.FromMilliseconds(500);
@@ -19,15 +19,16 @@ public sealed partial class FileSystem
         return _mount.Transaction.SyncAsync(cancellationToken);
     }
 
-    /// <summary>Makes a file durable, and with it everything else: there is one transaction a mount.</summary>
+    /// <summary>Makes a file durable, and with it all other changes, because a mount has a single
+    /// transaction.</summary>
     public ValueTask<FsError> SyncFileAsync(CancellationToken cancellationToken)
     {
         _mount.Counters.Add(Counter.TransCommitFsync);
         return _mount.Transaction.SyncAsync(cancellationToken);
     }
 
-    /// <summary>Makes everything durable; files that were removed before are gone from all totals then, unless there
-    /// are too many of them to wait for.</summary>
+    /// <summary>Makes everything durable. First waits briefly for pending deletions, so that unlinked files are no
+    /// longer counted in any total unless there are too many to finish in time.</summary>
     public async ValueTask<FsError> SyncNamesAsync(CancellationToken cancellationToken)
     {
         if (_mount.Deletion.InodeCount > 0)
@@ -39,11 +40,12 @@ public sealed partial class FileSystem
         return await SyncFileAsync(cancellationToken);
     }
 
-    /// <summary>Makes a file's contents durable, and what is needed to read them; its times may be lost.</summary>
-    /// <remarks>Where blocks were overwritten and nothing else has changed, this takes one flush of the data device,
-    /// which callers share. May take the calling thread until then.</remarks>
+    /// <summary>Implements fdatasync: makes durable a file's data and the metadata needed to read it, but not
+    /// necessarily its timestamps.</summary>
+    /// <remarks>If blocks were only overwritten, this costs one flush of the data device, shared among callers. May
+    /// block the calling thread.</remarks>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>None, Isolated, Cancelled.</returns>
     public async ValueTask<FsError> SyncDataAsync(ulong ino, CancellationToken cancellationToken)
     {
@@ -54,7 +56,7 @@ public sealed partial class FileSystem
         if (isKnown)
             return await WaitUntilDurableAsync(state, cancellationToken);
 
-        // Nothing of a file that was changed in an earlier transaction is in memory alone.
+        // A file that was last changed in an earlier transaction is already durable.
         var (error, item) = await GetAttributesAsync(ino, cancellationToken);
         bool isDurable;
         lock (_mount.Gate)
@@ -62,13 +64,13 @@ public sealed partial class FileSystem
         return isDurable ? FsError.None : await SyncFileAsync(cancellationToken);
     }
 
-    /// <summary>Reads an inode for somebody who may remember its data_version (archive §9.16).</summary>
-    /// <remarks>From now on that version means the contents that the file has now. It may be told once
-    /// <see cref="WaitUntilDurableAsync"/> has completed. Waits for no device, unless to read metadata; but a write that was the
-    /// first to need a version of its own, and has it, goes first.</remarks>
+    /// <summary>Reads an inode and claims its data_version for an external observer.</summary>
+    /// <remarks>From now on that version identifies the file's current data. It may be reported once
+    /// <see cref="WaitUntilDurableAsync"/> has completed. This call does no I/O except to read metadata, but it waits
+    /// for a write that has just obtained a new version in order to overwrite the file.</remarks>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, the inode and what to settle; NotFound, Corrupt, Io.</returns>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, the inode and the claim to wait for; NotFound, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, InodeItem Item, VersionClaim Claim)> PinVersionAsync(
         ulong ino, CancellationToken cancellationToken)
     {
@@ -77,8 +79,8 @@ public sealed partial class FileSystem
         return (error, done.Item, done.Claim);
     }
 
-    /// <summary>Waits until a claimed version, and the contents that it had at the claim, are durable.</summary>
-    /// <remarks>Completes at once where they are. May take the calling thread.</remarks>
+    /// <summary>Waits until a claimed version, and the file's data as of the claim, are durable.</summary>
+    /// <remarks>Completes immediately if they already are. May block the calling thread.</remarks>
     /// <returns>None, Isolated, Cancelled.</returns>
     public ValueTask<FsError> WaitUntilDurableAsync(VersionClaim claim, CancellationToken cancellationToken)
     {
@@ -99,7 +101,7 @@ public sealed partial class FileSystem
     {
         var error = await _mount.Data.Buffers.SyncAsync(stamp, takesThread: true, cancellationToken);
 
-        // A commit tries again until it succeeds, and says meanwhile what is wrong.
+        // Fall back to a commit, which retries until it succeeds and reports the error while it does.
         return error is FsError.None or FsError.Cancelled or FsError.Isolated
             ? error
             : await _mount.Transaction.SyncAsync(cancellationToken);

@@ -6,11 +6,11 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>Exchanges of two names.</content>
+/// <content>RENAME_EXCHANGE.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>Lets two entries change places; both must exist.</summary>
-    /// <returns>None; NotFound, Invalid where a directory would come below itself, NotPermitted under retention,
+    /// <summary>Atomically swaps two directory entries. Both must exist.</summary>
+    /// <returns>None; NotFound, Invalid if a directory would become its own descendant, NotPermitted under retention,
     /// NotDirectory, NameTooLong, TooManyLinks, NoSpace, Corrupt, Io.</returns>
     public async ValueTask<FsError> ExchangeAsync(
         ulong oneDirectory,
@@ -29,7 +29,7 @@ public sealed partial class FileSystem
             return error;
         try
         {
-            // Names may come to mean something else as long as nothing changes its directory.
+            // The rename lock only stops moves between directories. Retry if a name refers to another inode by now.
             do
             {
                 (error, ulong oneIno) = await FindMovableAsync(

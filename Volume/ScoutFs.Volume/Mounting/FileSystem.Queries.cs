@@ -10,15 +10,15 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>Questions about many inodes: what changed, where inodes are named (archive §9).</content>
+/// <content>Queries across inodes: the change indexes, hard links and paths.</content>
 public sealed partial class FileSystem
 {
-    // A walk to the root that loses its way, because directories are renamed meanwhile, starts over that often.
+    // Attempts at a walk to the root, which concurrent directory renames can disrupt.
     private const int PathAttempts = 10;
 
-    /// <summary>The seq up to which everything is durable; nothing changes its place to one below any more
-    /// (archive §9.2).</summary>
-    /// <remarks>Whoever knows it may have seen all versions up to there: they are claimed.</remarks>
+    /// <summary>Gets the seq up to which all changes are durable. No inode will move to an index position at or below
+    /// it.</summary>
+    /// <remarks>The caller may then see any version up to that seq, so all of them are claimed.</remarks>
     /// <returns>None and the seq.</returns>
     public async ValueTask<(FsError Error, ulong Seq)> GetCommittedSeqAsync(CancellationToken cancellationToken)
     {
@@ -29,18 +29,18 @@ public sealed partial class FileSystem
             return (error, _mount.Data.Versions.GiveOut(seq));
     }
 
-    /// <summary>Lists inodes in the order of their last change (archive §9.3).</summary>
+    /// <summary>Lists inodes in the order of their last change.</summary>
     /// <remarks>
-    /// The listing ends with what was committed when the call began, so it waits for few commits. Inodes without links
-    /// that are not deleted yet may appear.
+    /// The listing stops at the seq that was committed when the call began, so it waits for few commits. Unlinked
+    /// inodes that are not deleted yet may appear.
     /// </remarks>
-    /// <param name="index">The order; directories are in that of meta_seq alone.</param>
-    /// <param name="first">First place, inclusive.</param>
-    /// <param name="last">Last place, inclusive.</param>
-    /// <param name="entries">Receives inodes, in order; emptied first. None: there are no more.</param>
-    /// <param name="limit">Entries at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, also when an error came after some entries; Invalid for an unknown index; Corrupt, Io…</returns>
+    /// <param name="index">The index to walk. Directories are only in the meta_seq index.</param>
+    /// <param name="first">First position, inclusive.</param>
+    /// <param name="last">Last position, inclusive.</param>
+    /// <param name="entries">Cleared, then filled with inodes in order. Empty at the end of the index.</param>
+    /// <param name="limit">Maximum number of entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, even if an error followed some entries; Invalid for an unknown index; Corrupt, Io…</returns>
     public async ValueTask<FsError> WalkInodesAsync(
         InodeIndex index,
         IndexedInode first,
@@ -65,11 +65,11 @@ public sealed partial class FileSystem
     /// among them, so <see cref="WalkInodesAsync"/> never lists it.</summary>
     /// <remarks>The listing ends with the lock that covers <paramref name="first"/>. Other nodes commit their changes
     /// under that lock first.</remarks>
-    /// <param name="index">The order.</param>
-    /// <param name="first">First place, inclusive; usually the one after the committed seq.</param>
-    /// <param name="entries">Receives inodes, in order; emptied first.</param>
-    /// <param name="limit">Entries at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="index">The index to walk.</param>
+    /// <param name="first">First position, inclusive; usually the one after the committed seq.</param>
+    /// <param name="entries">Receives inodes, in order; cleared first.</param>
+    /// <param name="limit">Maximum number of entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None; Invalid for an unknown index; Corrupt, Io.</returns>
     public async ValueTask<FsError> WalkUncommittedInodesAsync(
         InodeIndex index,
@@ -87,14 +87,14 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Lists the entries that name an inode (archive §9.12).</summary>
+    /// <summary>Lists the hard links of an inode.</summary>
     /// <param name="ino">Inode number; one that does not exist has no entries.</param>
-    /// <param name="directory">Directory of the place to start from, inclusive.</param>
-    /// <param name="pos">Position of the place to start from, inclusive.</param>
-    /// <param name="links">Receives entries, by directory and position; emptied first.</param>
-    /// <param name="limit">Entries at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, and whether nothing follows; Corrupt, Io.</returns>
+    /// <param name="directory">Directory at which to start, inclusive.</param>
+    /// <param name="pos">Position in that directory at which to start, inclusive.</param>
+    /// <param name="links">Receives entries, by directory and position; cleared first.</param>
+    /// <param name="limit">Maximum number of entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, and whether the list is complete; Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, bool IsEnd)> ListLinksAsync(
         ulong ino,
         ulong directory,
@@ -109,23 +109,21 @@ public sealed partial class FileSystem
         return (error, done.IsEnd);
     }
 
-    /// <summary>Finds the first entry of a directory's back references: its parent and its name
-    /// (engine §6.9).</summary>
-    /// <returns>None; NotFound for the root and for what has no name; Corrupt, Io.</returns>
+    /// <summary>Finds a directory's parent and name from its first link backref.</summary>
+    /// <returns>None; NotFound for the root and for unlinked inodes; Corrupt, Io.</returns>
     public ValueTask<(FsError Error, InodeLink Link)> GetParentAsync(
         ulong ino, CancellationToken cancellationToken) => FindLinkAsync(ino, 0, 0, cancellationToken);
 
-    /// <summary>Finds a path of an inode: its first entry from a place on, and the way there
-    /// (archive §9.4).</summary>
-    /// <remarks>For the path after it, ask again from the position after the entry's.</remarks>
+    /// <summary>Finds an inode's first hard link at or after a position, and builds its path.</summary>
+    /// <remarks>To get the next path, call again with the position after the returned entry.</remarks>
     /// <param name="ino">Inode number.</param>
-    /// <param name="directory">Directory of the place to start from, inclusive.</param>
-    /// <param name="pos">Position of the place to start from, inclusive.</param>
-    /// <param name="maxBytes">Bytes that the path may have.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="directory">Directory at which to start, inclusive.</param>
+    /// <param name="pos">Position in that directory at which to start, inclusive.</param>
+    /// <param name="maxBytes">Maximum length of the path in bytes.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>
     /// None, the entry, and the path from the root without a leading slash; NotFound when there is no such entry, as
-    /// for the root; NameTooLong for a longer path; Loop when directories are renamed all the time; Corrupt, Io.
+    /// for the root; NameTooLong for a longer path; Loop if concurrent renames disrupt every attempt; Corrupt, Io.
     /// </returns>
     public async ValueTask<(FsError Error, InodeLink Link, byte[] Path)> FindPathAsync(
         ulong ino, ulong directory, ulong pos, int maxBytes, CancellationToken cancellationToken)
@@ -144,11 +142,11 @@ public sealed partial class FileSystem
         return (FsError.Loop, default, []);
     }
 
-    /// <summary>Lists inodes of the group of 1024 that a number belongs to (archive §9.12).</summary>
-    /// <param name="first">First number wanted.</param>
-    /// <param name="inos">Receives the numbers of those that have any item left, ascending; emptied first.</param>
-    /// <param name="limit">Numbers at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <summary>Lists the inodes of one lock group of 1024.</summary>
+    /// <param name="first">First inode number; selects the group.</param>
+    /// <param name="inos">Cleared, then filled with the inodes that have any item, in ascending order.</param>
+    /// <param name="limit">Maximum number of inodes.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, Corrupt, Io.</returns>
     public async ValueTask<FsError> ListInodesAsync(
         ulong first, List<ulong> inos, int limit, CancellationToken cancellationToken)
@@ -172,7 +170,7 @@ public sealed partial class FileSystem
         ? Keys.MetaSeqIndex(place.Seq, place.Ino)
         : Keys.DataSeqIndex(place.Seq, place.Ino);
 
-    // The roots are newer than the committed seq, so what they do not have in the range will never be there.
+    // The roots are newer than the committed seq, so a key in the range that they lack will never appear.
     private async ValueTask<FsError> WalkLocksAsync(
         ItemKey at, ItemKey last, List<IndexedInode> entries, int limit, CancellationToken cancellationToken)
     {
@@ -190,7 +188,7 @@ public sealed partial class FileSystem
                 if (rootsError is not (FsError.None or FsError.Stale))
                     return rootsError;
 
-                // Loaded again only when the last ones were stale.
+                // The roots are reloaded only after a stale read, so unchanged roots mean corruption.
                 if (stale.IsDamage(wire.FsRoot.Ref, wire.LogsRoot.Ref))
                     return FsError.Corrupt;
                 if (roots is null)
@@ -216,7 +214,7 @@ public sealed partial class FileSystem
         return FsError.None;
     }
 
-    // From the last name to the first; each directory is locked alone.
+    // Walks from the last component to the root, locking one directory at a time.
     private async ValueTask<(FsError Error, byte[] Path)> BuildPathAsync(
         InodeLink link, int maxBytes, CancellationToken cancellationToken)
     {

@@ -11,29 +11,28 @@ namespace ScoutFs.Volume.Mounting;
 /// <content>Reading files.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>Reads from a file; waits for staging where contents are offline.</summary>
+    /// <summary>Reads from a file, waiting for offline data to be staged.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
-    /// <param name="target">Receives the bytes, straight from the device when address and offset are multiples of 4096.
-    /// What is behind the bytes read is undefined.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Bytes read with None, less than asked for at the end of the file; else the error.</returns>
-    /// <remarks>May take the calling thread until the device has answered: for several reads at a time call from
-    /// several threads.</remarks>
+    /// <param name="target">Receives the bytes, directly from the device if its address and the offset are multiples of
+    /// 4096. The buffer past the bytes read is undefined.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None and the bytes read, which are fewer than requested at EOF; otherwise the error.</returns>
+    /// <remarks>May block the calling thread during device I/O. For concurrent reads, call from several
+    /// threads.</remarks>
     public ValueTask<(FsError Error, int Read)> ReadAsync(
         ulong ino, ulong offset, Memory<byte> target, CancellationToken cancellationToken) =>
         ReadAsync(ino, offset, target, waitsForStaging: true, cancellationToken);
 
-    /// <summary>Reads from a file, perhaps ahead of its reader, who must not wait for more than he asked for
-    /// (engine §8.4).</summary>
+    /// <summary>Reads from a file, optionally without waiting for staging. Readahead must not make an application wait
+    /// for data that it did not request.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="target">Receives the bytes, as with the other overload.</param>
-    /// <param name="waitsForStaging">Wait where contents are offline; else fail at once.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="isAccess">A program reads: moves the time of access where that is due (engine §6.1).</param>
-    /// <returns>Bytes read with None, less than asked for at the end of the file; else the error, Offline among them.
-    /// </returns>
+    /// <param name="waitsForStaging">True to wait for offline data; false to fail immediately with Offline.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="isAccess">True for an application's read, which updates atime if that is due.</param>
+    /// <returns>None and the bytes read, which are fewer than requested at EOF; otherwise the error.</returns>
     public ValueTask<(FsError Error, int Read)> ReadAsync(
         ulong ino,
         ulong offset,
@@ -44,12 +43,13 @@ public sealed partial class FileSystem
         ? ReadCachedAsync(cache, ino, offset, target, waitsForStaging, isAccess, cancellationToken)
         : ReadOnceAsync(ino, offset, target, waitsForStaging, isAccess, null, cancellationToken);
 
-    /// <summary>Reads what the volume itself has, and waits for staging even where memory has the contents.</summary>
+    /// <summary>Reads from the volume, bypassing the file cache. Waits for staging even if the data is
+    /// cached.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="target">Receives the bytes.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Bytes read with None, 0 behind the end of the file; else the error.</returns>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None and the bytes read, 0 at or past EOF; otherwise the error.</returns>
     public ValueTask<(FsError Error, int Read)> ReadStagedAsync(
         ulong ino, ulong offset, Memory<byte> target, CancellationToken cancellationToken) =>
         ReadOnceAsync(ino, offset, target, waitsForStaging: true, isAccess: false, null, cancellationToken);
@@ -89,8 +89,7 @@ public sealed partial class FileSystem
         return (error, error == FsError.None ? done.Bytes : 0);
     }
 
-    // Each state of a file has one contents: what was read of the present one, from a piece here and there, belongs
-    // together.
+    // A state identifies the file's data, so all chunks cached for the current state are consistent with each other.
     private async ValueTask<(FsError Error, int Read)> ReadCachedAsync(
         FileCache cache,
         ulong ino,
@@ -124,7 +123,7 @@ public sealed partial class FileSystem
             return (FsError.None, bytes);
         }
 
-        // Perhaps it has changed meanwhile: this read knows by itself.
+        // The file may have changed since it was revalidated, so use the state that this read returns.
         var slot = new StrongBox<ContentState>();
         (error, int read) = await ReadOnceAsync(
             ino, offset, target, waitsForStaging, isAccess: false, slot, cancellationToken);
@@ -133,7 +132,7 @@ public sealed partial class FileSystem
         return (error, read);
     }
 
-    // Reads the pieces that a short range lies in, two at the most.
+    // Caches the chunks, at most two, that contain a short range.
     private async ValueTask<bool> FillAsync(
         FileCache cache, ContentState state, ulong offset, int bytes, CancellationToken cancellationToken)
     {

@@ -8,23 +8,23 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>Renames (engine §7.6).</content>
+/// <content>Renames.</content>
 public sealed partial class FileSystem
 {
     private const int MaxDepth = 1 << 20;
 
-    // Guarded by the gate.
+    // Guarded by the mount-wide lock.
     private bool _isRenaming;
     private TaskCompletionSource? _renameEnded;
 
-    /// <summary>Renames, replacing what is there unless told not to.</summary>
+    /// <summary>Renames or moves a directory entry, by default replacing any existing target.</summary>
     /// <param name="oldDirectory">Directory of the entry.</param>
-    /// <param name="oldName">Its name.</param>
-    /// <param name="newDirectory">Directory it goes to.</param>
+    /// <param name="oldName">Old name.</param>
+    /// <param name="newDirectory">Destination directory.</param>
     /// <param name="newName">New name.</param>
-    /// <param name="isNoReplace">Exists instead of replacing.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="terms">What else must be so.</param>
+    /// <param name="isNoReplace">True to fail with Exists instead of replacing (RENAME_NOREPLACE).</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="terms">Additional preconditions.</param>
     public async ValueTask<FsError> RenameAsync(
         ulong oldDirectory,
         ReadOnlyMemory<byte> oldName,
@@ -47,8 +47,8 @@ public sealed partial class FileSystem
             return error;
         try
         {
-            // Names may come to mean something else as long as nothing changes its directory: what is moved must be
-            // what was checked.
+            // The rename lock only stops moves between directories, so the name may refer to another inode by now.
+            // Retry until the inode that is moved is the one that was checked.
             while (true)
             {
                 (error, ulong moved) = await CheckAncestorsAsync(
@@ -70,7 +70,7 @@ public sealed partial class FileSystem
         }
     }
 
-    // While this is held, no directory changes its parent.
+    // Acquires the rename lock. While it is held, no directory changes its parent.
     private async ValueTask<(FsError Error, ClusterLock? Lock)> EnterRenameAsync(CancellationToken cancellationToken)
     {
         var error = await TakeTurnAsync(cancellationToken);
@@ -82,7 +82,7 @@ public sealed partial class FileSystem
         return (error, renameLock);
     }
 
-    // The cluster's rename lock is shared by all callers of a mount: among them, they go one by one.
+    // All callers on a mount share the cluster's rename lock, so they are also serialized locally.
     private async ValueTask<FsError> TakeTurnAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -129,7 +129,7 @@ public sealed partial class FileSystem
         return (error, done.IsOther);
     }
 
-    // Neither may the moved directory be above its new place, nor the replaced one above its old (engine §7.6).
+    // The moved directory must not be an ancestor of the destination, nor the replaced one of the source.
     private async ValueTask<(FsError Error, ulong Moved)> CheckAncestorsAsync(
         ulong oldDirectory,
         ReadOnlyMemory<byte> oldName,
@@ -145,7 +145,7 @@ public sealed partial class FileSystem
         return (error == FsError.NotFound ? FsError.None : error, moved);
     }
 
-    // What a name leads to; a refusal when that is above a directory, which it would come below.
+    // Looks up a name. Returns the given error if it is the destination directory or one of its ancestors.
     private async ValueTask<(FsError Error, ulong Ino)> FindMovableAsync(
         ulong directory,
         ReadOnlyMemory<byte> name,

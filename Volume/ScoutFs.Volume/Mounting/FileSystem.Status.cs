@@ -10,13 +10,13 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>What agents ask of a mount and its volume (archive §9.10).</summary>
-/// <param name="Fsid">The volume.</param>
-/// <param name="Rid">The mount.</param>
+/// <summary>The status of a mount and its volume, as reported to archive agents.</summary>
+/// <param name="Fsid">Volume ID.</param>
+/// <param name="Rid">Mount ID.</param>
 /// <param name="CommittedSeq">The seq up to which everything is durable.</param>
 /// <param name="TotalMetaBlocks">Blocks of 64 KiB.</param>
 /// <param name="TotalDataBlocks">Blocks of 4 KiB.</param>
-/// <param name="ReservedMetaBlocks">Blocks of 64 KiB that changes which take space leave free.</param>
+/// <param name="ReservedMetaBlocks">Blocks of 64 KiB that allocating operations must leave free.</param>
 public readonly record struct VolumeStatus(
     ulong Fsid,
     ulong Rid,
@@ -25,23 +25,23 @@ public readonly record struct VolumeStatus(
     ulong TotalDataBlocks,
     ulong ReservedMetaBlocks);
 
-/// <summary>Room in a volume, as its users see it: what is kept in reserve is not free to them.</summary>
+/// <summary>A volume's capacity and free space as users see them. Reserved blocks do not count as free.</summary>
 /// <param name="TotalDataBlocks">Blocks of 4 KiB of the data device.</param>
-/// <param name="FreeDataBlocks">Of these, blocks that no file has.</param>
+/// <param name="FreeDataBlocks">Data blocks that are not allocated to a file.</param>
 /// <param name="TotalMetaBlocks">Blocks of 64 KiB of the metadata device.</param>
-/// <param name="FreeMetaBlocks">Of these, blocks that files and attributes may take.</param>
-/// <param name="Inodes">Files, directories and others that exist.</param>
+/// <param name="FreeMetaBlocks">Metadata blocks that are available for files and attributes.</param>
+/// <param name="Inodes">Number of existing inodes.</param>
 public readonly record struct VolumeSpace(
     ulong TotalDataBlocks, ulong FreeDataBlocks, ulong TotalMetaBlocks, ulong FreeMetaBlocks, ulong Inodes)
 {
-    /// <summary>Blocks of 4 KiB that can be written: none while there is no metadata for them.</summary>
+    /// <summary>Blocks of 4 KiB that can be written; 0 while metadata space is exhausted.</summary>
     public ulong AvailableDataBlocks => FreeMetaBlocks == 0 ? 0 : FreeDataBlocks;
 }
 
-/// <content>Space, and where files lie.</content>
+/// <content>Free space, volume status and extent maps.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>The number of this mount; any thread.</summary>
+    /// <summary>The ID of this mount. Thread-safe.</summary>
     public ulong Rid
     {
         get
@@ -51,16 +51,16 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Free and total counts: of the last commit, plus this mount's data blocks and inodes since.
-    /// </summary>
+    /// <summary>Gets the free and total counts of the last commit, adjusted for this mount's data blocks and inodes
+    /// since then.</summary>
     public ValueTask<(FsError Error, WireStatFs Counts)> StatFsAsync(CancellationToken cancellationToken)
     {
         _mount.Counters.Add(Counter.Statfs);
         return _mount.Transaction.StatFsAsync(cancellationToken);
     }
 
-    /// <summary>Room for files.</summary>
-    /// <returns>None and the room; Corrupt, Io.</returns>
+    /// <summary>Gets the volume's capacity and free space.</summary>
+    /// <returns>None and the counts; Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, VolumeSpace Space)> GetSpaceAsync(CancellationToken cancellationToken)
     {
         var (error, counts) = await StatFsAsync(cancellationToken);
@@ -74,7 +74,7 @@ public sealed partial class FileSystem
             counts.InodeCount));
     }
 
-    /// <summary>Totals of the volume, and how far it is durable (archive §9.10).</summary>
+    /// <summary>Gets the volume's totals and committed seq.</summary>
     /// <returns>None and the status; Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, VolumeStatus Status)> GetStatusAsync(CancellationToken cancellationToken)
     {
@@ -85,7 +85,7 @@ public sealed partial class FileSystem
         if (error != FsError.None)
             return (error, default);
 
-        // Only the leader knows of other mounts.
+        // Only the leader knows the number of mounts, so the reserve is computed for one.
         return (FsError.None, new VolumeStatus(
             _runner.Volume.Fsid,
             Rid,
@@ -95,26 +95,26 @@ public sealed partial class FileSystem
             MetaReserve.Of(super.TotalMetaBlocks, 1)));
     }
 
-    /// <summary>Grows the volume on devices that are larger than it (archive §9.11).</summary>
-    /// <param name="totalMetaBlocks">Blocks of 64 KiB; 0 or the present number: unchanged.</param>
-    /// <param name="totalDataBlocks">Blocks of 4 KiB; 0 or the present number: unchanged.</param>
-    /// <param name="cancellationToken">Ends the wait, not the growth.</param>
-    /// <returns>None; Invalid for less than now, or beyond a device; NoSpace, Io.</returns>
+    /// <summary>Grows the volume on devices that are larger than it.</summary>
+    /// <param name="totalMetaBlocks">Blocks of 64 KiB; 0 or the current number for no change.</param>
+    /// <param name="totalDataBlocks">Blocks of 4 KiB; 0 or the current number for no change.</param>
+    /// <param name="cancellationToken">Cancels the wait, but not the resize.</param>
+    /// <returns>None; Invalid if a size would shrink or exceed its device; NoSpace, Io.</returns>
     public ValueTask<FsError> ResizeAsync(
         ulong totalMetaBlocks, ulong totalDataBlocks, CancellationToken cancellationToken) =>
         _mount.Leader.ResizeDevicesAsync(
             new WireResize { TotalMetaBlocks = totalMetaBlocks, TotalDataBlocks = totalDataBlocks },
             cancellationToken);
 
-    /// <summary>Tells both devices which blocks are free, so that they need not keep them.</summary>
-    /// <returns>None and the bytes of these blocks that took room; Unsupported when devices or nodes cannot do that;
+    /// <summary>Discards (TRIM) the free blocks of both devices.</summary>
+    /// <returns>None and the bytes of backing storage discarded; Unsupported if a device or node cannot discard;
     /// Cancelled, Isolated, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, long Bytes)> TrimAsync(CancellationToken cancellationToken) =>
         _mount.Trim?.Invoke(cancellationToken) ?? new((FsError.Unsupported, 0));
 
-    /// <summary>Lists whoever holds free blocks, as of the last commit (archive §9.10).</summary>
-    /// <param name="details">Receives an entry for every allocator; emptied first.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <summary>Lists the allocators and their free blocks as of the last commit.</summary>
+    /// <param name="details">Receives an entry for every allocator; cleared first.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, Corrupt, Io.</returns>
     public async ValueTask<FsError> ListAllocatorsAsync(
         List<AllocatorDetail> details, CancellationToken cancellationToken)
@@ -133,13 +133,13 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Lists a file's extents in a range, whole ones (engine §8.8).</summary>
+    /// <summary>Lists the extents of a file that overlap a range, unclipped.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes, at least 1.</param>
-    /// <param name="extents">Receives extents, in units of 4 KiB; emptied first.</param>
-    /// <param name="limit">Extents at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="extents">Receives extents, in units of 4 KiB; cleared first.</param>
+    /// <param name="limit">Maximum number of extents.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, and whether the last one listed is the file's last; Invalid, IsDirectory, NotFound, Corrupt,
     /// Io.</returns>
     public async ValueTask<(FsError Error, bool IsLast)> ListExtentsAsync(
@@ -159,8 +159,8 @@ public sealed partial class FileSystem
         return (error, done.IsLast);
     }
 
-    /// <summary>Takes an inode into use by its number, until <see cref="Close"/> (engine §6.9).</summary>
-    /// <returns>None and the inode; NotFound, also for one that has no link any more; Corrupt, Io.</returns>
+    /// <summary>Takes a reference on an inode by number, until <see cref="Close"/>.</summary>
+    /// <returns>None and the inode; NotFound, also for an unlinked inode; Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, InodeItem Item)> OpenByHandleAsync(
         ulong ino, CancellationToken cancellationToken)
     {

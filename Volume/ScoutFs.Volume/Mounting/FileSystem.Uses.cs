@@ -9,29 +9,29 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>What a name leads to.</summary>
-/// <param name="Error">None; else as <see cref="FileSystem.LookupAsync"/>, and nothing is in use.</param>
+/// <summary>The result of a lookup.</summary>
+/// <param name="Error">None, or an error of <see cref="FileSystem.LookupAsync"/>; then no reference is held.</param>
 /// <param name="Ino">Inode.</param>
-/// <param name="Item">The inode; with NotFound the directory, unless that is gone itself.</param>
-/// <param name="NextPos">Position that the directory gives to the next name.</param>
+/// <param name="Item">The inode. With NotFound, the directory's inode, if the directory exists.</param>
+/// <param name="NextPos">The readdir position that the directory's next new entry will get.</param>
 public readonly record struct NameFound(FsError Error, ulong Ino, InodeItem Item, ulong NextPos);
 
-/// <summary>What was created.</summary>
-/// <param name="Error">None; else as <see cref="FileSystem.CreateAsync"/>, or the terms were not met.</param>
+/// <summary>The result of a create.</summary>
+/// <param name="Error">None, an error of <see cref="FileSystem.CreateAsync"/>, or a failed precondition.</param>
 /// <param name="Ino">Inode.</param>
 /// <param name="Item">The inode.</param>
-/// <param name="DirectoryVersion">The directory's count of changes, this one included.</param>
+/// <param name="DirectoryVersion">The directory's change counter after the create.</param>
 public readonly record struct InodeMade(FsError Error, ulong Ino, InodeItem Item, ulong DirectoryVersion);
 
-/// <content>Calls that take an inode into use in the same step in which they find or make it (engine §6.3): whoever
-/// names inodes by number, as kernels do, must not see them deleted in between. Each use ends with
-/// <see cref="Close"/>.</content>
+/// <content>Calls that take a reference on an inode atomically with finding or creating it. A caller that identifies
+/// inodes by number, as kernels do, must not see one deleted in between. <see cref="Close"/> drops each
+/// reference.</content>
 public sealed partial class FileSystem
 {
-    /// <summary>Whether the mount was cut off from the volume: nothing works any more.</summary>
+    /// <summary>Whether the mount is isolated from the volume, so that every operation fails.</summary>
     public bool IsIsolated => _mount.Transaction.IsIsolated;
 
-    /// <summary>Share modes between mounts; null: the node has the volume alone.</summary>
+    /// <summary>Share modes between mounts; null in standalone mode.</summary>
     public IShareModes? Shares { get; internal init; }
 
     /// <summary>Notices between mounts; null in standalone mode.</summary>
@@ -47,22 +47,22 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Stays the same as long as every path of directories leads where it did, and no directory has got
-    /// xattrs.</summary>
+    /// <summary>Unchanged as long as every path of directories resolves as before and no xattr was set on a
+    /// directory.</summary>
     public long PathStamp => _runner.Items.PathStamp;
 
     /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
     public long ChangeStamp => _runner.Items.ChangeStamp + _runner.AccessTimes.ChangeStamp;
 
-    /// <summary>Cuts the mount off at once, because something in it is broken (engine §11.6, §11.7).</summary>
-    /// <param name="reason">A full sentence, for the user.</param>
+    /// <summary>Isolates the mount immediately, after an internal error.</summary>
+    /// <param name="reason">The error message for the user, as a full sentence.</param>
     public void Isolate(string reason) => _mount.Isolate(reason);
 
-    /// <summary>Looks a name up, and says where the directory goes on.</summary>
+    /// <summary>Looks up a name, and also returns the directory's next readdir position.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="name">Name.</param>
-    /// <param name="isOpening">Takes the inode into use.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="isOpening">True to take a reference on the inode.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     public async ValueTask<NameFound> FindNameAsync(
         ulong directory, ReadOnlyMemory<byte> name, bool isOpening, CancellationToken cancellationToken)
     {
@@ -71,8 +71,8 @@ public sealed partial class FileSystem
         return new NameFound(error, done.Ino, done.Item, done.NextPos);
     }
 
-    /// <summary>As <see cref="FindNameAsync"/>, if that needs no wait.</summary>
-    /// <returns>False: nothing was done.</returns>
+    /// <summary>Like <see cref="FindNameAsync"/>, but only if no wait is needed.</summary>
+    /// <returns>False if nothing was done.</returns>
     public bool TryFindName(ulong directory, ReadOnlyMemory<byte> name, bool isOpening, out LookupOperation found)
     {
         found = new LookupOperation(directory, name, isOpening ? _mount.OpenInodes : null);
@@ -82,9 +82,9 @@ public sealed partial class FileSystem
     /// <summary>Finds the entry at a position of a directory.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="pos">Position.</param>
-    /// <param name="name">Receives its name; 255 bytes at least.</param>
-    /// <param name="isOpening">Takes the inode into use.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="name">Receives the name; must hold at least 255 bytes.</param>
+    /// <param name="isOpening">True to take a reference on the inode.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, NotFound, NotDirectory, Corrupt, Io.</returns>
     public ValueTask<(FsError Error, LookupAtOperation Found)> FindAtAsync(
         ulong directory, ulong pos, Memory<byte> name, bool isOpening, CancellationToken cancellationToken) =>
@@ -94,7 +94,7 @@ public sealed partial class FileSystem
     /// <summary>Repeats an earlier lookup without searching.</summary>
     /// <param name="stamp"><see cref="ChangeStamp"/> from before that lookup.</param>
     /// <param name="ino">Inode that it found.</param>
-    /// <param name="isOpening">Takes the inode into use.</param>
+    /// <param name="isOpening">True to take a reference on the inode.</param>
     /// <returns>False: its result may be stale, and nothing was done.</returns>
     public bool TryRepeatLookup(long stamp, ulong ino, bool isOpening)
     {
@@ -109,16 +109,16 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Creates as <see cref="CreateAsync"/> does, and takes the inode into use.</summary>
-    /// <remarks>An unnamed file is deleted after its last use, unless it got a name.</remarks>
+    /// <summary>Like <see cref="CreateAsync"/>, and takes a reference on the new inode.</summary>
+    /// <remarks>An unnamed file is deleted when its last reference is dropped, unless it was linked.</remarks>
     /// <param name="directory">Directory.</param>
     /// <param name="name">Name; empty for an unnamed file.</param>
     /// <param name="mode">Type and permissions, before the umask.</param>
     /// <param name="rdev">Device number of a device.</param>
     /// <param name="target">Target of a symlink.</param>
-    /// <param name="creator">Who creates.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="terms">What else belongs to it, or it depends on; null: nothing.</param>
+    /// <param name="creator">The caller's credentials.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="terms">Additional inputs and preconditions, or null.</param>
     public async ValueTask<InodeMade> CreateInUseAsync(
         ulong directory,
         ReadOnlyMemory<byte> name,
@@ -136,14 +136,14 @@ public sealed partial class FileSystem
         return new InodeMade(error, done.Ino, done.Item, done.ParentVersion);
     }
 
-    /// <summary>Lists entries of a directory with their inodes, from a position on, and takes those into use.</summary>
+    /// <summary>Lists directory entries with their inodes (readdirplus) and takes a reference on each inode.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="fromPos">First position; "." and ".." are the caller's.</param>
-    /// <param name="entries">Receives entries; emptied first. None: there are no more, or not even one fits.</param>
-    /// <param name="room">Room for them.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, also when an error came after some entries; NotFound, NotDirectory, Corrupt, Io. With it the
-    /// position of the entry that follows, 0 where none does.</returns>
+    /// <param name="fromPos">First position. The caller handles "." and "..".</param>
+    /// <param name="entries">Cleared, then filled. Empty at the end of the directory, or if no entry fits.</param>
+    /// <param name="room">Buffer space available for the entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, even if an error followed some entries; NotFound, NotDirectory, Corrupt, Io. Also the position of
+    /// the next entry, or 0 if there is none.</returns>
     public async ValueTask<(FsError Error, ulong NextPos)> ListInUseAsync(
         ulong directory,
         ulong fromPos,
@@ -164,17 +164,19 @@ public sealed partial class FileSystem
     /// <summary>Whether an inode is in use.</summary>
     public bool IsInUse(ulong ino) => _mount.OpenInodes.IsOpen(ino);
 
-    /// <summary>Has the system's knowledge of inodes follow the locks from now on; before the first call.</summary>
+    /// <summary>Registers the OS caches to invalidate when locks are released. Call before the first
+    /// operation.</summary>
     public void SetCaches(IInodeCaches caches) => _mount.InodeCaches = caches;
 
-    /// <summary>Keeps other nodes from changing a file, or from using it at all, until a borrower has given back what
-    /// it reads now.</summary>
+    /// <summary>Takes a page cache lease, which blocks other nodes from changing a file (Read) or from accessing it at
+    /// all (Write) until the holder has given up the pages that it is about to read.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="mode">Read; Write where what is read may be changed without a word.</param>
-    /// <param name="borrower">The same for all loans of the mount.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None with the loan: read without waiting for the archive, then <see cref="EndFetch"/>. Isolated or
-    /// Cancelled.</returns>
+    /// <param name="mode">Read, or Write if the pages may be modified without notice (a shared writable
+    /// mapping).</param>
+    /// <param name="borrower">The lease holder; the same for all leases of the mount.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None and the lease; Isolated or Cancelled. With a lease, the caller must read without waiting for
+    /// staging and then call <see cref="EndFetch"/>.</returns>
     public ValueTask<(FsError Error, PageCacheLease? Loan)> BorrowAsync(
         ulong ino, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken) =>
         _mount.Locks.LendAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
@@ -187,7 +189,7 @@ public sealed partial class FileSystem
             return _mount.Locks.TryFind(LockRange.InodeGroup(ino), LockMode.Write, out var held) ? held.WriteSeq : 0;
     }
 
-    /// <summary>The borrower has read what it came for, or goes without.</summary>
+    /// <summary>Signals that the lease holder has finished or abandoned its read.</summary>
     public void EndFetch(PageCacheLease loan) => _mount.Locks.EndFetch(loan);
 
     private InodeNumbers NumbersFor(uint mode) =>

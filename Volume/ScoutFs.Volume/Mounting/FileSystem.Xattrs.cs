@@ -10,31 +10,31 @@ using ScoutFs.Volume.Srch;
 namespace ScoutFs.Volume.Mounting;
 
 /// <summary>A total of xattrs tagged totl.</summary>
-/// <param name="Name">What it is named by.</param>
+/// <param name="Name">The key of the total.</param>
 /// <param name="Total">Sum of their values, modulo 2^64.</param>
-/// <param name="Count">Number of them.</param>
+/// <param name="Count">Number of xattrs.</param>
 public readonly record struct XattrTotal(TotalName Name, ulong Total, ulong Count);
 
-/// <summary>A place in the index of xattrs tagged indx; ordered by its parts as they stand here.</summary>
+/// <summary>A position in the index of xattrs tagged indx, ordered by major, minor and inode.</summary>
 /// <param name="Major">First number of the xattr's name.</param>
 /// <param name="Minor">Second number.</param>
 /// <param name="Ino">Inode that has it.</param>
 public readonly record struct IndexedXattr(byte Major, ulong Minor, ulong Ino);
 
-/// <content>Xattrs whose names carry tags (archive §§9.9, 9.14, 10.3–10.5).</content>
+/// <content>Tagged xattrs: hide, srch, totl and indx.</content>
 public sealed partial class FileSystem
 {
-    // Fewer candidates cost less memory, more fewer passes over the srch files.
+    // A trade-off: fewer candidates use less memory, and more candidates need fewer passes over the srch files.
     private const int MinCandidates = 1 << 16;
 
-    /// <summary>Lists hidden xattrs, in storage order from a place on (archive §10.3).</summary>
+    /// <summary>Lists hidden xattrs in storage order, starting at a position.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="fromHash">Hash of the place, 0 at the beginning.</param>
-    /// <param name="fromId">Id of the place, 0 at the beginning.</param>
-    /// <param name="names">Receives xattrs; emptied first. None: there are no more. Else the listing goes on with the
-    /// id after the last one's.</param>
-    /// <param name="limitBytes">Bytes that the names may have, each with a NUL.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="fromHash">Name hash of the position; 0 for the first call.</param>
+    /// <param name="fromId">Xattr ID of the position; 0 for the first call.</param>
+    /// <param name="names">Cleared, then filled. Empty at the end of the list; otherwise resume at the ID after the
+    /// last entry's.</param>
+    /// <param name="limitBytes">Maximum total length of the names, including one NUL each.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None; BufferTooSmall when not even one name fits; NotFound, Corrupt, Io.</returns>
     public async ValueTask<FsError> ListHiddenXattrsAsync(
         ulong ino,
@@ -50,16 +50,16 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Finds inodes that may have an xattr tagged srch (archive §9.9).</summary>
-    /// <remarks>Any of them may not have it; none is missing whose xattr was committed.</remarks>
-    /// <param name="name">Name with prefix.</param>
+    /// <summary>Finds inodes that may have an xattr tagged srch.</summary>
+    /// <remarks>The result may have false positives, but includes every inode whose xattr was committed.</remarks>
+    /// <param name="name">Full name, including the namespace.</param>
     /// <param name="first">First inode number wanted.</param>
     /// <param name="last">Last inode number wanted, inclusive.</param>
-    /// <param name="inos">Receives numbers, ascending, each once; emptied first.</param>
-    /// <param name="limit">Numbers at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, and whether the search reached <paramref name="last"/> (else it goes on behind the last number);
-    /// Invalid for a name without the tag; Io, Corrupt, NoBuffers.</returns>
+    /// <param name="inos">Receives numbers, ascending, each once; cleared first.</param>
+    /// <param name="limit">Maximum number of inodes.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, and whether the search reached <paramref name="last"/> (if not, resume after the last inode
+    /// returned); Invalid for a name without the tag; Io, Corrupt, NoBuffers.</returns>
     public async ValueTask<(FsError Error, bool IsEnd)> SearchXattrsAsync(
         byte[] name, ulong first, ulong last, List<ulong> inos, int limit, CancellationToken cancellationToken)
     {
@@ -83,12 +83,12 @@ public sealed partial class FileSystem
         return (error, false);
     }
 
-    /// <summary>Lists totals in ascending order, without locks (archive §9.14).</summary>
-    /// <remarks>Each is of a committed state that is up to 5 s old.</remarks>
+    /// <summary>Lists totals in ascending order, without locks.</summary>
+    /// <remarks>Each total comes from a committed state that is up to 5 s old.</remarks>
     /// <param name="from">First total wanted.</param>
-    /// <param name="totals">Receives totals; emptied first. None: there are no more.</param>
-    /// <param name="limit">Totals at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="totals">Cleared, then filled with totals. Empty at the end of the list.</param>
+    /// <param name="limit">Maximum number of totals.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, Corrupt, Io, NoBuffers.</returns>
     public async ValueTask<FsError> ListTotalsAsync(
         TotalName from, List<XattrTotal> totals, int limit, CancellationToken cancellationToken)
@@ -112,14 +112,15 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Lists the index of xattrs in ascending order, without locks (archive §9.14).</summary>
-    /// <remarks>As old as <see cref="ListTotalsAsync"/>. Several xattrs of an inode at one place come as one.</remarks>
-    /// <param name="first">First place.</param>
-    /// <param name="last">Last place, inclusive.</param>
-    /// <param name="entries">Receives entries; emptied first. None: there are no more.</param>
-    /// <param name="limit">Entries at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None; Invalid when the first place lies behind the last; Corrupt, Io, NoBuffers.</returns>
+    /// <summary>Lists the index of xattrs in ascending order, without locks.</summary>
+    /// <remarks>May be as stale as <see cref="ListTotalsAsync"/>. Several xattrs of an inode at the same position are
+    /// merged into one entry.</remarks>
+    /// <param name="first">First position.</param>
+    /// <param name="last">Last position, inclusive.</param>
+    /// <param name="entries">Cleared, then filled with entries. Empty at the end of the index.</param>
+    /// <param name="limit">Maximum number of entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None; Invalid if the first position is after the last; Corrupt, Io, NoBuffers.</returns>
     public async ValueTask<FsError> ListXattrIndexAsync(
         IndexedXattr first,
         IndexedXattr last,
@@ -152,11 +153,11 @@ public sealed partial class FileSystem
             cancellationToken);
     }
 
-    /// <summary>Adds to a total without an xattr: for repairs and tests (archive §9.14).</summary>
+    /// <summary>Adds a delta to a totl total without an xattr, for repairs and tests.</summary>
     /// <param name="name">The total.</param>
     /// <param name="total">Added to the sum, modulo 2^64.</param>
     /// <param name="count">Added to the count, modulo 2^64.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, NoSpace.</returns>
     public async ValueTask<FsError> InjectTotalAsync(
         TotalName name, ulong total, ulong count, CancellationToken cancellationToken)
@@ -165,11 +166,12 @@ public sealed partial class FileSystem
         return error;
     }
 
-    /// <summary>Makes the next listing of totals or of the index see what is committed by then.</summary>
+    /// <summary>Invalidates cached roots, so that the next listing of totals or of the index sees the latest
+    /// commit.</summary>
     public ValueTask<FsError> ForgetWeakReadsAsync(CancellationToken cancellationToken) =>
         _mount.Weak.InvalidateAsync(cancellationToken);
 
-    // Major, minor, inode number and xattr id, 8 + 64 + 64 + 64 bits, lie across the parts of the key.
+    // Major, minor, inode number and xattr ID (8 + 64 + 64 + 64 bits) are packed across the fields of the key.
     private static IndexedXattr PlaceOf(in ItemKey key) => new(
         (byte)(key.First >> 56),
         (key.First << 8) | (key.Second >> 56),

@@ -11,13 +11,13 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>The filesystem as its users call it: one call an operation (engine §§6–8).</summary>
+/// <summary>The filesystem API that front ends call, with one method per operation.</summary>
 /// <remarks>
-/// <para>Inodes are named by number, names are bytes. Access rights are the caller's to check. Any thread may call, any
-/// number at a time. Every call may end with Isolated or Cancelled besides what it lists; a cancelled call has
-/// changed nothing.</para>
-/// <para>What a call has changed is visible to every later call on any node, and durable after the next
-/// <see cref="SyncAsync"/>. Changes become durable in transactions, all or nothing.</para>
+/// <para>Inodes are identified by number, and names are byte strings. The caller checks permissions. Thread-safe.
+/// Besides the errors that it lists, every call may return Isolated or Cancelled. A canceled call has changed nothing
+/// unless its documentation says otherwise.</para>
+/// <para>A change is visible to every later call on any node, and durable after the next <see cref="SyncAsync"/>.
+/// Changes become durable in atomic transactions.</para>
 /// </remarks>
 public sealed partial class FileSystem : IDisposable
 {
@@ -27,7 +27,7 @@ public sealed partial class FileSystem : IDisposable
     private readonly TimeProvider _time;
     private readonly Stack<List<DeviceRead>> _readLists = new();
 
-    /// <summary>Creates the surface of a mount.</summary>
+    /// <summary>Creates the filesystem API of a mount.</summary>
     internal FileSystem(Mount mount, IBlockDevice dataDevice, TimeProvider time)
     {
         _mount = mount;
@@ -39,10 +39,10 @@ public sealed partial class FileSystem : IDisposable
     /// <summary>Format version of the volume, 1 or 2.</summary>
     public ulong FormatVersion => _runner.Volume.FormatVersion;
 
-    /// <summary>Number of the volume.</summary>
+    /// <summary>The volume ID.</summary>
     public ulong Fsid => _runner.Volume.Fsid;
 
-    /// <summary>The time now, as stored.</summary>
+    /// <summary>The current time in the on-disk format.</summary>
     public Timespec Now
     {
         get
@@ -60,7 +60,7 @@ public sealed partial class FileSystem : IDisposable
             ? new((FsError.None, item))
             : GetAttributesSlowAsync(ino, cancellationToken);
 
-    /// <summary>Reads an inode that exists, if that needs no wait.</summary>
+    /// <summary>Reads an existing inode, but only if no wait is needed.</summary>
     public bool TryGetAttributes(ulong ino, out InodeItem item)
     {
         var operation = new GetInodeOperation(ino);
@@ -69,7 +69,7 @@ public sealed partial class FileSystem : IDisposable
         return isRead;
     }
 
-    /// <summary>Looks a name up.</summary>
+    /// <summary>Looks up a name.</summary>
     /// <returns>None, NotFound, NotDirectory, NameTooLong, Invalid, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, ulong Ino, InodeItem Item)> LookupAsync(
         ulong directory, ReadOnlyMemory<byte> name, CancellationToken cancellationToken)
@@ -78,13 +78,13 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.Ino, done.Item);
     }
 
-    /// <summary>Lists entries of a directory from a position on; "." and ".." are the caller's.</summary>
+    /// <summary>Lists directory entries, starting at a position. The caller handles "." and "..".</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="fromPos">First position.</param>
-    /// <param name="entries">Receives entries; emptied first.</param>
-    /// <param name="limit">Entries at most.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="room">Room for them; null: enough.</param>
+    /// <param name="entries">Receives entries; cleared first.</param>
+    /// <param name="limit">Maximum number of entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="room">Buffer space available for the entries; null for no limit.</param>
     /// <returns>None, NotFound, NotDirectory, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, bool IsEnd)> ListAsync(
         ulong directory,
@@ -100,14 +100,14 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.IsEnd);
     }
 
-    /// <summary>Lists as many entries of a directory as there is room for.</summary>
+    /// <summary>Lists as many directory entries as fit in a buffer.</summary>
     /// <param name="directory">Directory.</param>
-    /// <param name="fromPos">First position; "." and ".." are the caller's.</param>
-    /// <param name="entries">Receives entries; emptied first.</param>
-    /// <param name="room">Room for them.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>None, NotFound, NotDirectory, Corrupt, Io; and the position of the entry that follows, 0 where none
-    /// does.</returns>
+    /// <param name="fromPos">First position. The caller handles "." and "..".</param>
+    /// <param name="entries">Receives entries; cleared first.</param>
+    /// <param name="room">Buffer space available for the entries.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, NotFound, NotDirectory, Corrupt, Io. Also the position of the next entry, or 0 if there is
+    /// none.</returns>
     public async ValueTask<(FsError Error, ulong NextPos)> ListNamesAsync(
         ulong directory,
         ulong fromPos,
@@ -137,8 +137,8 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="mode">Type and permissions, before the umask.</param>
     /// <param name="rdev">Device number of a device.</param>
     /// <param name="target">Target of a symlink.</param>
-    /// <param name="creator">Who creates.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="creator">The caller's credentials.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None; Exists, NotFound, NotDirectory, NameTooLong, Invalid, TooManyLinks, QuotaExceeded,
     /// NoSpace…</returns>
     public async ValueTask<(FsError Error, ulong Ino, InodeItem Item)> CreateAsync(
@@ -155,13 +155,13 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.Ino, done.Item);
     }
 
-    /// <summary>Gives an inode another name.</summary>
+    /// <summary>Creates a hard link.</summary>
     /// <param name="ino">The inode.</param>
     /// <param name="directory">Directory of the name.</param>
     /// <param name="name">Name.</param>
-    /// <param name="isUnnamed">The caller holds an unnamed file open that is to get its first name.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="pos">Position that the name must get, else Stale; 0: any.</param>
+    /// <param name="isUnnamed">True if the caller holds an unnamed file open that may get its first link.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="pos">Readdir position that the entry must get, or the call fails with Stale; 0 for any.</param>
     public async ValueTask<(FsError Error, InodeItem Item)> LinkAsync(
         ulong ino,
         ulong directory,
@@ -175,12 +175,12 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.Item);
     }
 
-    /// <summary>Removes a name of a file, or an empty directory.</summary>
+    /// <summary>Removes the directory entry of a file (unlink) or of an empty directory (rmdir).</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="name">Name.</param>
-    /// <param name="isRmdir">A directory is to be removed, nothing else.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="ino">Inode that the name must lead to, else Stale; 0: any.</param>
+    /// <param name="isRmdir">True for rmdir, false for unlink.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="ino">Inode that the name must refer to, or the call fails with Stale; 0 for any.</param>
     public async ValueTask<FsError> UnlinkAsync(
         ulong directory,
         ReadOnlyMemory<byte> name,
@@ -204,11 +204,12 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.Item);
     }
 
-    /// <summary>Replaces owner, group, mode and the xattrs that go with them, in one step.</summary>
+    /// <summary>Atomically replaces the owner, group, mode and related xattrs.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="before">The inode as the caller knows it; Stale when its rights have changed since.</param>
-    /// <param name="rights">Its new rights.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="before">The inode as the caller last read it. Fails with Stale if its owner, group or mode
+    /// changed.</param>
+    /// <param name="rights">The new permissions.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     public async ValueTask<FsError> SetRightsAsync(
         ulong ino, InodeItem before, InodeRights rights, CancellationToken cancellationToken)
     {
@@ -222,23 +223,24 @@ public sealed partial class FileSystem : IDisposable
         ulong ino, ulong size, CancellationToken cancellationToken) =>
         TruncateOperation.RunAsync(_runner, _mount.Data, ino, size, Now, cancellationToken);
 
-    /// <summary>Sets a file's size, and in the same step times and xattrs.</summary>
+    /// <summary>Atomically sets a file's size, timestamps and xattrs.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="size">New size in bytes.</param>
-    /// <param name="changes">Times, xattrs and version; nothing else.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="changes">Only the timestamps, xattrs and expected version are used.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     public ValueTask<(FsError Error, InodeItem Item)> TruncateAsync(
         ulong ino, ulong size, AttributeChanges changes, CancellationToken cancellationToken) =>
         TruncateOperation.RunAsync(_runner, _mount.Data, ino, size, Now, cancellationToken, changes);
 
-    /// <summary>Writes to a file; the bytes are in memory until the next commit.</summary>
+    /// <summary>Writes to a file. The data is buffered and becomes durable with the next commit.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; ignored for an append.</param>
     /// <param name="bytes">The bytes; not used after the call.</param>
-    /// <param name="isAppend">Write at the end.</param>
-    /// <param name="clearsSetId">Whether set-id bits go.</param>
-    /// <param name="cancellationToken">Ends a wait; what was written stays.</param>
-    /// <returns>Bytes written with None; else the error, and nothing of the last megabyte was written.</returns>
+    /// <param name="isAppend">True to write at EOF.</param>
+    /// <param name="clearsSetId">True to clear the setuid and setgid bits.</param>
+    /// <param name="cancellationToken">Cancels a wait; what was written stays.</param>
+    /// <returns>None and the bytes written, possibly fewer than requested; otherwise the error, and nothing was
+    /// written.</returns>
     public ValueTask<(FsError Error, int Written)> WriteAsync(
         ulong ino,
         ulong offset,
@@ -248,17 +250,17 @@ public sealed partial class FileSystem : IDisposable
         CancellationToken cancellationToken) =>
         WriteAsync(ino, offset, bytes, isAppend, clearsSetId, WriteFlags.None, cancellationToken);
 
-    /// <summary>Writes to a file as the other overload, which may wait for the archive.</summary>
+    /// <summary>Writes to a file like the other overload, with options.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; ignored for an append.</param>
     /// <param name="bytes">The bytes; not used after the call.</param>
-    /// <param name="isAppend">Write at the end.</param>
-    /// <param name="clearsSetId">Whether set-id bits go.</param>
-    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/> it ends with Offline at once where contents of
-    /// the file are in the archive alone.</param>
-    /// <param name="cancellationToken">Ends a wait; what was written stays.</param>
-    /// <returns>Bytes written with None, perhaps less than asked for; else the error, and nothing was written.
-    /// </returns>
+    /// <param name="isAppend">True to write at EOF.</param>
+    /// <param name="clearsSetId">True to clear the setuid and setgid bits.</param>
+    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
+    /// offline blocks.</param>
+    /// <param name="cancellationToken">Cancels a wait; what was written stays.</param>
+    /// <returns>None and the bytes written, possibly fewer than requested; otherwise the error, and nothing was
+    /// written.</returns>
     public ValueTask<(FsError Error, int Written)> WriteAsync(
         ulong ino,
         ulong offset,
@@ -269,18 +271,18 @@ public sealed partial class FileSystem : IDisposable
         CancellationToken cancellationToken) =>
         WritePiecesAsync(ino, offset, bytes, isAppend, clearsSetId, null, traits, cancellationToken);
 
-    /// <summary>Most bytes that <see cref="WritePieceAsync"/> writes in one atomic step.</summary>
+    /// <summary>Maximum bytes that <see cref="WritePieceAsync"/> writes atomically.</summary>
     public int MaxPieceBytes => Math.Min(WriteOperation.MaxBytes, _mount.Data.Buffers.MaxWriteBytes);
 
-    /// <summary>Writes the first piece of some bytes, as much as one transaction takes.</summary>
+    /// <summary>Writes as much of the data as fits in one atomic operation.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte; ignored for an append.</param>
     /// <param name="bytes">The bytes, at least one; not used after the call.</param>
-    /// <param name="isAppend">Write at the end.</param>
-    /// <param name="clearsSetId">Whether set-id bits go.</param>
-    /// <param name="traits">What else is special.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <returns>Bytes written with None, and the inode, which counts one change more.</returns>
+    /// <param name="isAppend">True to write at EOF.</param>
+    /// <param name="clearsSetId">True to clear the setuid and setgid bits.</param>
+    /// <param name="traits">Options of the write.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <returns>None, the bytes written, and the inode, whose change counter has grown by one.</returns>
     public async ValueTask<(FsError Error, int Written, InodeItem Item)> WritePieceAsync(
         ulong ino,
         ulong offset,
@@ -298,13 +300,13 @@ public sealed partial class FileSystem : IDisposable
         return (error, error == FsError.None ? length : 0, done.Item);
     }
 
-    /// <summary>Takes what programs have changed in the system's cache, all of it or nothing.</summary>
+    /// <summary>Writes back dirty data from the OS page cache. Succeeds only if all of it was written.</summary>
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The bytes; not used after the call.</param>
-    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/> it ends with Offline at once where contents of
-    /// the file are in the archive alone.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
+    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
+    /// offline blocks.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None; NotFound, NotPermitted under retention, Offline, NoSpace, QuotaExceeded, Corrupt, Io.</returns>
     public async ValueTask<FsError> WriteBackAsync(
         ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits, CancellationToken cancellationToken)
@@ -320,16 +322,15 @@ public sealed partial class FileSystem : IDisposable
         }
     }
 
-    /// <summary>A program has read a directory or a symlink: moves its time of access where that is due.</summary>
+    /// <summary>Updates the atime of a directory or symlink that an application has read, if that is due.</summary>
     public async ValueTask NoteAccessAsync(ulong ino, CancellationToken cancellationToken) =>
         _ = await _runner.RunAsync(new UpdateAtimeOperation(ino, Now), cancellationToken);
 
-    /// <summary>Whether a read now would move a regular file's time of access by the rule of a day and a
-    /// change.</summary>
+    /// <summary>Whether a read now would update a regular file's atime under the relatime rule.</summary>
     public bool WouldMoveAccessTime(in InodeItem item) => InodeAccess.IsRegular(item) && item.OnlineBlocks != 0UL
         && _mount.Options.AccessTimes != AccessTimeRule.Never && AccessTimes.IsDue(item, Now);
 
-    /// <summary>Finds the next data or hole from a byte on.</summary>
+    /// <summary>Finds the next data or hole at or after an offset (SEEK_DATA, SEEK_HOLE).</summary>
     /// <returns>None; PastEnd when there is none; NotFound, Invalid, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, ulong Offset)> SeekAsync(
         ulong ino, ulong offset, bool isHole, CancellationToken cancellationToken)
@@ -349,8 +350,9 @@ public sealed partial class FileSystem : IDisposable
 
     /// <summary>Lists xattrs, hidden ones too.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="cancellationToken">Ends a wait.</param>
-    /// <param name="wantsValue">Chooses by name those whose values are read in the same step; null: none.</param>
+    /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="wantsValue">Selects by name the xattrs whose values are read atomically with the list; null for
+    /// none.</param>
     public async ValueTask<(FsError Error, List<ListedXattr> Names)> ListXattrsAsync(
         ulong ino, CancellationToken cancellationToken, Func<byte[], bool>? wantsValue = null)
     {
@@ -368,10 +370,10 @@ public sealed partial class FileSystem : IDisposable
         return error;
     }
 
-    /// <summary>Notes that an inode is in use: it is not deleted until <see cref="Close"/>.</summary>
+    /// <summary>Takes a reference on an inode, which prevents its deletion until <see cref="Close"/>.</summary>
     public void Open(ulong ino) => _mount.OpenInodes.Open(ino);
 
-    /// <summary>Ends uses of an inode; one without links is deleted after the last.</summary>
+    /// <summary>Drops references on an inode. An unlinked inode is deleted after the last one.</summary>
     public void Close(ulong ino, bool hasNoLinks, int uses = 1)
     {
         if (_mount.OpenInodes.Close(ino, uses, out bool isUnlinked) && (hasNoLinks || isUnlinked))
@@ -388,7 +390,7 @@ public sealed partial class FileSystem : IDisposable
         return (error, done.Item);
     }
 
-    // As much at a time as a transaction takes; staged when a version is given.
+    // Writes in chunks that each fit in one operation. Stages the data if a version is given.
     private async ValueTask<(FsError Error, int Written)> WritePiecesAsync(
         ulong ino,
         ulong offset,

@@ -3,7 +3,7 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>What happened to an inode; on the wire, never renumber.</summary>
+/// <summary>What happened to an inode. These values are sent on the wire; never renumber them.</summary>
 public enum NoticeKind : byte
 {
     /// <summary>Not a change.</summary>

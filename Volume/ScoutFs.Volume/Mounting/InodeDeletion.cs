@@ -11,30 +11,29 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Deletes inodes that have no link left and are in use nowhere (engine §6.8).</summary>
+/// <summary>Deletes unlinked inodes that no mount uses.</summary>
 /// <remarks>
-/// <para>A deletion is a series of transactions, each of which leaves a valid inode without links, until the last
-/// removes inode and orphan item together; so it may be given up anywhere and begun again. Any thread.</para>
-/// <para>What is to be deleted waits in a queue, by inode group, for one of a few workers. So a million unlinked files
-/// are a million numbers and not as many half done deletions, and those of a group share its lock and one question who
-/// uses them.</para>
-/// <para>Whoever finds no space waits here for what is being deleted: removing a file has told its caller that the
-/// space is free.</para>
+/// <para>A deletion is a series of transactions. Each leaves a valid unlinked inode, and the last removes the inode and
+/// its orphan item together, so a deletion can be aborted at any point and restarted. Thread-safe.</para>
+/// <para>Inodes are queued by lock group for a few workers. A million unlinked files thus cost a million queued
+/// numbers, not a million half-finished deletions, and a batch shares one lock and one open inode map request.</para>
+/// <para>An operation that runs out of space waits here for pending deletions, because an application expects the space
+/// to be free once unlink has returned.</para>
 /// </remarks>
 public sealed class InodeDeletion
 {
-    // One waits for a lock, the leader or a commit while another works. A further one begins only when there is enough
-    // for it: numbers that wait for the same worker share a lock and a question.
+    // One worker can run while another waits for a lock, the leader or a commit. Another starts only when the backlog
+    // is large, because inodes that wait for the same worker share a lock and an open inode map request.
     private const int MaxWorkers = 4;
     private const int EnoughForAnother = 256;
 
-    // Then others get the group's lock.
+    // Batch size, after which the group's lock is released for other mounts.
     private const int MaxPerLock = 64;
 
     // 64 MiB.
     private const long PromptCommitBlocks = 16384;
 
-    // So long a worker lets numbers gather, unless somebody waits for it.
+    // How long a worker waits for a batch to fill, unless a caller is draining.
     private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(50);
 
     private static readonly TimeSpan DeadlockTimeout = TimeSpan.FromSeconds(10);
@@ -42,7 +41,7 @@ public sealed class InodeDeletion
     private readonly Mount _mount;
     private readonly ILeader _leader;
 
-    // Guarded by the gate. A group is in _groups while its numbers wait for a worker.
+    // Guarded by the mount-wide lock. A group is in _groups while its inodes wait for a worker.
     private readonly Dictionary<ulong, Queue<ulong>> _waiting = [];
     private readonly Queue<ulong> _groups = new();
     private readonly HashSet<ulong> _running = [];
@@ -68,11 +67,11 @@ public sealed class InodeDeletion
     {
         lock (_mount.Gate)
         {
-            // Who ends the last use starts it again.
+            // Dropping the last reference starts the deletion again.
             if (_mount.Orphans.PostponeIfInUse(ino))
                 return;
 
-            // Who finds it set must not clear it (engine §14 no. 37).
+            // If the inode is already being deleted, leave its entry alone: only that deletion may remove it.
             if (_isStopped || !_running.Add(ino))
                 return;
             ulong group = ino / FormatConstants.LockGroupSize;
@@ -92,7 +91,7 @@ public sealed class InodeDeletion
         }
     }
 
-    /// <summary>Inodes that are to be deleted, for messages.</summary>
+    /// <summary>Number of inodes that are queued or being deleted.</summary>
     public int InodeCount
     {
         get
@@ -102,10 +101,10 @@ public sealed class InodeDeletion
         }
     }
 
-    /// <summary>Batches that have ended so far.</summary>
+    /// <summary>Number of completed batches.</summary>
     internal long BatchCount => Interlocked.Read(ref _countBatches);
 
-    /// <summary>Waits for what was started.</summary>
+    /// <summary>Waits for all started deletions.</summary>
     /// <returns>None or Isolated.</returns>
     public async ValueTask<FsError> DrainAsync()
     {
@@ -138,7 +137,7 @@ public sealed class InodeDeletion
     }
 
     /// <summary>Waits until <see cref="BatchCount"/> differs from a count.</summary>
-    /// <returns>False if nothing is being deleted, or if the wait was cancelled.</returns>
+    /// <returns>False if nothing is being deleted, or if the wait was canceled.</returns>
     internal async ValueTask<bool> WaitForBatchAsync(long count, CancellationToken cancellationToken)
     {
         Task ended;
@@ -152,7 +151,8 @@ public sealed class InodeDeletion
             ended = _batchEnded.Task;
         }
 
-        // Pages that are being given back may want the space, and the deletion a lock of the node that waits for them.
+        // Avoid a deadlock: writeback for a revoked lock may be waiting for the space, while the deletion needs a lock
+        // held by the node that waits for that writeback.
         var outcome = ended.OrCancelledAsync(cancellationToken).AsTask();
         while (_mount.InodeCaches is not null
             && await Task.WhenAny(outcome, Task.Delay(DeadlockTimeout, _mount.Time, CancellationToken.None)) != outcome)
@@ -167,8 +167,7 @@ public sealed class InodeDeletion
         return await outcome == FsError.None;
     }
 
-    /// <summary>Ends deletions with the inode that they are at, and starts nothing more: the next mount goes on with
-    /// them.</summary>
+    /// <summary>Stops after the current inodes and starts no more deletions. The next mount resumes them.</summary>
     public void Abandon()
     {
         lock (_mount.Gate)
@@ -183,7 +182,7 @@ public sealed class InodeDeletion
         }
     }
 
-    /// <summary>Waits for what was started; starts nothing more.</summary>
+    /// <summary>Waits for all started deletions and accepts no more.</summary>
     internal async ValueTask StopAsync()
     {
         lock (_mount.Gate)
@@ -195,7 +194,7 @@ public sealed class InodeDeletion
     /// <remarks>Takes no lock: an inode in use elsewhere must not make every mount request its lock at each poll. So
     /// the result only tells which deletions are worth starting.</remarks>
     /// <param name="inos">Inode numbers, ascending.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     internal async ValueTask<(FsError Error, List<ulong> Unused)> ListUnusedElsewhereAsync(
         List<ulong> inos, CancellationToken cancellationToken)
     {
@@ -227,13 +226,13 @@ public sealed class InodeDeletion
         }
         catch (Exception exception)
         {
-            _mount.Isolate("A deletion met a broken invariant: " + exception);
+            _mount.Isolate("Internal error while deleting an inode: " + exception);
         }
 
         EndBatch();
     }
 
-    // Until nothing waits. An inode whose deletion failed stays an orphan, for the next scan.
+    // Runs until the queue is empty. An inode whose deletion failed stays an orphan for the next scan.
     private async Task WorkAsync()
     {
         await Task.Yield();
@@ -261,7 +260,7 @@ public sealed class InodeDeletion
         ended?.SetResult();
     }
 
-    // A batch costs the same questions and locks for one number as for many.
+    // Lets a batch fill, because its lock and leader request cost the same for one inode as for many.
     private async ValueTask GatherAsync()
     {
         CancellationTokenSource gathering;
@@ -278,7 +277,7 @@ public sealed class InodeDeletion
         }
         catch (OperationCanceledException)
         {
-            // Whoever waits for deletions goes on with them no longer than this.
+            // Yield so that the draining caller, which canceled the delay, does not run the deletions inline.
             await Task.Yield();
         }
     }
@@ -306,7 +305,7 @@ public sealed class InodeDeletion
         }
     }
 
-    // The lock is held from the question who uses the inodes to its end: nobody can begin to use them meanwhile.
+    // Holds the write lock from the open inode map request to the end, so no mount can start to use the inodes.
     private async ValueTask DeleteBatchAsync(ulong group, List<ulong> batch, CancellationToken cancellationToken)
     {
         var (error, clusterLock) = await _mount.Locks.WaitAsync(
@@ -325,7 +324,7 @@ public sealed class InodeDeletion
                 if (error == FsError.None && !_isAbandoned && PutOff(ino))
                     continue;
 
-                // One that fails keeps no other from being deleted.
+                // A failure must not prevent the other inodes from being deleted.
                 if (error == FsError.None && !_isAbandoned && !IsSet(map.Bits, ino))
                     _ = await DeleteStepsAsync(ino, clusterLock!, cancellationToken);
                 Forget(ino);
@@ -358,7 +357,8 @@ public sealed class InodeDeletion
             _mount.OnSyncLogTrees();
     }
 
-    // In one step, or the last use could end between and find the deletion still under way.
+    // Must be atomic. Otherwise the last reference could be dropped in between, and Start would ignore it because the
+    // inode is still in _running.
     private bool PutOff(ulong ino)
     {
         lock (_mount.Gate)

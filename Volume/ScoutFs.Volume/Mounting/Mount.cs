@@ -17,13 +17,13 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>What a mount stands on.</summary>
+/// <summary>The devices and services that a mount depends on.</summary>
 /// <param name="MetaDevice">Metadata device, which the leader writes to as well.</param>
 /// <param name="DataDevice">Data device.</param>
-/// <param name="Leader">Way to the leader.</param>
-/// <param name="LockTransport">Way to the leader's lock service.</param>
+/// <param name="Leader">Connection to the leader.</param>
+/// <param name="LockTransport">Connection to the leader's lock service.</param>
 /// <param name="Time">Clock.</param>
-/// <param name="Prng">Randomness of the mount.</param>
+/// <param name="Prng">The mount's random number generator.</param>
 /// <param name="Counters">Counters of the node.</param>
 public sealed record MountDependencies(
     SharedDevice MetaDevice,
@@ -34,25 +34,26 @@ public sealed record MountDependencies(
     Prng Prng,
     Counters Counters)
 {
-    /// <summary>Share modes between mounts; null: there are no others.</summary>
+    /// <summary>Share modes between mounts; null in standalone mode.</summary>
     public IShareModes? Shares { get; init; }
 
     /// <summary>Notices between mounts; null in standalone mode.</summary>
     public IChangeNotices? Notices { get; init; }
 
-    /// <summary>The metadata device of mount and leader, where both are in this process; else null.</summary>
+    /// <summary>The metadata device that the mount and the leader share if both are in this process; otherwise
+    /// null.</summary>
     public SharedFlushPair? WithLeader { get; init; }
 
     /// <summary>Returns whether a kernel-module node may have written to the volume while this mount runs.</summary>
     public Func<CancellationToken, ValueTask<bool>> CheckForLinux { get; init; } = static _ => new(false);
 }
 
-/// <summary>One instance of the filesystem on a node: puts the engine's parts together (engine §11).</summary>
+/// <summary>One instance of the filesystem on a node. Creates and connects the parts of the engine.</summary>
 /// <remarks>
-/// <para>All engine state is guarded by one gate. Operations are attempts under the gate (<see cref="IOperation"/>);
-/// <see cref="FileSystem"/> is their surface.</para>
-/// <para>Background work is a few async loops that end with the mount: the commit interval and the orphan scanner.
-/// A broken invariant isolates the mount: nothing more is written, and the last committed state stands.</para>
+/// <para>One mount-wide lock, <c>Gate</c>, guards all engine state. Operations run as attempts under that lock
+/// (<see cref="IOperation"/>), and <see cref="FileSystem"/> is their API.</para>
+/// <para>Background work, such as periodic commits and orphan scans, runs in async loops that stop at unmount. A failed
+/// assertion isolates the mount: nothing more is written, and the last committed state remains intact.</para>
 /// </remarks>
 public sealed class Mount : ILockInvalidation, IAsyncDisposable
 {
@@ -67,8 +68,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     private volatile UnmountStepKind _unmountStep;
     private bool _isUnmounted;
 
-    /// <summary>Puts a mount together; nothing is read or sent yet.</summary>
-    /// <param name="parts">What it stands on.</param>
+    /// <summary>Creates a mount without reading or sending anything.</summary>
+    /// <param name="parts">The mount's dependencies.</param>
     /// <param name="super">A verified super block of the volume.</param>
     /// <param name="options">Valid options.</param>
     public Mount(MountDependencies parts, in SuperBlock super, MountOptions options)
@@ -79,7 +80,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         int blocks = (int)(options.BlockCacheBytes / FormatConstants.LargeBlockBytes);
         var meta = parts.WithLeader?.First ?? parts.MetaDevice.Open();
 
-        // The volume may grow while it is mounted, through any mount; only the device is the limit.
+        // Any mount may grow the volume at run time, so only the device limits block numbers.
         _cache = new BlockCache(meta, blocks, facts.Fsid, ulong.MaxValue, BtreeShape.Verify, parts.Counters);
         _items = new ItemCache(parts.Counters);
         Runner = new OperationRunner(facts, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes);
@@ -121,13 +122,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>The filesystem's operations.</summary>
     public FileSystem FileSystem { get; }
 
-    /// <summary>Locks of the mount; also where the session delivers lock messages, under <see cref="Gate"/>.</summary>
+    /// <summary>The mount's cluster locks. The session delivers lock messages here, under <see cref="Gate"/>.</summary>
     public LockClient Locks { get; }
 
-    /// <summary>The mount's gate.</summary>
+    /// <summary>The mount-wide lock.</summary>
     public Lock Gate => _gate;
 
-    /// <summary>Where its memory goes.</summary>
+    /// <summary>The mount's current memory use.</summary>
     public MemoryUse Memory
     {
         get
@@ -153,38 +154,39 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Deletion of inodes without links.</summary>
     public InodeDeletion Deletion { get; }
 
-    /// <summary>What the node has done since the mount.</summary>
+    /// <summary>The node's event counters since mounting.</summary>
     public Counters Counters => _parts.Counters;
 
-    /// <summary>Options in force.</summary>
+    /// <summary>The current options.</summary>
     public MountOptions Options => _options;
 
     /// <summary>Cache of metadata blocks.</summary>
     public BlockCache Cache => _cache;
 
-    /// <summary>What <see cref="UnmountAsync"/> waits for at present, as a sentence; empty: for nothing.</summary>
+    /// <summary>A status message that says what <see cref="UnmountAsync"/> is waiting for; empty if it is not
+    /// waiting.</summary>
     public string UnmountStep => _unmountStep switch
     {
         UnmountStepKind.None => "",
-        UnmountStepKind.Loops when !Transaction.IsCommitting => "Background work has to end.",
+        UnmountStepKind.Loops when !Transaction.IsCommitting => "Waiting for background tasks to stop.",
         UnmountStepKind.Deletions => string.Create(
             CultureInfo.InvariantCulture, $"{Deletion.InodeCount} removed files are being deleted."),
         _ when Transaction.RetryError is var error and not FsError.None =>
-            $"Changes cannot be committed ({FsErrorTable.TextOf(error)}), and it is tried again.",
+            $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); retrying.",
         _ => "Changes are being committed.",
     };
 
     /// <summary>Called when the mount is isolated.</summary>
     public Action<string>? Isolated { get; set; }
 
-    /// <summary>What the system keeps of inodes, where other nodes change them as well; null: that does not
-    /// matter.</summary>
+    /// <summary>The OS caches to invalidate when other nodes change inodes; null if no invalidation is
+    /// needed.</summary>
     public IInodeCaches? InodeCaches { get; set; }
 
-    /// <summary>Called when options have changed, with the gate held.</summary>
+    /// <summary>Called when options have changed, with the mount-wide lock held.</summary>
     public Action<MountOptions>? OptionsChanged { get; set; }
 
-    /// <summary>Discards all free blocks and tells how many bytes that were; null: this node cannot.</summary>
+    /// <summary>Discards all free blocks and returns the number of bytes; null if this node cannot discard.</summary>
     public Func<CancellationToken, ValueTask<(FsError Error, long Bytes)>>? Trim { get; set; }
 
     /// <summary>Runs operations.</summary>
@@ -196,13 +198,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Finds inodes that other mounts, or earlier ones, have unlinked.</summary>
     internal OrphanScanner Orphans { get; }
 
-    /// <summary>The data side.</summary>
+    /// <summary>State shared by data operations.</summary>
     internal FileIoContext Data { get; }
 
-    /// <summary>Contents of files that were read; null: none are kept.</summary>
+    /// <summary>The read cache for file data; null if disabled.</summary>
     internal FileCache? Files { get; }
 
-    /// <summary>Calls <see cref="MountDependencies.CheckForLinux"/>; without the gate.</summary>
+    /// <summary>Calls <see cref="MountDependencies.CheckForLinux"/>; without the mount-wide lock.</summary>
     internal ValueTask<bool> CheckForLinuxAsync(CancellationToken cancellationToken) =>
         _parts.CheckForLinux(cancellationToken);
 
@@ -212,13 +214,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>Quota rules.</summary>
     internal QuotaCheck Quota { get; }
 
-    /// <summary>Numbers for directories.</summary>
+    /// <summary>Free inode numbers for directories.</summary>
     internal InodeNumbers DirectoryNumbers { get; }
 
-    /// <summary>Numbers for everything else.</summary>
+    /// <summary>Free inode numbers for all other inodes.</summary>
     internal InodeNumbers FileNumbers { get; }
 
-    /// <summary>The way to the leader.</summary>
+    /// <summary>The connection to the leader.</summary>
     internal ILeader Leader => _parts.Leader;
 
     /// <summary>The clock.</summary>
@@ -228,7 +230,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <returns>None; Cancelled, Isolated, NoSpace, Corrupt when there is no root inode, Io.</returns>
     public async ValueTask<FsError> StartAsync(CancellationToken cancellationToken)
     {
-        // What an earlier mount has written may not be durable yet, but whoever reads a version here relies on it.
+        // An earlier mount's writes may not be durable yet, but a caller that claims a version assumes that they are.
         var error = await _parts.DataDevice.FlushAsync(cancellationToken);
         if (error == FsError.None)
             error = await Transaction.OpenAsync(cancellationToken);
@@ -250,11 +252,11 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         return FsError.None;
     }
 
-    /// <summary>Changes an option that may change while mounted; any thread (engine §11.1).</summary>
-    /// <remarks>A pause of background work that has begun lasts as long as it was to.</remarks>
+    /// <summary>Changes an option at run time. Thread-safe.</summary>
+    /// <remarks>A background task that is already sleeping finishes its current interval.</remarks>
     /// <param name="name">Name, as <see cref="MountOptions.List"/> gives it.</param>
     /// <param name="value">Decimal number.</param>
-    /// <param name="error">When refused: a sentence that says why, with the valid range.</param>
+    /// <param name="error">On failure, an error message that includes the valid range.</param>
     public bool TrySetOption(string name, string value, out string error)
     {
         lock (_gate)
@@ -272,14 +274,14 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         return true;
     }
 
-    /// <summary>Adds background work of the node that ends with the mount, before its last commit.</summary>
-    /// <param name="loop">Ends soon after its token is cancelled.</param>
+    /// <summary>Adds a background task that is stopped at unmount, before the final commit.</summary>
+    /// <param name="loop">Must return soon after its token is canceled.</param>
     public void AddLoop(Func<CancellationToken, Task> loop) => _loops.Add(RunLoopAsync(loop));
 
-    /// <summary>The leader wants this mount's transaction to end soon.</summary>
+    /// <summary>Starts a commit at the leader's request.</summary>
     public void OnSyncLogTrees() => _ = Transaction.CommitAsync(CancellationToken.None).AsTask();
 
-    /// <summary>Which inodes of a group are in use here.</summary>
+    /// <summary>Fills a bitmap of the inodes of a lock group that this mount uses.</summary>
     public void ReadOpenInodes(ulong group, Span<byte> bits)
     {
         OpenInodes.Read(group, bits);
@@ -287,7 +289,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             Orphans.Watch(group);
     }
 
-    /// <summary>Ends background work and commits; the caller then sends the farewell (engine §11.5).</summary>
+    /// <summary>Stops background work and commits. The caller then sends the farewell.</summary>
     /// <returns>None, or Isolated when the last changes could not be committed.</returns>
     public async ValueTask<FsError> UnmountAsync()
     {
@@ -307,7 +309,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         while (error == FsError.None && !TryEndLocks())
             error = await Transaction.CommitAsync(CancellationToken.None);
 
-        // The leader may have asked for one more commit, which would never end after the farewell.
+        // The leader may have requested one more commit, which could never complete after the farewell.
         lock (_gate)
             _isUnmounted = true;
         await Transaction.StopAsync();
@@ -315,8 +317,8 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         return error == FsError.None && Transaction.IsIsolated ? FsError.Isolated : error;
     }
 
-    // From then on locks are given up without a commit. Whoever gets one must see the last deletions, or he would free
-    // their blocks once more (DEV-25).
+    // From here on, locks are released without a commit, so the transaction must be clean. The next holder must see the
+    // last deletions, or it would free their blocks a second time.
     private bool TryEndLocks()
     {
         lock (_gate)
@@ -328,7 +330,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
     }
 
-    /// <summary>Cuts the mount off at once; nothing more is written (engine §11.6).</summary>
+    /// <summary>Isolates the mount immediately. Nothing more is written.</summary>
     public void Isolate(string reason) => Transaction.Isolate(reason);
 
     /// <inheritdoc/>
@@ -340,13 +342,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
-            Isolate("Giving up a lock met a broken invariant: " + exception);
+            Isolate("Internal error while releasing a cluster lock: " + exception);
         }
     }
 
     private async ValueTask GiveUpLockAsync(ClusterLock clusterLock, LockMode from, LockMode to)
     {
-        // Beside the commit, which takes longer.
+        // Invalidate the OS caches concurrently with the commit, which takes longer.
         var forgotten = to == LockMode.Read ? Task.CompletedTask : ForgetInodesAsync(clusterLock.Range);
         bool mustCommit;
         lock (_gate)
@@ -359,7 +361,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
         await forgotten;
 
-        // Whoever gets the lock next may look at versions, and remember them.
+        // The next lock holder may read data versions and report them, so they must be claimed.
         var range = clusterLock.Range;
         lock (_gate)
         {
@@ -373,12 +375,12 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             if (range.Start.Zone == KeyZone.InodeIndex && range.Start.Type == KeyType.DataSeq)
                 Data.Versions.ClaimSeqs(range.Start.Second, range.End.Second);
 
-            // Whoever gets the lock next may be staging what operations here wait for.
+            // The next lock holder may stage blocks that operations here are waiting for.
             if (range.Start.Zone == KeyZone.Fs)
                 Data.Waiters.Wake(range.Start.First, range.End.First);
         }
 
-        // Whoever gets the lock next may free blocks, and give them to other files.
+        // The next lock holder may free blocks and reuse them for other files.
         if (range.Start.Zone == KeyZone.Fs)
             await Data.DrainReadsAsync(range.Start.First, range.End.First);
     }
@@ -409,7 +411,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         _stop.Dispose();
     }
 
-    // Nobody would hear of a loop that ended by an exception, but for whoever waits for all of them.
+    // Catch exceptions here. Otherwise a failed loop would go unnoticed until unmount waits for it.
     private async Task RunLoopAsync(Func<CancellationToken, Task> loop)
     {
         try
@@ -418,15 +420,15 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
         catch (OperationCanceledException)
         {
-            // It was told to end.
+            // The mount is stopping.
         }
         catch (Exception exception)
         {
-            Isolate("Background work met a broken invariant: " + exception);
+            Isolate("Internal error in a background task: " + exception);
         }
     }
 
-    // Here and now: the asynchronous way would go to a thread of the pool.
+    // Cancels synchronously, because CancelAsync would run the callbacks on a thread pool thread.
     private void CancelLoops()
     {
 #pragma warning disable VSTHRD103, CA1849 // See above; nothing blocks.
@@ -443,15 +445,16 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             _buffers.Stop();
         }
 
-        // Others may change everything from now on.
+        // Other nodes may change anything from now on.
         _ = InodeCaches?.InvalidateAsync(OpenInodes.List());
         Isolated?.Invoke(Transaction.IsolationReason);
     }
 
-    // Also without changes: leaders and agents wait for old transactions to end (engine §5.3).
+    // Commits even without changes, because the leader and archive agents wait for old transactions to end.
     private async Task CommitLoopAsync()
     {
-        // Whoever has just ended his work may believe it safe: systems do not tell of every sync.
+        // Commit soon after activity stops. The OS does not forward every sync, so an application may already consider
+        // its data durable.
         const int looks = 5;
         long committed = 0;
         long last = 0;
@@ -474,7 +477,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
     }
 
-    // They go along with other changes: whoever only reads writes nothing but now and then.
+    // Atime updates are stored along with other changes, so a read-only workload writes only when many are pending.
     private bool AreAccessTimesDue()
     {
         lock (_gate)
@@ -508,7 +511,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         var prng = _parts.Prng.Fork("orphans");
         while (true)
         {
-            // ± 20 %, so that mounts do not march in step.
+            // Jitter of ±20%, so that mounts do not scan at the same time.
             double factor = 0.8 + (prng.NextInt32(401) / 1000.0);
             if (!await DelayAsync(_options.OrphanScanDelay * factor))
                 return;

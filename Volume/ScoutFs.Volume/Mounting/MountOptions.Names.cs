@@ -4,7 +4,7 @@ using System.Globalization;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <content>Options that may change while mounted, by their names (engine §11.1).</content>
+/// <content>Access by name to the options that may change while mounted.</content>
 public sealed partial record MountOptions
 {
     /// <summary>Names and values of the options that may change while mounted.</summary>
@@ -23,11 +23,11 @@ public sealed partial record MountOptions
         ];
     }
 
-    /// <summary>Makes options of which one is another.</summary>
+    /// <summary>Creates a copy of the options with one value changed.</summary>
     /// <param name="name">Name of an option that may change while mounted.</param>
     /// <param name="value">Decimal number.</param>
     /// <param name="changed">The new options, valid.</param>
-    /// <param name="error">When refused: a sentence that says why.</param>
+    /// <param name="error">On failure, the error message.</param>
     public bool TryChange(string name, string value, out MountOptions changed, out string error)
     {
         changed = this;
@@ -37,7 +37,7 @@ public sealed partial record MountOptions
             return false;
         }
 
-        // Out of range for an int is out of every range.
+        // Clamping is safe: int.MaxValue is outside the valid range of every option that uses it.
         int small = (int)Math.Min(number, int.MaxValue);
         var time = TimeSpan.FromMilliseconds(small);
         var next = name switch
@@ -52,7 +52,7 @@ public sealed partial record MountOptions
             _ => null,
         };
         error = next is null
-            ? $"There is no option {name} that may change while mounted."
+            ? $"Option {name} does not exist or cannot be changed while mounted."
             : name == "data_prealloc_contig_only" && number > 1
                 ? $"data_prealloc_contig_only is {number}; it must be 0 or 1."
                 : next.Validate() ?? "";

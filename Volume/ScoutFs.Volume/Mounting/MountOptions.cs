@@ -4,16 +4,16 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Options of a mount, named as in the reference where it has them (engine §11.1).</summary>
+/// <summary>The options of a mount. Those that Linux scoutfs also has use its names.</summary>
 public sealed partial record MountOptions
 {
-    /// <summary>Blocks of 4 KiB allocated ahead of a file at most, 1..2^52-1.</summary>
+    /// <summary>Maximum number of 4 KiB blocks to preallocate for a file, 1..2^52-1.</summary>
     public ulong DataPreallocBlocks { get; init; } = FileIoContext.DefaultPreallocBlocks;
 
-    /// <summary>Only streams get blocks ahead.</summary>
+    /// <summary>Preallocate only for streaming writes.</summary>
     public bool DataPreallocContigOnly { get; init; } = true;
 
-    /// <summary>Inode numbers used of each group of 1024, 1..1024.</summary>
+    /// <summary>How many inode numbers to use in each lock group of 1024, 1..1024.</summary>
     public ulong InoAllocPerLock { get; init; } = 1024;
 
     /// <summary>Idle cluster locks to keep, 32..100000.</summary>
@@ -25,11 +25,11 @@ public sealed partial record MountOptions
     /// <summary>Time between scans for orphans, 100 ms..60 s.</summary>
     public TimeSpan OrphanScanDelay { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Time between commits at the most; one comes as soon as nothing has changed for a fifth of
-    /// it.</summary>
+    /// <summary>Maximum time between commits. A commit starts earlier once nothing has changed for a fifth of this
+    /// time.</summary>
     public TimeSpan CommitInterval { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Time between questions for srch compactions when there was none, 1..60 s.</summary>
+    /// <summary>Interval at which to poll for srch compactions when idle, 1..60 s.</summary>
     public TimeSpan SrchCompactDelay { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Memory for clean items, bytes, at least 1 MiB.</summary>
@@ -38,23 +38,23 @@ public sealed partial record MountOptions
     /// <summary>Memory for metadata blocks, bytes, at least 4 MiB.</summary>
     public long BlockCacheBytes { get; init; } = 128 << 20;
 
-    /// <summary>Memory for file data on its way to the device, bytes, at least 4 MiB.</summary>
+    /// <summary>Memory for write-back buffers of file data, bytes, at least 4 MiB.</summary>
     public long DataBufferBytes { get; init; } = 64 << 20;
 
-    /// <summary>Memory for contents of files that were read, bytes, at least 1 MiB; 0: none are kept, because the front
-    /// end does.</summary>
+    /// <summary>Memory for the read cache of file data, bytes, at least 1 MiB; 0 disables it, for front ends that cache
+    /// data themselves.</summary>
     public long FileCacheBytes { get; init; }
 
-    /// <summary>Which reads move times of access.</summary>
+    /// <summary>Which reads update atime.</summary>
     public AccessTimeRule AccessTimes { get; init; }
 
-    /// <summary>Listing a directory does not move its time of access.</summary>
+    /// <summary>Readdir does not update a directory's atime (nodiratime).</summary>
     public bool IgnoresDirectoryAccess { get; init; }
 
-    /// <summary>The data options together.</summary>
+    /// <summary>The preallocation options as a policy.</summary>
     internal AllocationPolicy Policy => new(DataPreallocBlocks, DataPreallocContigOnly);
 
-    /// <summary>What is wrong with the options, or null.</summary>
+    /// <summary>Returns an error message if an option is invalid; otherwise null.</summary>
     public string? Validate()
     {
         if (DataPreallocBlocks is 0 or > (1UL << 52) - 1)
@@ -70,9 +70,9 @@ public sealed partial record MountOptions
         if (SrchCompactDelay.TotalMilliseconds is < 1000 or > 60_000)
             return $"srch_compact_delay_ms is {SrchCompactDelay.TotalMilliseconds}; it must be 1000..60000.";
         if (ItemCacheBytes < 1 << 20 || BlockCacheBytes < 4 << 20 || DataBufferBytes < 4 << 20)
-            return "The caches are too small: at least 1 MiB of items, 4 MiB of blocks, 4 MiB of data buffers.";
+            return "The caches are too small: the minimum is 1 MiB for items, 4 MiB for blocks and 4 MiB for data.";
         if (FileCacheBytes is not 0 and < 1 << 20)
-            return "The cache of files is too small: it takes at least 1 MiB, or 0 for none.";
+            return "The file cache is too small: use at least 1 MiB, or 0 to disable it.";
         return null;
     }
 }

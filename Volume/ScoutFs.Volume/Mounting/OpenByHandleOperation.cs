@@ -7,8 +7,8 @@ using ScoutFs.Volume.Transactions;
 
 namespace ScoutFs.Volume.Mounting;
 
-/// <summary>Takes an inode into use by its number alone (engine §6.3, §6.9).</summary>
-/// <remarks>While the lock of its group is held for reading nobody can be deleting it.</remarks>
+/// <summary>Takes a reference on an inode by number.</summary>
+/// <remarks>No mount can be deleting the inode while the read lock of its group is held.</remarks>
 /// <param name="ino">Inode number.</param>
 /// <param name="openInodes">The mount's inodes in use.</param>
 /// <param name="waiters">If given, an unlinked inode is accepted while it is being recalled.</param>

@@ -27,7 +27,8 @@ internal sealed class OrphanScanner(Mount mount)
 
     private static readonly TimeSpan EvictionTime = TimeSpan.FromSeconds(1);
 
-    // Guarded by the gate. Remaining ticks by inode group, and unlinked inodes that the front end should evict.
+    // Guarded by the mount-wide lock. Remaining ticks by inode group, and unlinked inodes that the front end should
+    // evict.
     private readonly SortedDictionary<ulong, int> _watched = [];
     private readonly HashSet<ulong> _toEvict = [];
     private TaskCompletionSource? _idle;
@@ -35,7 +36,7 @@ internal sealed class OrphanScanner(Mount mount)
     // The greatest seq of an orphan item in the previous scan.
     private ulong _scannedSeq;
 
-    // Of DeleteNewAsync: the state that it read last, the orphans that it found, and when it last had one evicted.
+    // State of DeleteNewAsync: the logs root that it last read, the orphans in it, and the time of the last eviction.
     private BlockRef _triedLogs;
     private HashSet<ulong> _tried = [];
     private long? _evictedAt;
@@ -60,8 +61,8 @@ internal sealed class OrphanScanner(Mount mount)
         }
     }
 
-    /// <summary>Postpones the deletion of an inode until its last use here ends, and has the front end evict it if
-    /// that use is only a cached name.</summary>
+    /// <summary>Defers the deletion of an inode until this mount drops its last reference, and has the front end evict
+    /// the inode if it is only cached.</summary>
     /// <returns>False if this mount does not use the inode.</returns>
     public bool PostponeIfInUse(ulong ino)
     {
@@ -75,7 +76,7 @@ internal sealed class OrphanScanner(Mount mount)
         }
     }
 
-    /// <summary>Reads the watched groups and evicts unlinked inodes, until it is cancelled.</summary>
+    /// <summary>Reads the watched groups and evicts unlinked inodes, until canceled.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         var orphans = new List<Orphan>();
