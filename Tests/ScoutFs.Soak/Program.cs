@@ -118,7 +118,7 @@ internal static class Program
 
         soak archiver-manual [--dir DIR]
 
-          Runs the commands of docs/ARCHIVER.md as written, from the first steps to the recovery of a lost volume, on
+          Runs the commands of the archiving guides as written, from setup to the rebuild of a lost volume, on
           a private root directory. Linux with FUSE, as root.
 
         soak manual [SCENARIO] [--dir DIR]

@@ -5,7 +5,7 @@ using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archiver.Property;
 
-/// <summary>Compares the current volume with the model. It allows what docs/ARCHIVER.md allows, and nothing else.
+/// <summary>Compares the current volume with the model. It allows only what the manual allows.
 /// </summary>
 internal sealed class TreeOracle(ArchiveSite site, ModelTree model)
 {

@@ -4,15 +4,16 @@ using System.IO;
 using System.Linq;
 using System.Text.RegularExpressions;
 using ScoutFs.Soak.Archiver.Property;
+using ScoutFs.Soak.Guides;
 using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
 
 namespace ScoutFs.Soak.Archiver.Walkthrough;
 
-/// <summary>Runs the commands of docs/ARCHIVER.md unchanged, from the first steps to the recovery of a lost volume.
+/// <summary>Runs the commands of the archiving guides unchanged, from setup to the rebuild of a lost volume.
 /// </summary>
-/// <remarks>walkthrough.sh does what the manual says in prose, and checks the results. Each line <c>manual "HEADING"
-/// </c> in it is replaced by the code blocks of that section.</remarks>
+/// <remarks>walkthrough.sh does what the manual says in prose, and checks the results. Each line <c>manual PAGE
+/// "HEADING"</c> in it is replaced by the code blocks of that section.</remarks>
 internal static partial class ManualWalkthrough
 {
     /// <summary>Its name on the command line.</summary>
@@ -28,9 +29,9 @@ internal static partial class ManualWalkthrough
         _ = Directory.CreateDirectory(place);
         try
         {
-            string page = File.ReadAllText(Path.Combine(Manual.Sources, "docs", "ARCHIVER.md"));
+            var blocks = CodeBlock.ReadAll(Manual.Sources);
             string template = File.ReadAllText(Path.Combine(Manual.Sources, Template));
-            string script = ManualLine().Replace(template, line => Extract(page, line.Groups[1].Value));
+            string script = ManualLine().Replace(template, line => Expand(blocks, line));
             string[] programs =
                 [Programs.Find("ScoutFs.Cli", "scoutfs"), Programs.Find("ScoutFs.Archiver", "scoutfs-archiver")];
             string searchPath = string.Join(':', programs.Select(Path.GetDirectoryName));
@@ -55,31 +56,30 @@ internal static partial class ManualWalkthrough
         }
     }
 
-    private static string Extract(string page, string heading)
+    private static string Expand(CodeBlock[] blocks, Match line)
     {
-        string section = Heading().Split(page)
-            .FirstOrDefault(section => section.StartsWith(heading + "\n", StringComparison.Ordinal)) ?? "";
-        string[] steps = [.. section.Split("```").Where(static (_, index) => index % 2 == 1).SelectMany(ListSteps)];
+        string[] steps =
+        [
+            .. blocks.Where(block => block.Page == line.Groups["page"].Value
+                    && block.Headings[^1] == line.Groups["heading"].Value
+                    && block.Exemption is null && (block.IsStep || block.Language == "json"))
+                .SelectMany(ListSteps),
+        ];
         return steps.Length > 0
             ? string.Join('\n', steps)
-            : throw new SoakFailure($"docs/ARCHIVER.md has no code block under the heading \"{heading}\".");
+            : throw new SoakFailure($"The manual has no code block for: {line.Value}");
     }
 
-    // A block holds settings, or commands, or a session whose commands follow a prompt.
-    private static IEnumerable<string> ListSteps(string block)
+    // A block holds either configuration keys or commands.
+    private static IEnumerable<string> ListSteps(CodeBlock block)
     {
-        string[] lines = block.Split('\n')[1..^1];
-        if (lines[0][0] is '{' or '"')
-            return [Call("configure", string.Join('\n', lines))];
-        var commands = lines[0][0] == '$' ? lines.Where(static line => line.StartsWith('$')) : lines;
-        return commands.Select(static line => Call("enter", line.TrimStart('$', ' ')));
+        return block.Language == "json"
+            ? [Call("configure", block.Text)]
+            : block.Commands.Select(static step => Call("enter", step.Command));
 
         static string Call(string function, string text) => $"{function} {ByteStrings.Quote(ByteStrings.Of(text))}";
     }
 
-    [GeneratedRegex("^manual \"(.+)\"$", RegexOptions.Multiline)]
+    [GeneratedRegex("^manual (?<page>\\S+) \"(?<heading>.+)\"$", RegexOptions.Multiline)]
     private static partial Regex ManualLine();
-
-    [GeneratedRegex("^#{2,} ", RegexOptions.Multiline)]
-    private static partial Regex Heading();
 }

@@ -1,5 +1,5 @@
 # The administrator of `soak archiver-manual`. ManualWalkthrough runs this in new mount, network and PID namespaces,
-# after replacing each line `manual "HEADING"` by the code blocks of that section of docs/ARCHIVER.md.
+# after replacing each line `manual PAGE "HEADING"` by the code blocks of that section.
 [ $$ = 1 ] || { echo "Run this only through soak archiver-manual." >&2; exit 2; }
 set -euo pipefail
 place=$1 PATH=$2:$PATH sources=$3
@@ -42,19 +42,13 @@ enter() {
   fi
 }
 
-# Runs a command that the manual quotes in its text.
-enter_quoted() {
-  grep -qF "\`$1\`" "$sources/docs/ARCHIVER.md" || { echo "The manual no longer has: $1"; exit 1; }
-  enter "$1"
-}
-
-# Merges keys, with or without their braces, into the configuration.
+# Merges keys into the configuration.
 configure() {
   echo "configure $1"
   python3 - "$1" <<'END'
 import json, pathlib, sys
 file, keys = pathlib.Path("/etc/scoutfs/archiver.json"), sys.argv[1]
-file.write_text(json.dumps(json.loads(file.read_text()) | json.loads(keys if keys[0] == "{" else "{%s}" % keys)))
+file.write_text(json.dumps(json.loads(file.read_text()) | json.loads(keys)))
 END
 }
 
@@ -89,31 +83,40 @@ mount_new_volume() {
 list() { (cd "$1" && find . -mindepth 1 -printf '%p %y %m %U %G %T@\n' | sort); }
 
 mount_new_volume /mnt/archive
-mkdir /mnt/archive/{home,projects}
+manual how-to/write-an-archive-agent "Try the cycle in a shell"
+seq 100000 | cmp - /mnt/archive/film
+rm /mnt/archive/film
+
+mkdir /mnt/archive/{drafts,home,projects}
+seq 500 >/mnt/archive/drafts/letter
 seq 1000 >/mnt/archive/report.odt
 seq 2000 >/mnt/archive/home/notes
 seq 300000 >/mnt/archive/projects/results
 seq 3000 >/mnt/archive/projects/$'clear\e[2J\nscreen'
 sync /mnt/archive
 
-manual "First steps"
+manual tutorials/archive-and-recall "1. Create the archive"
+manual tutorials/archive-and-recall "2. Archive a file"
+manual tutorials/archive-and-recall "3. Release it"
+grep -q '^online_blocks  *0$' output.log
+manual tutorials/archive-and-recall "4. Recall it"
+seq 1000000 | cmp - /mnt/archive/numbers
 stop_archiver
-manual "Configuration"
 
-# The manual's second store is a bucket at Amazon, so a directory of that name stands in.
-mkdir /backup/offsite
-configure '"stores": [ { "name": "offsite", "directory": "/backup/offsite" } ]'
-manual "Policies"
-enter_quoted "scoutfs-archiver init"
-enter_quoted "systemctl enable --now scoutfs-archiver"
+manual how-to/run-the-archiver "Choose what is copied and released"
+manual how-to/run-the-archiver "Add a store"
+manual how-to/run-the-archiver "Set policies for directories"
+manual how-to/run-the-archiver "Run it as a service"
 
 enter "scoutfs-archiver archive /mnt/archive"
 enter "scoutfs-archiver explain /mnt/archive/report.odt /mnt/archive/projects/clear*"
 version=$(sed -En '/inode/ { s/.*inode +([0-9]+), data_version ([0-9]+).*/\1.\2/p; q }' output.log)
 seq 4000 >report.new
 mv report.new /mnt/archive/report.odt
-manual "Single files"
+manual how-to/restore-files "Restore an earlier version"
 seq 1000 | cmp - /mnt/archive/report-old.odt
+manual how-to/restore-files "Undelete a directory"
+seq 500 | cmp - /mnt/archive/drafts/letter
 
 cp -a /mnt/archive expected
 enter "scoutfs-archiver release /mnt/archive/projects"
@@ -123,12 +126,11 @@ diff -r expected /mnt/archive
 stop_archiver
 
 enter "scoutfs-archiver run --once"
+manual how-to/run-the-archiver "Verify the archive"
 scoutfs umount /mnt/archive
 mount_new_volume /mnt/new
 
-manual "After a loss"
-configure '"volume": "/mnt/new"'
-enter "scoutfs-archiver run"
+manual how-to/rebuild-from-the-archive "Rebuild a lost volume"
 
 # The first report was deleted after the last cleaning, and another file has its name.
 seq 1000 | cmp - /mnt/new/lost+found/*
