@@ -15,7 +15,7 @@ using ScoutFs.Platform.Windows;
 namespace ScoutFs.Archiver;
 
 /// <summary>The program <c>scoutfs-archiver</c>.</summary>
-/// <remarks>Exit codes: 0 success; 1 it failed, or found something wrong; 64 wrong usage or configuration; 130
+/// <remarks>Exit codes: 0 success; 1 failure, or a problem was found; 64 invalid usage or configuration; 130
 /// interrupted.</remarks>
 internal static class Program
 {
@@ -73,9 +73,9 @@ internal static class Program
 
     /// <summary>Creates the root command.</summary>
     internal static RootCommand CreateRoot() => new(
-        "Copies changed files of a scoutfs volume into an archive, frees their space when it is needed, and brings "
-        + "contents back when a program reads them.\n\n"
-        + "Begin with \"scoutfs-archiver init\", which writes a configuration, and \"scoutfs-archiver run\".")
+        "Copies changed files of a scoutfs volume to an archive, releases their blocks when space runs low, and "
+        + "recalls their data when an application reads them.\n\n"
+        + "Start with \"scoutfs-archiver init\", which writes a configuration, then \"scoutfs-archiver run\".")
     {
         InitCommand.Create(),
         RunCommand.Create(),

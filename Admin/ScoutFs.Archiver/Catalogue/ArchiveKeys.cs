@@ -4,20 +4,20 @@ using System.Linq;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Names of objects in an archive.</summary>
+/// <summary>Builds the keys of the objects in an archive.</summary>
 /// <remarks>
 /// <code>
-/// scoutfs-archive.json                                   version of the format
+/// scoutfs-archive.json                                   format version
 /// index/FSID.json                                        a volume that has copies here
-/// volumes/FSID/contents/INO:4096/INO.VERSION             contents of a file, and .map of those in pieces
-/// volumes/FSID/catalogue/LEVEL-TIME-ID.jsonl.gz          records of inodes
-/// volumes/FSID/movers/NAME.json                          how far a mover is
+/// volumes/FSID/contents/INO:4096/INO.VERSION             file data, and a .map if it is stored in pieces
+/// volumes/FSID/catalogue/LEVEL-TIME-ID.jsonl.gz          inode records
+/// volumes/FSID/movers/NAME.json                          heartbeat and progress of a mover
 /// volumes/FSID/heirs/FSID                                another volume that was rebuilt from these copies
-/// volumes/FSID/reached/SEQ                               how far the volume has come
+/// volumes/FSID/reached/SEQ                               a seq that the volume has committed
 /// </code>
-/// Contents are named by what can never get others: an inode number of a volume and a data_version. So a copy that two
-/// movers make, or that is made again after a crash, is the same object. A volume that was set back to a snapshot has
-/// another FSID here (<see cref="Moving.VolumeEpoch"/>).
+/// File data is keyed by FSID, inode number and data_version, which never identify other data. A copy that two movers
+/// make, or that is repeated after a crash, is therefore the same object. A volume that was rolled back to a snapshot
+/// gets a different FSID here (<see cref="Moving.VolumeEpoch"/>).
 /// </remarks>
 internal static class ArchiveKeys
 {
@@ -30,7 +30,7 @@ internal static class ArchiveKeys
     /// <summary>Folder of a volume.</summary>
     public static string OfVolume(ulong fsid) => string.Create(CultureInfo.InvariantCulture, $"{Volumes}{fsid:x16}/");
 
-    /// <summary>Contents of a file.</summary>
+    /// <summary>The key of one version of a file's data.</summary>
     public static string OfContents(ulong fsid, ulong ino, ulong version) => string.Create(
         CultureInfo.InvariantCulture,
         $"{OfVolume(fsid)}{Contents}/{ino >> FolderShift:x}/{ino:x}.{version:x}");
@@ -42,12 +42,12 @@ internal static class ArchiveKeys
     /// <summary>Folder of the catalogue.</summary>
     public static string Catalogue(ulong fsid) => OfVolume(fsid) + "catalogue/";
 
-    /// <summary>A new part of the catalogue.</summary>
+    /// <summary>A unique key for a new catalogue part.</summary>
     public static string NewSegment(ulong fsid, int level, DateTimeOffset time) => string.Create(
         CultureInfo.InvariantCulture,
         $"{Catalogue(fsid)}{level}-{time:yyyyMMddTHHmmss}-{Guid.NewGuid():n}.jsonl.gz");
 
-    /// <summary>Level of a part of the catalogue: how often its records were merged.</summary>
+    /// <summary>The level of a catalogue part: how many times its records have been merged.</summary>
     public static int LevelOf(string segment)
     {
         string name = segment[(segment.LastIndexOf('/') + 1)..];
@@ -56,7 +56,7 @@ internal static class ArchiveKeys
             : 0;
     }
 
-    /// <summary>Folder of seqs that the volume has a <see cref="EpochMarker"/> of.</summary>
+    /// <summary>Folder of the seqs for which the volume has had an <see cref="EpochMarker"/>.</summary>
     public static string Reached(ulong fsid) => OfVolume(fsid) + "reached/";
 
     /// <summary>The seq of the newest <see cref="EpochMarker"/>, which is written here before it is on the
@@ -66,10 +66,10 @@ internal static class ArchiveKeys
     /// <summary>The exclude patterns that all archived files were checked against.</summary>
     public static string Policy(ulong fsid) => OfVolume(fsid) + "policy";
 
-    /// <summary>The quota rules, one a line.</summary>
+    /// <summary>The quota rules, one per line.</summary>
     public static string Quota(ulong fsid) => OfVolume(fsid) + "quota";
 
-    /// <summary>An object without meaning, for finding out whether the store accepts writes or deletions.</summary>
+    /// <summary>A dummy object that tests whether the store accepts writes or deletions.</summary>
     public static string Probe(ulong fsid) => OfVolume(fsid) + "probe";
 
     /// <summary>Folder of movers.</summary>
@@ -78,7 +78,7 @@ internal static class ArchiveKeys
     /// <summary>Folder of volumes that were rebuilt from one.</summary>
     public static string Heirs(ulong fsid) => OfVolume(fsid) + "heirs/";
 
-    /// <summary>The number of the volume that a key belongs to; null when it is of none.</summary>
+    /// <summary>The FSID of the volume that a key belongs to, or null.</summary>
     public static ulong? FsidOf(string key)
     {
         string[] words = key.Split('/');
@@ -88,7 +88,8 @@ internal static class ArchiveKeys
                 : null;
     }
 
-    /// <summary>Whether it can be that of contents: what stands at a file is not trusted with any path.</summary>
+    /// <summary>Checks that a key names file data. Keys from xattrs are untrusted and must not name other
+    /// paths.</summary>
     public static bool IsOfContents(string key) =>
         FsidOf(key) is not null
         && key.Split('/') is [_, _, Contents, _, _] words

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>What the archive has as JSON. What is zero or absent is left out.</summary>
+/// <summary>Serializers for the archive's JSON objects. Zero and null values are omitted.</summary>
 [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
 [JsonSerializable(typeof(InodeRecord))]
 [JsonSerializable(typeof(CopyJson))]

@@ -12,17 +12,18 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Reads parts of the catalogue side by side, so that all records of an inode come together.</summary>
+/// <summary>Merges sorted catalogue parts, so that all records of an inode are adjacent.</summary>
 internal static class CatalogueReader
 {
-    /// <summary>All records of parts, by inode number and seq, each once.</summary>
-    /// <remarks>Of two states of an inode in one transaction the later comes last, as it holds.</remarks>
-    /// <exception cref="StoreException">A part is damaged or gone.</exception>
+    /// <summary>Reads the records of the parts without duplicates, ordered by inode number and seq.</summary>
+    /// <remarks>Of two states of an inode with the same seq, the later one is current and comes last.</remarks>
+    /// <exception cref="StoreException">A part is corrupt or missing.</exception>
     public static IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store, IReadOnlyList<string> segments, CancellationToken cancellationToken) =>
         ReadAsync(store, segments, skip: null, cancellationToken);
 
-    /// <summary>The same; damage is reported to <paramref name="skip"/>, if given, and the rest is read.</summary>
+    /// <summary>Reads the records, but reports corruption to <paramref name="skip"/>, if given, and
+    /// continues.</summary>
     public static async IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
@@ -40,7 +41,7 @@ internal static class CatalogueReader
                 await AdvanceAsync(open[^1]);
             }
 
-            // Records of one place differ if two archivers have each put the file into a container.
+            // Records with the same sort key differ if two archivers have each put the file into a container.
             var last = default((ulong, ulong, long, ulong));
             var keys = new HashSet<string?>();
             while (next.TryDequeue(out var source, out var place))
@@ -66,7 +67,7 @@ internal static class CatalogueReader
         }
     }
 
-    /// <summary>All records, those of an inode together.</summary>
+    /// <summary>Reads all records, grouped by inode.</summary>
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
@@ -89,7 +90,7 @@ internal static class CatalogueReader
             yield return ofOne;
     }
 
-    /// <summary>Names of all parts of a volume's catalogue.</summary>
+    /// <summary>Lists the keys of all parts of a volume's catalogue.</summary>
     public static async Task<IReadOnlyList<string>> ListAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
@@ -108,7 +109,7 @@ internal static class CatalogueReader
         Action<CatalogueDamage>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        // Side by side they are read for long, and a service would close connections in which nothing moves.
+        // Download first: a merge reads each part slowly, and the service would close idle connections.
         await using var part = await FetchAsync(store, segment, cancellationToken);
         using var lines = new StreamReader(new GZipStream(part, CompressionMode.Decompress), Encoding.UTF8);
         for (long number = 1; ; number++)
@@ -155,7 +156,7 @@ internal static class CatalogueReader
             Options = FileOptions.DeleteOnClose | FileOptions.Asynchronous,
         };
 
-        // It has the names and attributes of all users' files.
+        // The temporary file contains the names and attributes of all users' files.
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         var file = new FileStream(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName()), options);

@@ -10,8 +10,7 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Writes a part of the catalogue: records as lines of JSON, by inode number and seq, compressed by
-/// gzip.</summary>
+/// <summary>Writes a catalogue part: gzip-compressed JSON Lines, ordered by inode number and seq.</summary>
 internal sealed class CatalogueWriter : IAsyncDisposable
 {
     private const int PieceBytes = 1 << 16;
@@ -21,14 +20,14 @@ internal sealed class CatalogueWriter : IAsyncDisposable
     private readonly GZipStream _gzip;
     private (ulong Ino, ulong Seq) _last;
 
-    /// <summary>Begins one.</summary>
+    /// <summary>Starts a new part.</summary>
     public CatalogueWriter(IObjectStore store, string key, long expectedBytes)
     {
         _object = store.Create(key, expectedBytes);
         _gzip = new GZipStream(_compressed, CompressionLevel.Fastest, leaveOpen: true);
     }
 
-    /// <summary>Writes a whole part, of records in any order; nothing when there are none.</summary>
+    /// <summary>Sorts the records and writes them as one part. Writes nothing if there are none.</summary>
     public static async Task WriteAsync(
         IObjectStore store, string key, IReadOnlyCollection<InodeRecord> records, CancellationToken cancellationToken)
     {
@@ -47,7 +46,7 @@ internal sealed class CatalogueWriter : IAsyncDisposable
         return _compressed.Length >= PieceBytes ? SendAsync(cancellationToken) : ValueTask.CompletedTask;
     }
 
-    /// <summary>Makes it a part of the catalogue.</summary>
+    /// <summary>Completes the object, which adds it to the catalogue.</summary>
     public async Task CompleteAsync(CancellationToken cancellationToken)
     {
         await _gzip.DisposeAsync();
@@ -66,7 +65,7 @@ internal sealed class CatalogueWriter : IAsyncDisposable
     private void Compress(InodeRecord record)
     {
         if ((record.Ino, record.Seq).CompareTo(_last) < 0)
-            throw new InvalidOperationException("Records come in order.");
+            throw new InvalidOperationException("Records must be added in ascending order.");
         _last = (record.Ino, record.Seq);
         JsonSerializer.Serialize(_gzip, record, CatalogueJson.Default.InodeRecord);
         _gzip.WriteByte((byte)'\n');

@@ -3,21 +3,21 @@ using System.Globalization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>How far a volume had come when an archiver looked: the name of a hidden attribute of its root.</summary>
-/// <remarks>Of several the greatest counts, so that movers need not take turns.</remarks>
-/// <param name="Life">Counts the times that the volume was set back to a snapshot.</param>
-/// <param name="Seq">It had committed all changes up to here.</param>
+/// <summary>The last committed seq that an archiver saw, stored as the name of a hidden xattr of the root.</summary>
+/// <remarks>If there are several, the greatest is valid, so movers need no mutual exclusion.</remarks>
+/// <param name="Life">How many times the volume has been rolled back to a snapshot.</param>
+/// <param name="Seq">The volume had committed all changes up to this seq.</param>
 internal readonly record struct EpochMarker(ulong Life, ulong Seq)
 {
     private const string Prefix = "scoutfs.hide.archiver.reached.";
 
-    /// <summary>Whether an attribute is such a mark, for whichever archive.</summary>
+    /// <summary>Checks whether an xattr is the marker of any archive.</summary>
     public static bool IsAttribute(string name) => name.StartsWith(Prefix, StringComparison.Ordinal);
 
-    /// <summary>The archive that an attribute is the mark of; null: it is no mark.</summary>
+    /// <summary>The ID of the archive that a marker belongs to; null if the xattr is not a marker.</summary>
     public static string? ArchiveOf(string name) => IsAttribute(name) ? name[Prefix.Length..].Split('.')[0] : null;
 
-    /// <summary>Reads the name of an attribute; null: it is no mark for this archive.</summary>
+    /// <summary>Parses an xattr name; null if it is not a marker of this archive.</summary>
     public static EpochMarker? TryParse(string name, string archive) =>
         IsAttribute(name) && name[Prefix.Length..].Split('.') is [var id, var first, var second] && id == archive
         && ulong.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out ulong life)
@@ -25,10 +25,10 @@ internal readonly record struct EpochMarker(ulong Life, ulong Seq)
             ? new EpochMarker(life, seq)
             : null;
 
-    /// <summary>Name of its attribute, for the archive with a <see cref="StoreMark.Id"/>.</summary>
+    /// <summary>The xattr name of this marker for the archive with the given <see cref="StoreMark.Id"/>.</summary>
     public string ToAttribute(string archive) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{archive}.{Life}.{Seq}");
 
-    /// <summary>Whether another one counts instead.</summary>
+    /// <summary>Checks whether another marker supersedes this one.</summary>
     public bool IsBefore(EpochMarker other) => (Life, Seq).CompareTo((other.Life, other.Seq)) < 0;
 }

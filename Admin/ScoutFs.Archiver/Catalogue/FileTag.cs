@@ -4,8 +4,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>What the archiver notes at a file, in an extended attribute that is hidden and can be searched
-/// for.</summary>
+/// <summary>The archiver's state for one file, stored in a hidden, searchable xattr.</summary>
 internal sealed record FileTag
 {
     /// <summary>Name of the attribute.</summary>
@@ -15,11 +14,11 @@ internal sealed record FileTag
     /// share. No file has it.</summary>
     public const ulong OpenDataSeq = ulong.MaxValue;
 
-    /// <summary>The archive that it is about, see <see cref="StoreMark.Id"/>.</summary>
+    /// <summary>The <see cref="StoreMark.Id"/> of the archive that the tag belongs to.</summary>
     [JsonPropertyName("archive")]
     public string Archive { get; init; } = "";
 
-    /// <summary>Its latest copy.</summary>
+    /// <summary>The file's latest copy.</summary>
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 
@@ -37,7 +36,7 @@ internal sealed record FileTag
     [JsonPropertyName("data_seq")]
     public ulong DataSeq { get; init; }
 
-    /// <summary>Digest of what the catalogue has of the file.</summary>
+    /// <summary>Digest of the file's latest catalogue record.</summary>
     [JsonPropertyName("record")]
     public string Record { get; init; } = "";
 
@@ -46,7 +45,7 @@ internal sealed record FileTag
     public long Used { get; init; }
 
     /// <summary>Reads a value of the attribute.</summary>
-    /// <returns>Null when it is none of ours, or names what no archive has.</returns>
+    /// <returns>Null if the value is not a tag, or its key is not a valid key of file data.</returns>
     public static FileTag? TryParse(ReadOnlySpan<byte> value)
     {
         try

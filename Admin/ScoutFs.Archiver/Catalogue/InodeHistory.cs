@@ -3,23 +3,22 @@ using System.Linq;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>What is kept of an inode's past.</summary>
-/// <param name="Kept">Records that stay.</param>
+/// <summary>The result of applying the retention period to the records of an inode.</summary>
+/// <param name="Kept">The records to keep.</param>
 /// <param name="Dropped">Copies with objects of their own that no record names any more.</param>
 internal sealed record InodeHistory(IReadOnlyList<InodeRecord> Kept, IReadOnlyList<CopyRecord> Dropped)
 {
-    // A merge that ran beside the last cleaning may have brought records back. That an inode is gone is remembered
-    // until the next ones have found these.
+    // A merge that ran concurrently with the last cleaning may have resurrected records. Keep the deletion record until
+    // later cleanings have found those.
     private const long RememberedSeconds = 7 * 24 * 3600;
 
-    /// <summary>Decides it.</summary>
+    /// <summary>Selects the records to keep.</summary>
     /// <param name="records">All records of an inode, ascending.</param>
-    /// <param name="since">A state that was the current one at this time or later stays, in seconds since
-    /// 1970.</param>
+    /// <param name="since">States that were current at or after this time are kept. In seconds since 1970.</param>
     public static InodeHistory Of(IReadOnlyList<InodeRecord> records, long since)
     {
-        // A state was the current one until the next came. If two archivers have copied the last state, the file's tag
-        // may name either copy.
+        // A state is current until the next record. If two archivers have copied the last state, the file's tag may
+        // name either copy.
         var kept = records.Where((record, i) => record.Seq == records[^1].Seq || records[i + 1].Time >= since).ToList();
         if (kept is [{ IsGone: true } gone] && gone.Time < since - RememberedSeconds)
             kept.Clear();

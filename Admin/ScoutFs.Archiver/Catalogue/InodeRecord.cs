@@ -3,9 +3,9 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>All that is needed to make an inode anew: one line of the catalogue.</summary>
-/// <remarks>An inode has a record for each of its changes that the archiver met. That of the greatest
-/// <see cref="Seq"/> holds.</remarks>
+/// <summary>One line of the catalogue: everything needed to re-create an inode.</summary>
+/// <remarks>An inode has a record for each change that the archiver saw. The record with the greatest <see cref="Seq"/>
+/// is current.</remarks>
 internal sealed record InodeRecord
 {
     /// <summary>Inode number.</summary>
@@ -21,7 +21,7 @@ internal sealed record InodeRecord
     [JsonPropertyName("time")]
     public required long Time { get; init; }
 
-    /// <summary>The inode was deleted; all that follows is empty.</summary>
+    /// <summary>The inode was deleted; the remaining properties are empty.</summary>
     [JsonPropertyName("gone")]
     public bool IsGone { get; init; }
 
@@ -41,7 +41,7 @@ internal sealed record InodeRecord
     [JsonPropertyName("size")]
     public ulong Size { get; init; }
 
-    /// <summary>Last change of contents.</summary>
+    /// <summary>Modification time (mtime).</summary>
     [JsonPropertyName("mtime")]
     public RecordTime Mtime { get; init; }
 
@@ -49,7 +49,7 @@ internal sealed record InodeRecord
     [JsonPropertyName("atime")]
     public RecordTime? Atime { get; init; }
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time (crtime).</summary>
     [JsonPropertyName("crtime")]
     public RecordTime Crtime { get; init; }
 
@@ -65,19 +65,19 @@ internal sealed record InodeRecord
     [JsonPropertyName("device")]
     public ulong Device { get; init; }
 
-    /// <summary>Where a symbolic link leads, as <see cref="RecordText"/> has it.</summary>
+    /// <summary>The target of a symbolic link, encoded by <see cref="RecordText"/>.</summary>
     [JsonPropertyName("target")]
     public string? Target { get; init; }
 
-    /// <summary>Its names.</summary>
+    /// <summary>The inode's directory entries.</summary>
     [JsonPropertyName("links")]
     public IReadOnlyList<LinkRecord> Links { get; init; } = [];
 
-    /// <summary>Extended attributes but for those of the archiver.</summary>
+    /// <summary>Extended attributes, except the archiver's own.</summary>
     [JsonPropertyName("xattrs")]
     public IReadOnlyDictionary<string, byte[]>? Xattrs { get; init; }
 
-    /// <summary>Its contents; null: it is empty, or no file.</summary>
+    /// <summary>The copy of its data; null if it is empty or not a regular file.</summary>
     [JsonPropertyName("copy")]
     public CopyRecord? Copy { get; init; }
 }

@@ -2,14 +2,14 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>A name of an inode.</summary>
+/// <summary>A directory entry of an inode.</summary>
 internal sealed record LinkRecord
 {
-    /// <summary>Inode number of the directory that has it.</summary>
+    /// <summary>Inode number of the parent directory.</summary>
     [JsonPropertyName("dir")]
     public required ulong Directory { get; init; }
 
-    /// <summary>As <see cref="RecordText"/> has it.</summary>
+    /// <summary>The entry's name, encoded by <see cref="RecordText"/>.</summary>
     [JsonPropertyName("name")]
     public required string Name { get; init; }
 }

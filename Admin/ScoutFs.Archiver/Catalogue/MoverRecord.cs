@@ -3,19 +3,19 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>What a mover tells the others, every few seconds: that it is there, and how far all work is done.</summary>
+/// <summary>A mover's heartbeat and progress, written to the store every few seconds for the other movers.</summary>
 internal sealed record MoverRecord
 {
-    /// <summary>Another one each time: whoever sees the same for long takes the mover for dead. No clocks are
-    /// compared.</summary>
+    /// <summary>Changes with each write. A mover whose value stays the same for too long is presumed dead, so no clocks
+    /// are compared.</summary>
     [JsonPropertyName("beat")]
     public required ulong Beat { get; init; }
 
-    /// <summary>Up to where all changes have been dealt with, by share.</summary>
+    /// <summary>For each shard, the seq up to which all changes have been processed.</summary>
     [JsonPropertyName("positions")]
     public required IReadOnlyList<ulong> Positions { get; init; }
 
-    /// <summary>It has ended, and asks nobody to wait for it.</summary>
+    /// <summary>The mover has exited, so others can take over without waiting for a timeout.</summary>
     [JsonPropertyName("ended")]
     public bool HasEnded { get; init; }
 

@@ -3,17 +3,17 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Names and link targets, which are bytes, in JSON: UTF-8 as it is, anything else as NUL and its base64. No
-/// name has a NUL.</summary>
+/// <summary>Encodes names and link targets, which are bytes, for JSON. Valid UTF-8 is unchanged; anything else becomes
+/// NUL followed by base64. This is unambiguous because no name contains NUL.</summary>
 internal static class RecordText
 {
-    /// <summary>Text as NameText has it, for a record.</summary>
+    /// <summary>Encodes a string in the form of <c>NameText</c> for a record.</summary>
     public static string Encode(string text) =>
         NameText.HasOtherBytes(text) && NameText.TryEncode(text, out byte[] name)
             ? '\0' + Convert.ToBase64String(name)
             : text;
 
-    /// <summary>The inverse.</summary>
+    /// <summary>Decodes a string of a record.</summary>
     public static string Decode(string recorded) => recorded.StartsWith('\0')
         ? NameText.Decode(Convert.FromBase64String(recorded[1..]))
         : recorded;

@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>A time of an inode.</summary>
+/// <summary>An inode timestamp.</summary>
 /// <param name="Seconds">Since 1970.</param>
 /// <param name="Nanoseconds">0..999 999 999.</param>
 internal readonly record struct RecordTime(

@@ -3,8 +3,8 @@ using System.Globalization;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>The note at a file that says which copy has its released blocks: a hidden attribute for each version, with
-/// a <see cref="FileTag"/> as its value.</summary>
+/// <summary>The release note, which records the copy that has a file's released blocks. It is a hidden xattr for each
+/// data_version, with a <see cref="FileTag"/> as its value.</summary>
 internal static class ReleasedCopy
 {
     private const string Prefix = "scoutfs.hide.archiver.";
@@ -13,7 +13,7 @@ internal static class ReleasedCopy
     public static string AttributeOf(ulong version) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{version:x}");
 
-    /// <summary>The version that an attribute is of; null: it is another one.</summary>
+    /// <summary>The data_version of a release note; null for any other xattr.</summary>
     public static ulong? VersionOf(string name) =>
         name.StartsWith(Prefix, StringComparison.Ordinal) && ulong.TryParse(
             name.AsSpan(Prefix.Length), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong version)

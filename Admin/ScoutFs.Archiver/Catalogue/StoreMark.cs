@@ -8,11 +8,11 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>Says that a place is an archive, and which: the object <see cref="Key"/>.</summary>
-/// <remarks>Only an administrator makes one. A place without it may be a directory whose disk is not mounted.</remarks>
+/// <summary>The object <see cref="Key"/>, which marks a store as an archive and identifies that archive.</summary>
+/// <remarks>Only an administrator creates it: a directory without it may be an empty mount point.</remarks>
 internal sealed record StoreMark
 {
-    /// <summary>The object that says so.</summary>
+    /// <summary>The key of the mark.</summary>
     public const string Key = "scoutfs-archive.json";
 
     /// <summary>The format of new archives. This program also reads and writes all earlier ones.</summary>
@@ -22,7 +22,7 @@ internal sealed record StoreMark
     [JsonPropertyName("format")]
     public required int Format { get; init; }
 
-    /// <summary>Names this archive, wherever it is moved to.</summary>
+    /// <summary>Identifies the archive, even after it has been moved.</summary>
     [JsonPropertyName("id")]
     public required string Id { get; init; }
 
@@ -30,9 +30,9 @@ internal sealed record StoreMark
     [JsonIgnore]
     public bool AllowsContainers => Format >= 2;
 
-    /// <summary>Reads that of a store.</summary>
-    /// <exception cref="StoreException">Missing, when there is no archive; or it is of a later version, which may have
-    /// what this one would take for garbage.</exception>
+    /// <summary>Reads the mark of a store.</summary>
+    /// <exception cref="StoreException">There is no archive (<c>IsMissing</c>), or it has a newer format, whose objects
+    /// this version could mistake for garbage.</exception>
     public static async Task<StoreMark> ReadAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         try
@@ -43,14 +43,14 @@ internal sealed record StoreMark
             return mark is { Format: >= 1 and <= CurrentFormat }
                 ? mark
                 : throw new StoreException(
-                    $"The archive {store.Name} has format {mark?.Format}, and this program knows 1 to "
-                    + $"{CurrentFormat}. Use the program that made it.");
+                    $"The archive {store.Name} has format {mark?.Format}, but this version supports formats 1 to "
+                    + $"{CurrentFormat}. Upgrade scoutfs-archiver.");
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
             throw new StoreException(
-                $"There is no archive in {store.Name}. Is its disk mounted? For a new archive type \"scoutfs-archiver "
-                + "init\".",
+                $"There is no archive in {store.Name}. Is its disk mounted? To create an archive, run "
+                + "\"scoutfs-archiver init\".",
                 isMissing: true,
                 exception);
         }
@@ -60,8 +60,8 @@ internal sealed record StoreMark
         }
     }
 
-    /// <summary>Makes a store an archive.</summary>
-    /// <returns>False: it was one.</returns>
+    /// <summary>Writes a new mark unless the store has one.</summary>
+    /// <returns>False if the store already was an archive.</returns>
     public static async Task<bool> MakeAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         try
@@ -77,7 +77,7 @@ internal sealed record StoreMark
         }
     }
 
-    /// <summary>Makes it the mark of a store, durably.</summary>
+    /// <summary>Writes this mark to a store and flushes it.</summary>
     public async Task WriteAsync(IObjectStore store, CancellationToken cancellationToken)
     {
         await store.WriteTextAsync(

@@ -9,12 +9,12 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Catalogue;
 
-/// <summary>A volume that an archive has copies of: one object for each, so that a lost one is found by name.</summary>
+/// <summary>Lists a volume in the archive's index, so that a lost volume can be found by its mount point.</summary>
 internal sealed record VolumeRecord
 {
     private const string Folder = "index/";
 
-    /// <summary>Its number, hexadecimal.</summary>
+    /// <summary>The FSID, in hexadecimal.</summary>
     [JsonPropertyName("fsid")]
     public required string Fsid { get; init; }
 
@@ -22,7 +22,7 @@ internal sealed record VolumeRecord
     [JsonPropertyName("mounted_at")]
     public required string MountPoint { get; init; }
 
-    /// <summary>When a mover last began to work on it, in seconds since 1970.</summary>
+    /// <summary>When a mover last started on the volume, in seconds since 1970.</summary>
     [JsonPropertyName("time")]
     public required long Time { get; init; }
 
@@ -49,8 +49,8 @@ internal sealed record VolumeRecord
         return volumes;
     }
 
-    /// <summary>Notes that a volume is rebuilt from the copies of another one, which from then on are never
-    /// deleted.</summary>
+    /// <summary>Records that a volume is being rebuilt from the copies of another, which are never deleted
+    /// afterward.</summary>
     public static async Task AddHeirAsync(
         IObjectStore store, ulong fsid, ulong heir, CancellationToken cancellationToken)
     {
@@ -73,7 +73,7 @@ internal sealed record VolumeRecord
         IObjectStore store, ulong fsid, CancellationToken cancellationToken) =>
         await store.ListAsync(ArchiveKeys.Heirs(fsid), cancellationToken).AnyAsync(cancellationToken);
 
-    /// <summary>Notes a volume.</summary>
+    /// <summary>Writes the record of a volume.</summary>
     public static async Task WriteAsync(
         IObjectStore store, ulong fsid, string mountPoint, long time, CancellationToken cancellationToken)
     {

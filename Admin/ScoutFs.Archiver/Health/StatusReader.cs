@@ -20,7 +20,7 @@ namespace ScoutFs.Archiver.Health;
 /// <param name="time">Clock.</param>
 internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, TimeProvider time)
 {
-    /// <summary>Reads it.</summary>
+    /// <summary>Reads the current status.</summary>
     public async Task<ArchiveStatus> ReadAsync(
         VolumeEpoch life, ReleaseSettings release, CancellationToken cancellationToken)
     {
@@ -85,7 +85,7 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
         if (first > committedSeq)
             return default;
 
-        // The root changes whenever an archiver notes how far it is.
+        // Skip the root, which changes whenever an archiver updates its epoch marker.
         var open = await volume.ListChangesAsync(first, committedSeq, cancellationToken)
             .Where(change => change.Ino != InodeState.RootIno && !positions.IsDone(change.Ino, change.Seq))
             .Take(ArchiveStatus.MaxCounted)

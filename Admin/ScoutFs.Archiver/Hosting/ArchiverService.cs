@@ -13,8 +13,7 @@ using ScoutFs.Platform.Hosts;
 
 namespace ScoutFs.Archiver.Hosting;
 
-/// <summary>What <c>run</c> has around its mover unless it runs once: the wait at the start, the lock on its name,
-/// and metrics.</summary>
+/// <summary>The service parts of <c>run</c>, unused with --once: the startup wait, the name lock and metrics.</summary>
 /// <param name="config">The configuration file; null: the default one.</param>
 /// <param name="report">Metrics and log.</param>
 /// <param name="findMover">The mover; null until it exists.</param>
@@ -27,7 +26,7 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
     private IAsyncDisposable? _metrics;
     private IDisposable? _nameLock;
 
-    /// <summary>Waits until volume and store are there and no other archiver has the name.</summary>
+    /// <summary>Waits until the volume and the store are available and no other archiver holds the name.</summary>
     public Task<ArchiverSession> OpenAsync(CancellationToken cancellationToken) =>
         StartupWait.RetryAsync(() => TryOpenAsync(cancellationToken), report, time, cancellationToken);
 

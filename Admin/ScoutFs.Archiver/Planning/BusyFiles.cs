@@ -13,7 +13,7 @@ internal sealed class BusyFiles
     private Dictionary<ulong, TimeSpan> _dueAt = [];
     private TimeSpan _nextPoll;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates an empty tracker.</summary>
     /// <param name="maxDelay">Time until the first copy of such a file.</param>
     /// <param name="betweenCopies">Time between further ones.</param>
     public BusyFiles(TimeSpan maxDelay, TimeSpan betweenCopies) =>

@@ -7,14 +7,14 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Up to which seq the changes of each share have been dealt with.</summary>
+/// <summary>Tracks, for each shard, the seq up to which changes have been processed.</summary>
 /// <remarks>
-/// <para>"Dealt with" is true for ever and whoever says it, so that the greatest of all movers' positions holds. What a
-/// mover has noted at files is durable only when the volume has committed it: until then its position counts for the
-/// mover itself, not for whoever goes on after a crash.</para>
-/// <para>A file that cannot be copied for now holds back the position of its share. After a restart the changes behind
-/// it are looked at again, and found done.</para>
-/// <para>Contract: any thread.</para>
+/// <para>A processed change stays processed, so the greatest position of any mover is valid. The tags that a mover
+/// writes are durable only once the volume has committed them. Until then its position is valid for that mover only,
+/// not for one that resumes after a crash.</para>
+/// <para>A file that cannot be copied holds back the position of its shard. After a restart the later changes are
+/// examined again and found to be done.</para>
+/// <para>Thread-safe.</para>
 /// </remarks>
 internal sealed class ChangePositions
 {
@@ -28,7 +28,7 @@ internal sealed class ChangePositions
     private readonly Queue<(ulong Position, IReadOnlyCollection<int> Shares, ulong DurableAt)> _waiting = new();
     private readonly Dictionary<ulong, ulong> _failed = [];
 
-    // Also of failures in an earlier run or mount, until their changes have been tried again.
+    // Includes failures of an earlier run or mount, until their changes have been retried.
     private readonly Dictionary<ulong, FailedFile> _causes = [];
 
     /// <summary>Everything that was finished is durable.</summary>
@@ -41,7 +41,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>Where to go on after a crash, by share.</summary>
+    /// <summary>Returns, for each shard, the position to resume from after a crash.</summary>
     public ulong[] ToDurable()
     {
         lock (_latch)
@@ -57,7 +57,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>Takes over what another mover knows.</summary>
+    /// <summary>Merges the positions of another mover.</summary>
     public void Learn(IReadOnlyList<ulong> positions)
     {
         lock (_latch)
@@ -70,7 +70,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>Whether a change has been dealt with.</summary>
+    /// <summary>Checks whether a change has been processed.</summary>
     public bool IsDone(ulong ino, ulong seq)
     {
         lock (_latch)
@@ -136,7 +136,7 @@ internal sealed class ChangePositions
             return _failed.ToDictionary();
     }
 
-    /// <summary>Notes that such a file has been copied, or is gone.</summary>
+    /// <summary>Records that a failed file has been copied or deleted.</summary>
     public void Recover(ulong ino)
     {
         lock (_latch)
@@ -146,7 +146,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>Notes what the volume has committed.</summary>
+    /// <summary>Makes positions durable whose changes the volume has committed.</summary>
     public void Commit(ulong committedSeq)
     {
         lock (_latch)
@@ -160,7 +160,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>The mount has ended, with what it had not committed.</summary>
+    /// <summary>Reverts to the durable positions after the mount was lost with its uncommitted changes.</summary>
     public void Lose()
     {
         lock (_latch)
@@ -173,7 +173,7 @@ internal sealed class ChangePositions
         }
     }
 
-    /// <summary>The first seq whose changes some of these shares have not dealt with.</summary>
+    /// <summary>The first seq that is unprocessed in any of the given shards.</summary>
     public ulong FirstOpen(IReadOnlyCollection<int> shares)
     {
         lock (_latch)

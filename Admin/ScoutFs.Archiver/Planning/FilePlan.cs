@@ -6,10 +6,10 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Decides about single files, with the reason in words.</summary>
+/// <summary>The decision about one file, with its reason.</summary>
 /// <param name="Step">What to do.</param>
-/// <param name="Reason">A sentence for people.</param>
-/// <remarks>Contract: pure, any thread.</remarks>
+/// <param name="Reason">A human-readable sentence.</param>
+/// <remarks>Immutable and thread-safe.</remarks>
 internal sealed record FilePlan(FileStep Step, string Reason)
 {
     /// <summary>Why a pinned file is not released.</summary>
@@ -20,12 +20,12 @@ internal sealed record FilePlan(FileStep Step, string Reason)
 
     /// <summary>Decides what archiving does with an inode.</summary>
     /// <param name="inode">Its state.</param>
-    /// <param name="tag">What was noted at it; null: nothing.</param>
-    /// <param name="isExcluded">The configuration leaves its contents out.</param>
+    /// <param name="tag">Its tag, or null.</param>
+    /// <param name="isExcluded">Whether the configuration excludes its data.</param>
     public static FilePlan ForArchiving(InodeState inode, FileTag? tag, bool isExcluded)
     {
         if (!inode.IsFile)
-            return new FilePlan(FileStep.Record, "Only files have contents; the catalogue has everything else of it.");
+            return new FilePlan(FileStep.Record, "It is not a regular file, so only its metadata is archived.");
         if (inode.Size == 0)
             return new FilePlan(FileStep.Record, "It is empty.");
         if (tag is { IsBorrowed: true, Copy: not null })
@@ -36,28 +36,28 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         }
 
         if (tag?.Copy is { } copy && copy.Version == inode.DataVersion && copy.Size == inode.Size)
-            return new FilePlan(FileStep.Record, "The archive has these contents.");
+            return new FilePlan(FileStep.Record, "The archive has its current data.");
         if (inode.OfflineBlocks > 0)
         {
             return tag?.Copy is null
                 ? new FilePlan(
-                    FileStep.Leave, "Some of its contents are offline, but not in this archive: another one has them.")
+                    FileStep.Leave, "Some of its data is offline and belongs to another archive.")
                 : new FilePlan(
                     FileStep.RecallAndCopy,
-                    "It was changed while some of its contents were in the archive alone. They are recalled first.");
+                    "It was changed while some of its data was offline. That data is recalled first.");
         }
 
         return isExcluded
-            ? new FilePlan(FileStep.Exclude, "The configuration excludes its contents (archive.exclude).")
+            ? new FilePlan(FileStep.Exclude, "The configuration excludes its data (archive.exclude).")
             : new FilePlan(
                 FileStep.Copy,
-                tag?.Copy is null ? "It has never been copied." : "Its contents are newer than the copy.");
+                tag?.Copy is null ? "It has never been copied." : "Its data is newer than the copy.");
     }
 
     /// <summary>Says why a file cannot be released now.</summary>
     /// <param name="inode">Its state.</param>
-    /// <param name="tag">What was noted at it.</param>
-    /// <param name="isExcluded">The configuration leaves its contents out.</param>
+    /// <param name="tag">Its tag, or null.</param>
+    /// <param name="isExcluded">Whether the configuration excludes its data.</param>
     /// <param name="settings">What may be released; null: a manual release, which ignores age and size.</param>
     /// <param name="now">The time.</param>
     /// <returns>Null when it can.</returns>
@@ -65,13 +65,13 @@ internal sealed record FilePlan(FileStep Step, string Reason)
         InodeState inode, FileTag? tag, bool isExcluded, ReleaseSettings? settings, DateTimeOffset now)
     {
         if (!inode.IsFile)
-            return "Only files have contents.";
+            return "It is not a regular file.";
         if (inode.OnlineBlocks == 0)
             return inode.OfflineBlocks == 0 ? "It takes no space." : "It is released already.";
         if (tag is not { Copy: { } copy, IsBorrowed: false })
             return "There is no copy of it.";
         if (copy.Version != inode.DataVersion || copy.Size != inode.Size)
-            return "Its contents are newer than the copy.";
+            return "Its data is newer than the copy.";
         if (isExcluded)
             return ExcludedReason;
         if (settings is null)

@@ -1,20 +1,20 @@
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>What is to be done with a changed inode.</summary>
+/// <summary>The action to take for a changed inode.</summary>
 internal enum FileStep
 {
-    /// <summary>Its contents are copied.</summary>
+    /// <summary>Copy its data.</summary>
     Copy,
 
-    /// <summary>Blocks that are in the archive alone are brought back, then all of it is copied.</summary>
+    /// <summary>Recall its offline blocks, then copy the whole file.</summary>
     RecallAndCopy,
 
-    /// <summary>It goes into the catalogue; there are no contents to copy, or the archive has them.</summary>
+    /// <summary>Only record it in the catalogue: it has no data, or the archive already has its data.</summary>
     Record,
 
-    /// <summary>It goes into the catalogue without its contents, as the configuration wants it.</summary>
+    /// <summary>Record it in the catalogue without its data, which the configuration excludes.</summary>
     Exclude,
 
-    /// <summary>Its contents are with another archive.</summary>
+    /// <summary>Copy nothing: its data is in another archive.</summary>
     Leave,
 }

@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.Planning;
 /// <para>Only fallocate changes the data_version of a file that has offline blocks: it grows the file, and changes
 /// neither data nor data_seq. Every other change needs the file online. A copy of an earlier version is therefore used
 /// only for a file that has merely grown; otherwise a user rewrote the file and released it by hand.</para>
-/// <para>Contract: pure, any thread.</para>
+/// <para>Stateless and thread-safe.</para>
 /// </remarks>
 internal static class OfflineCopy
 {

@@ -5,12 +5,11 @@ using ScoutFs.Archiver.Settings;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>In which order waiting programs are served.</summary>
+/// <summary>Orders the recalls of waiting processes.</summary>
 /// <remarks>
-/// Programs that the configuration names first come first, then others, then those that it names last. Among equals it
-/// is the turn of the program for which least is being done, and of what has waited longest: a program that reads all
-/// there is does not keep others out.
-/// Contract: no clock, one thread at a time.
+/// Programs in recall.first are served first, and those in recall.last are served last. Within a rank, the program with
+/// the fewest running recalls goes next, then the oldest request, so a program that reads every file cannot starve the
+/// others. Deterministic state machine. Not thread-safe.
 /// </remarks>
 internal sealed class RecallQueue
 {
@@ -18,20 +17,20 @@ internal sealed class RecallQueue
     private readonly Dictionary<string, OfProgram> _programs = new(StringComparer.Ordinal);
     private readonly HashSet<(ulong Ino, ulong Piece)> _known = [];
 
-    // Asked for while they were being served. They may have been released again behind the recall's back.
+    // Requested again while running. The blocks may have been released again during the recall.
     private readonly Dictionary<(ulong Ino, ulong Piece), RecallRequest> _again = [];
     private readonly HashSet<(ulong Ino, ulong Piece)> _running = [];
 
-    /// <summary>An empty one.</summary>
+    /// <summary>Creates an empty queue.</summary>
     public RecallQueue(RecallSettings settings) => _settings = settings;
 
-    /// <summary>Recalls that wait for their turn.</summary>
+    /// <summary>The number of queued recalls.</summary>
     public int WaitingCount { get; private set; }
 
-    /// <summary>Recalls that were taken and have not ended.</summary>
+    /// <summary>The number of recalls in progress.</summary>
     public int RunningCount => _running.Count;
 
-    /// <summary>Adds what somebody waits for. What others wait for already is served once for all of them.</summary>
+    /// <summary>Adds a request. Requests for the same piece share one recall.</summary>
     public void Add(RecallRequest request)
     {
         if (!_known.Add((request.Ino, request.Piece)))
@@ -47,7 +46,7 @@ internal sealed class RecallQueue
         WaitingCount++;
     }
 
-    /// <summary>The next one whose turn it is.</summary>
+    /// <summary>Dequeues the next request to serve.</summary>
     /// <returns>Null when there is none, or the limits are reached.</returns>
     public RecallRequest? Take()
     {
@@ -65,7 +64,7 @@ internal sealed class RecallQueue
         return request;
     }
 
-    /// <summary>Notes that a recall has ended, well or not: it can come again.</summary>
+    /// <summary>Records that a recall has succeeded or failed, so that its piece can be requested again.</summary>
     public void End(RecallRequest request)
     {
         var program = _programs[request.Program];

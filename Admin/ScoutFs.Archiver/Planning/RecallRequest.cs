@@ -1,8 +1,8 @@
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Somebody waits for contents.</summary>
-/// <param name="Ino">Of this file.</param>
-/// <param name="Piece">Number of the piece of it that has the first byte he needs.</param>
+/// <summary>A request to recall the piece of a file that a process waits for.</summary>
+/// <param name="Ino">The file's inode number.</param>
+/// <param name="Piece">The index of the piece that contains the first byte needed.</param>
 /// <param name="Program">Name of the program; empty when it is not known.</param>
-/// <param name="SinceMs">Since when, in milliseconds since 1970.</param>
+/// <param name="SinceMs">When the wait began, in milliseconds since 1970.</param>
 internal sealed record RecallRequest(ulong Ino, ulong Piece, string Program, long SinceMs);

@@ -5,14 +5,14 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>The index of files that have a copy and take space: an attribute of each, which the volume keeps in order.
-/// Whoever looks for space reads it from the right end, and no other file.</summary>
-/// <remarks>The first number is a class of sizes, the second when the file was last used. Contract: pure, any
-/// thread.</remarks>
+/// <summary>The index of files that have a copy and online blocks, kept as one indx xattr per file. The releaser finds
+/// candidates in index order, without scanning other files.</summary>
+/// <remarks>The major number is a size class, and the minor is the time of last use. Stateless and
+/// thread-safe.</remarks>
 internal static class ReleaseIndex
 {
-    /// <summary>Class of files of one block. Numbers of this index are shared by all programs of a volume; these are
-    /// the archiver's.</summary>
+    /// <summary>The class of the smallest files. All applications of a volume share the major numbers; the archiver
+    /// uses those from here to <c>LastClass</c>.</summary>
     public const int FirstClass = 200;
 
     /// <summary>Class of the largest files.</summary>
@@ -28,7 +28,7 @@ internal static class ReleaseIndex
     /// <summary>The attribute of an excluded file.</summary>
     public static string Excluded { get; } = AttributeOf(FirstClass, Never);
 
-    /// <summary>The class of a size: files of a class are at most twice as large as others of it.</summary>
+    /// <summary>The class of a file size. The sizes in a class differ by at most a factor of two.</summary>
     public static int ClassOf(ulong size) =>
         Math.Min(LastClass, FirstClass + BitOperations.Log2((size / BlockBytes) + 1));
 
@@ -37,10 +37,10 @@ internal static class ReleaseIndex
     public static string? AttributeOf(FileTag tag) =>
         tag.Copy is null ? null : AttributeOf(ClassOf(tag.Copy.Size), (ulong)Math.Max(tag.Used, 0));
 
-    /// <summary>The attribute at a place of the index.</summary>
+    /// <summary>The xattr name for a key of the index.</summary>
     public static string AttributeOf(int sizeClass, ulong used) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}.{sizeClass}.{used}");
 
-    /// <summary>Whether an attribute is of this index.</summary>
+    /// <summary>Checks whether an xattr belongs to this index.</summary>
     public static bool IsAttribute(string name) => name.StartsWith(Prefix + ".", StringComparison.Ordinal);
 }

@@ -5,32 +5,32 @@ using System.Text;
 
 namespace ScoutFs.Archiver.Planning;
 
-/// <summary>Who of several movers does what: each inode is in a share, each share has one mover.</summary>
+/// <summary>Divides the work among movers: each inode belongs to a shard, and each shard to one mover.</summary>
 /// <remarks>
-/// <para>All movers work it out alone and come to the same result from the same names. When one comes or goes, only its
-/// shares change hands. While they do not yet agree, work is done twice and nothing else happens: copies have names of
-/// their own, and a release names the data_version that it is for.</para>
-/// <para>Contract: pure, any thread.</para>
+/// <para>Each mover computes the same assignment from the same names (rendezvous hashing). When a mover joins or
+/// leaves, only its shards move. A temporary disagreement only duplicates work: each version of a file has its own key,
+/// and a release names the data_version that it applies to.</para>
+/// <para>Stateless and thread-safe.</para>
 /// </remarks>
 internal static class ShardAssignment
 {
-    /// <summary>How many there are; positions are stored by share, so this never changes.</summary>
+    /// <summary>The number of shards. It must never change, because positions are stored by shard.</summary>
     public const int Count = 64;
 
-    // Inode numbers of one group are under one lock of the cluster, which then stays with one node.
+    // An inode group shares one cluster lock, which can stay on one node if the group is in one shard.
     private const int GroupShift = 10;
 
-    /// <summary>The share of an inode.</summary>
+    /// <summary>The shard of an inode.</summary>
     public static int ShareOf(ulong ino) => (int)((ino >> GroupShift) % Count);
 
-    /// <summary>The mover of a share: that with the greatest number of name and share.</summary>
-    /// <param name="share">The share.</param>
-    /// <param name="movers">Names of those who are alive; at least one.</param>
+    /// <summary>The mover of a shard: the one with the greatest hash of name and shard.</summary>
+    /// <param name="share">The shard.</param>
+    /// <param name="movers">The names of the running movers; at least one.</param>
     public static string MoverOf(int share, IEnumerable<string> movers) =>
         movers.MaxBy(name => (Mix(name, share), name))
         ?? throw new ArgumentException("There is no mover.", nameof(movers));
 
-    // FNV-1a, and a last step that spreads small differences over all bits.
+    // FNV-1a, with a finalizer that spreads small differences over all bits.
     private static ulong Mix(string name, int share)
     {
         ulong hash = 14695981039346656037;

@@ -4,11 +4,11 @@ using System.Collections.Generic;
 namespace ScoutFs.Archiver.Settings;
 
 /// <summary>How files are copied.</summary>
-/// <param name="Quiet">A change is left alone for so long, in case another one follows.</param>
-/// <param name="Exclude">Patterns of names, as *.tmp, and of paths, as /scratch/*, whose contents are not
+/// <param name="Quiet">How long a file must remain unchanged before it is copied.</param>
+/// <param name="Exclude">Patterns of names, such as *.tmp, and paths, such as /scratch/*, whose data is not
 /// copied.</param>
-/// <param name="ParallelCount">Files at a time.</param>
-/// <param name="ReadsBack">Each copy is read from the store once before it counts as one.</param>
+/// <param name="ParallelCount">The number of files copied concurrently.</param>
+/// <param name="ReadsBack">Whether each copy is read back from the store before it is recorded.</param>
 internal sealed record ArchiveSettings(
     TimeSpan Quiet, IReadOnlyList<string> Exclude, int ParallelCount, bool ReadsBack)
 {

@@ -8,19 +8,18 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Settings;
 
-/// <summary>Reads the configuration: what is shipped beside the program, and above it the administrator's
-/// file.</summary>
+/// <summary>Reads the configuration: the shipped defaults, overridden by the administrator's file.</summary>
 internal static class ArchiverConfiguration
 {
-    /// <summary>Where the file is looked for when none is named.</summary>
+    /// <summary>The default path of the configuration file.</summary>
     public static string DefaultFile => OperatingSystem.IsWindows()
         ? Path.Combine(
             Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData), "ScoutFs", "archiver.json")
         : "/etc/scoutfs/archiver.json";
 
-    /// <summary>Reads and validates it.</summary>
+    /// <summary>Reads and validates the configuration.</summary>
     /// <param name="file">Named by the user; null: <see cref="DefaultFile"/>.</param>
-    /// <exception cref="NodeException">Something in it is not possible, with what is.</exception>
+    /// <exception cref="NodeException">A setting is invalid. The message states the valid values.</exception>
     public static ArchiverSettings Read(string? file)
     {
         string path = Path.GetFullPath(file ?? DefaultFile);
@@ -80,7 +79,7 @@ internal static class ArchiverConfiguration
             : throw reader.Refusal("metricsAddress", "it must be a loopback address with a port, as 127.0.0.1:9118");
     }
 
-    // Two movers of one machine have different mounts.
+    // The default name includes the mount point, which distinguishes two movers on one host.
     private static string ReadName(SettingsReader reader, string volume)
     {
         string name = reader.Text("name");
@@ -93,7 +92,7 @@ internal static class ArchiverConfiguration
 
         return name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.') && name[0] != '.'
             ? name
-            : throw reader.Refusal("name", "it has letters, digits, -, _ and . only, and does not begin with .");
+            : throw reader.Refusal("name", "it may contain only letters, digits, -, _ and ., and no leading dot");
     }
 
     private static ArchiveSettings ReadArchive(SettingsReader reader)
@@ -143,7 +142,7 @@ internal static class ArchiverConfiguration
         if (stop > start)
             throw reader.Refusal("release:stopPercent", $"it must not be above startPercent, {start}");
         if (NumberParser.TryParseSize(reader.Text("release:minSize"), out ulong minSize) is { } fault)
-            throw reader.Refusal("release:minSize", $"it must be a size as 64K or 1M ({fault})");
+            throw reader.Refusal("release:minSize", $"it must be a size such as 64K or 1M ({fault})");
         return new ReleaseSettings(
             start,
             stop,

@@ -4,7 +4,7 @@ using System.Net;
 
 namespace ScoutFs.Archiver.Settings;
 
-/// <summary>The configuration, valid.</summary>
+/// <summary>The validated configuration.</summary>
 internal sealed record ArchiverSettings
 {
     /// <summary>Directory where the volume is mounted.</summary>
@@ -37,10 +37,10 @@ internal sealed record ArchiverSettings
     /// <summary>When and what is released.</summary>
     public required ReleaseSettings Release { get; init; }
 
-    /// <summary>Who gets contents back first.</summary>
+    /// <summary>The order and concurrency of recalls.</summary>
     public required RecallSettings Recall { get; init; }
 
-    /// <summary>How the archive forgets.</summary>
+    /// <summary>When obsolete copies are deleted.</summary>
     public required CleanSettings Clean { get; init; }
 
     /// <summary>How copies are checked in the background.</summary>

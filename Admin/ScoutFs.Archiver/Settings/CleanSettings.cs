@@ -2,7 +2,7 @@ using System;
 
 namespace ScoutFs.Archiver.Settings;
 
-/// <summary>How the archive forgets.</summary>
-/// <param name="Every">Time between cleanings; zero: only when asked to.</param>
-/// <param name="Keep">What was deleted or overwritten stays in the archive for so long.</param>
+/// <summary>When obsolete copies are deleted from the archive.</summary>
+/// <param name="Every">The interval between cleanings; zero: only on request.</param>
+/// <param name="Keep">How long deleted or overwritten data stays in the archive.</param>
 internal sealed record CleanSettings(TimeSpan Every, TimeSpan Keep);

@@ -4,11 +4,11 @@ using System.Collections.Generic;
 namespace ScoutFs.Archiver.Settings;
 
 /// <summary>When and what is released.</summary>
-/// <param name="StartPercent">Used part of the data device at which it begins.</param>
-/// <param name="StopPercent">Used part at which it ends.</param>
-/// <param name="MinAge">Files that were written, read or recalled since stay.</param>
-/// <param name="MinSize">Smaller files stay, in bytes.</param>
-/// <param name="IsLargestFirst">Rather than those that were unused for longest.</param>
+/// <param name="StartPercent">The usage of the data device at which releasing starts.</param>
+/// <param name="StopPercent">The usage at which releasing stops.</param>
+/// <param name="MinAge">Files written, read or recalled more recently than this stay online.</param>
+/// <param name="MinSize">Files smaller than this many bytes stay online.</param>
+/// <param name="IsLargestFirst">Release the largest files first instead of the least recently used.</param>
 internal sealed record ReleaseSettings(
     int StartPercent, int StopPercent, TimeSpan MinAge, ulong MinSize, bool IsLargestFirst)
 {

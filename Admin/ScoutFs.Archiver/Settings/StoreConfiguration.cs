@@ -43,7 +43,7 @@ internal static class StoreConfiguration
         var names = reader.Groups(key);
         return names.All(name => name.All(char.IsAsciiDigit))
             ? [.. names.Select(name => $"{key}:{name}")]
-            : throw reader.Refusal(key, "it must be a list, as [ { ... }, { ... } ]");
+            : throw reader.Refusal(key, "it must be a list, such as [ { ... }, { ... } ]");
     }
 
     /// <summary>A number of bytes, as 64K; null when the key is absent.</summary>
@@ -53,7 +53,7 @@ internal static class StoreConfiguration
         if (text.Length == 0)
             return null;
         return NumberParser.TryParseSize(text, out ulong size) is { } fault
-            ? throw reader.Refusal(key, $"it must be a size as 64K or 1M ({fault})")
+            ? throw reader.Refusal(key, $"it must be a size such as 64K or 1M ({fault})")
             : size;
     }
 
@@ -111,9 +111,9 @@ internal static class StoreConfiguration
         Uri? address = null;
         if (endpoint.Length > 0
             && !(Uri.TryCreate(endpoint, UriKind.Absolute, out address) && address.Scheme is "http" or "https"))
-            throw reader.Refusal($"{key}:s3:endpoint", "it must be an address as https://s3.example.org");
+            throw reader.Refusal($"{key}:s3:endpoint", "it must be an address such as https://s3.example.org");
         if (region.Length == 0)
-            throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon's take any");
+            throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon S3 accept any");
         var place = new S3Place(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
         return new StoreSettings("", place, credentialsFile, profile) { Name = name, BytesPerSecond = bandwidth };
     }

@@ -25,7 +25,7 @@ internal sealed record StoreSettings(string Directory, S3Place? Bucket, string C
         : $"s3://{Bucket.Bucket}/{Bucket.Prefix}";
 
     /// <summary>Connects to it.</summary>
-    /// <exception cref="StoreException">It is not there, or its keys are not.</exception>
+    /// <exception cref="StoreException">The directory or the credentials are missing.</exception>
     public IObjectStore Open() => Bucket is null
         ? new DirectoryStore(Directory)
         : new S3Store(Bucket, S3Credentials.Read(CredentialsFile, Profile));

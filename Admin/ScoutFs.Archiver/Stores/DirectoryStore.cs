@@ -13,16 +13,16 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>A directory of any filesystem: an object is a file, its key the path.</summary>
+/// <summary>A store in a directory of any filesystem. Each object is a file whose path is the key.</summary>
 /// <remarks>
-/// <para>Files are written beside their place, made durable, and then renamed, so that a key never names half an
-/// object. What was interrupted leaves a file that ends in <see cref="Unfinished"/>.</para>
-/// <para>A file is made durable through the handle that wrote it: that a disk could not take what was written is told
-/// once, and to that handle. A filesystem does many files at a time nearly as fast as one. Names become durable
-/// together, with <see cref="FlushAsync"/>.</para>
-/// <para>An archive has a mark. While it is missing, or another one, nothing is read, written or believed to be
-/// missing: then the disk is not mounted, and what is seen is the empty directory below.</para>
-/// <para>Contents of all users lie here, so that only the archiver's own user may read them.</para>
+/// <para>An object is written to a temporary file, flushed and then renamed, so a key never names a partial object. An
+/// interrupted write leaves a file that ends in <see cref="Unfinished"/>.</para>
+/// <para>Each file is flushed through the handle that wrote it, because a writeback error is reported only once, to
+/// that handle. Concurrent flushes cost little more than one. Directories are flushed together, by
+/// <see cref="FlushAsync"/>.</para>
+/// <para>While the archive's mark is missing or different, nothing is read, written or reported as missing: the disk is
+/// probably not mounted, and the directory is the empty mount point.</para>
+/// <para>The store contains the data of all users, so only the archiver's own user may read it.</para>
 /// </remarks>
 internal sealed class DirectoryStore : IObjectStore
 {
@@ -33,29 +33,29 @@ internal sealed class DirectoryStore : IObjectStore
 
     private readonly string _root;
 
-    // What the archive's mark says; null: there was none, since the archive is being begun.
+    // The bytes of the archive's mark; null while the archive is being created.
     private byte[]? _mark;
 
-    // Directories that have got new names, which are not yet durable.
+    // Directories with new entries that are not yet durable.
     private readonly ConcurrentDictionary<string, bool> _written = new();
 
-    // Directories whose own names this program has made durable, or will with the others.
+    // Directories whose own entries this process has flushed, or will with the next flush.
     private readonly ConcurrentDictionary<string, bool> _known = new();
 
-    // Whoever flushes must not return while another one still does it for him.
+    // A flush must not return while another thread is still flushing the caller's directories.
     private readonly SemaphoreSlim _flushing = new(1);
 
-    /// <summary>A store in a directory that exists.</summary>
+    /// <summary>Opens a store in an existing directory.</summary>
     /// <exception cref="StoreException">It does not exist.</exception>
     public DirectoryStore(string root)
     {
         _root = Path.TrimEndingDirectorySeparator(Path.GetFullPath(root));
 
-        // When the disk of an archive is not mounted, its directory would be made on another one.
+        // Never create it: if the archive's disk is not mounted, the directory would end up on another disk.
         if (!Directory.Exists(_root))
         {
             throw new StoreException(
-                $"There is no directory {_root} for the archive. Make it, or mount the disk that it is on.");
+                $"There is no directory {_root} for the archive. Create it, or mount its disk.");
         }
 
         _mark = ReadMark();
@@ -94,7 +94,7 @@ internal sealed class DirectoryStore : IObjectStore
     {
         try
         {
-            // Length asks the system; Exists alone would take every error for a missing file.
+            // Length throws on errors, whereas Exists would report every error as a missing file.
             long length = new FileInfo(PathOf(key)).Length;
             RequireMark();
             return Task.FromResult<long?>(length);
@@ -206,7 +206,7 @@ internal sealed class DirectoryStore : IObjectStore
 
     private void Flush()
     {
-        // Taken out first: what comes from now on is for the next time.
+        // Remove the paths first, so that later changes are left for the next flush.
         string[] paths = [.. _written.Keys.Where(path => _written.TryRemove(path, out _))];
         string? fault = null;
         _ = Parallel.ForEach(
@@ -259,12 +259,12 @@ internal sealed class DirectoryStore : IObjectStore
         if (!_mark.AsSpan().SequenceEqual(found))
         {
             throw new StoreException(
-                $"The archive is not in {_root} any more, but {(found is null ? "nothing" : "another one")}. Mount the "
-                + "disk that it is on.");
+                $"The archive is not in {_root} any more: {(found is null ? "no" : "a different")} archive was found "
+                + "there. Mount its disk.");
         }
     }
 
-    // A directory is a new name in the one above, whoever has made it: he may not have made it durable.
+    // Flush the parent even if the directory exists: the process that created it may not have done so.
     private void MakeDirectory(string directory)
     {
         if (directory == _root || _known.ContainsKey(directory))
@@ -285,7 +285,7 @@ internal sealed class DirectoryStore : IObjectStore
 
     private sealed class Writer : IObjectWriter
     {
-        // A long file is flushed while it is written, so that little is left for the end.
+        // A large file is flushed periodically, which shortens the final flush.
         private const long FlushEveryBytes = 64 << 20;
 
         // ERROR_FILE_TOO_LARGE as an HRESULT.
@@ -387,7 +387,7 @@ internal sealed class DirectoryStore : IObjectStore
             }
             catch (DirectoryNotFoundException)
             {
-                // Somebody has deleted it since.
+                // The directory was deleted after it was created.
                 _store._known.Clear();
                 _store.MakeDirectory(Path.GetDirectoryName(_path)!);
                 return _file = Make();

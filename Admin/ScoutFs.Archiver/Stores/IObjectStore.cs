@@ -6,24 +6,25 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>Where the archive lies: objects with keys, which are written whole and never changed in part.</summary>
-/// <remarks>Any thread. Failures are <see cref="StoreException"/>.</remarks>
+/// <summary>The storage of an archive: objects with keys, which are written whole and never modified in
+/// place.</summary>
+/// <remarks>Thread-safe. Failures throw <see cref="StoreException"/>.</remarks>
 internal interface IObjectStore : IDisposable
 {
-    /// <summary>The store, for people.</summary>
+    /// <summary>A human-readable name of the store.</summary>
     string Name { get; }
 
-    /// <summary>Begins an object.</summary>
+    /// <summary>Starts writing an object.</summary>
     /// <param name="key">Its name.</param>
-    /// <param name="expectedBytes">About how long it will be: how it is cut for its way.</param>
+    /// <param name="expectedBytes">The approximate length, which determines the part size of the upload.</param>
     IObjectWriter Create(string key, long expectedBytes);
 
     /// <summary>Reads bytes of an object.</summary>
     /// <param name="key">Its name.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes; null: to the end.</param>
-    /// <param name="cancellationToken">Ends the call, not reading of the stream.</param>
-    /// <exception cref="StoreException">Missing, when there is no such object.</exception>
+    /// <param name="cancellationToken">Cancels this call, but not later reads of the stream.</param>
+    /// <exception cref="StoreException">The object does not exist (<c>IsMissing</c>).</exception>
     Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken);
 
     /// <summary>Length of an object; null when there is none.</summary>
@@ -48,15 +49,16 @@ internal interface IObjectStore : IDisposable
         }
     }
 
-    /// <summary>Fails unless it is the archive that answers, and not a gateway or an empty mount point.</summary>
+    /// <summary>Throws unless the response comes from the archive, not from a gateway or an empty mount
+    /// point.</summary>
     Task RequireAvailableAsync(CancellationToken cancellationToken);
 
     /// <summary>Requests that an object in a cold storage class becomes readable. It may be repeated.</summary>
     Task RequestRestoreAsync(string key, CancellationToken cancellationToken);
 
-    /// <summary>Removes what is left of objects that were begun before a time and never completed.</summary>
+    /// <summary>Removes the remains of incomplete writes that started before a given time.</summary>
     Task DropUnfinishedAsync(DateTime before, CancellationToken cancellationToken);
 
-    /// <summary>Returns when every object that was completed before is there after a loss of power, too.</summary>
+    /// <summary>Makes all previously completed objects durable.</summary>
     Task FlushAsync(CancellationToken cancellationToken);
 }

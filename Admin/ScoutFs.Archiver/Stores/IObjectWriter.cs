@@ -4,13 +4,13 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>An object on its way into a store: it appears whole, or not at all. One caller.</summary>
+/// <summary>Writes one object, which appears atomically. Not thread-safe.</summary>
 /// <remarks>Disposing it before <see cref="CompleteAsync"/> drops what was written.</remarks>
 internal interface IObjectWriter : IAsyncDisposable
 {
     /// <summary>Adds bytes; they are copied before it returns.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken);
 
-    /// <summary>Makes the object appear under its key, in place of an older one.</summary>
+    /// <summary>Publishes the object under its key, replacing any existing object.</summary>
     Task CompleteAsync(CancellationToken cancellationToken);
 }

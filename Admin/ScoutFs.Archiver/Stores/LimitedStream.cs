@@ -5,13 +5,13 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>The next bytes of another stream, which it closes with itself.</summary>
+/// <summary>Reads a limited number of bytes from another stream, which it owns.</summary>
 internal sealed class LimitedStream : ReadOnlyStream
 {
     private readonly Stream _inner;
     private long _left;
 
-    /// <summary>Ends after so many bytes.</summary>
+    /// <summary>Creates a stream that ends after the given number of bytes.</summary>
     public LimitedStream(Stream inner, long length) => (_inner, _left) = (inner, length);
 
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ using Amazon.Runtime;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>A download that requests the rest again when its response stalls or is cut. One caller.</summary>
+/// <summary>A download that requests the remainder when its response stalls or is truncated. Not thread-safe.</summary>
 /// <remarks>Failures are <see cref="StoreException"/>: they say nothing about the object.</remarks>
 internal sealed class ResumingStream : ReadOnlyStream
 {

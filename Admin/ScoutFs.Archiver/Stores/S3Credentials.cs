@@ -7,17 +7,17 @@ using ScoutFs.Platform.Permissions;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>Finds the keys of an S3 store: in the environment, or in a file as other programs have it.</summary>
-/// <remarks>Nowhere else. The library would also ask the network, which is switched off here.</remarks>
+/// <summary>Reads S3 credentials from the environment or from an AWS credentials file.</summary>
+/// <remarks>No other source is used. The SDK's lookup of credentials over the network is disabled.</remarks>
 internal static class S3Credentials
 {
     private const string Id = "AWS_ACCESS_KEY_ID";
     private const string Secret = "AWS_SECRET_ACCESS_KEY";
 
-    /// <summary>Reads them.</summary>
-    /// <param name="file">File with sections of keys; empty: ~/.aws/credentials.</param>
-    /// <param name="profile">Section of it.</param>
-    /// <exception cref="StoreException">There are none, with where they may be.</exception>
+    /// <summary>Reads the credentials.</summary>
+    /// <param name="file">The credentials file; empty: the environment, then ~/.aws/credentials.</param>
+    /// <param name="profile">The section of that file.</param>
+    /// <exception cref="StoreException">There are none. The message says where to put them.</exception>
     public static AWSCredentials Read(string file, string profile)
     {
         if (file.Length == 0 && Environment.GetEnvironmentVariable(Id) is { Length: > 0 } id)

@@ -2,9 +2,9 @@ using System;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>Where a store of objects answers, and which part of it is ours.</summary>
-/// <param name="Endpoint">Address of the service; null: Amazon's of the region.</param>
-/// <param name="Region">Its region; other services take any.</param>
-/// <param name="Bucket">Bucket, which exists.</param>
-/// <param name="Prefix">Before all keys; empty, or ends in "/".</param>
+/// <summary>The location of an archive in an S3 service.</summary>
+/// <param name="Endpoint">The URL of the service; null: Amazon S3 in the region.</param>
+/// <param name="Region">The region. Services other than Amazon S3 accept any.</param>
+/// <param name="Bucket">An existing bucket.</param>
+/// <param name="Prefix">The prefix of all keys. It is empty or ends in "/".</param>
 internal sealed record S3Place(Uri? Endpoint, string Region, string Bucket, string Prefix);

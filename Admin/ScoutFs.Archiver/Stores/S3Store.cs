@@ -16,14 +16,14 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>A bucket of a service that speaks S3.</summary>
-/// <remarks>Large objects go there in parts of one size, as some services want it.</remarks>
+/// <summary>A store in a bucket of an S3-compatible service.</summary>
+/// <remarks>Large objects use multipart uploads with parts of equal size, which some services require.</remarks>
 internal sealed class S3Store : IObjectStore
 {
-    /// <summary>Longest object that goes there in one call, and the least part of a longer one.</summary>
+    /// <summary>The largest object that is sent in one request, and the minimum part size of larger ones.</summary>
     internal const int MinPartBytes = 16 << 20;
 
-    // S3 allows 10,000; some room for files that grow while they are read.
+    // S3 allows 10,000 parts. The margin is for files that grow while they are read.
     private const int MaxParts = 9000;
 
     // How long a restored object stays readable.
@@ -36,13 +36,13 @@ internal sealed class S3Store : IObjectStore
     private readonly AmazonS3Client _client;
     private readonly S3Place _place;
 
-    // The archive's mark was found here. Without it from then on, no object counts as missing.
+    // The archive's mark has been read. If it disappears, no object is reported as missing.
     private volatile bool _isArchive;
 
-    /// <summary>Connects with the first call.</summary>
+    /// <summary>Creates the client, which connects on first use.</summary>
     public S3Store(S3Place place, AWSCredentials credentials)
     {
-        // Credentials and region are given. Nothing is to be asked of a network for them.
+        // Credentials and region are explicit, so the SDK must not query the instance metadata service.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
         _place = place;
         var configuration = new AmazonS3Config
@@ -52,7 +52,7 @@ internal sealed class S3Store : IObjectStore
             MaxErrorRetry = 4,
             Timeout = TimeSpan.FromMinutes(5),
 
-            // Other services often do not know the newer checksums. Contents have one of their own.
+            // Many other services do not support the newer checksums. File data has its own SHA-256.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
         };
@@ -253,7 +253,7 @@ internal sealed class S3Store : IObjectStore
         }
     }
 
-    // Some services do not say when an object was begun.
+    // Some services do not report when a multipart upload was initiated.
     private async Task<DateTime?> FindFirstPartAsync(MultipartUpload upload, CancellationToken cancellationToken)
     {
         var request = new ListPartsRequest
@@ -309,8 +309,8 @@ internal sealed class S3Store : IObjectStore
             string reason = exception.ErrorCode switch
             {
                 "NoSuchBucket" => $"there is no bucket {_place.Bucket}",
-                "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "it does not accept the keys",
-                "AccessDenied" => "these keys may not do that",
+                "InvalidAccessKeyId" or "SignatureDoesNotMatch" => "the service rejects the credentials",
+                "AccessDenied" => "the credentials lack the permission",
                 "InvalidObjectState" => "it is in a cold storage class",
                 _ => exception.Message,
             };
@@ -329,7 +329,7 @@ internal sealed class S3Store : IObjectStore
             cancellationToken.ThrowIfCancellationRequested();
             string place = _place.Endpoint?.ToString() ?? $"Amazon S3 in {_place.Region}";
             throw new StoreException(
-                $"Cannot {action} {key} in {Name}: {place} does not answer as it should: "
+                $"Cannot {action} {key} in {Name}: no valid response from {place}: "
                 + (end.IsCancellationRequested ? "The request timed out." : exception.GetBaseException().Message),
                 inner: exception);
         }
@@ -337,7 +337,7 @@ internal sealed class S3Store : IObjectStore
 
     private sealed class Writer : IObjectWriter
     {
-        // Parts of the least size that are uploaded while the next one is filled.
+        // How many minimum-size parts may be in flight while the next one is filled.
         private const int MaxSending = 3;
 
         private readonly S3Store _store;
@@ -361,12 +361,12 @@ internal sealed class S3Store : IObjectStore
         {
             while (bytes.Length > 0)
             {
-                // A full part goes when more follows: a short object is sent in one call.
+                // Send a full part only when more data follows, so that a small object takes one request.
                 if (_part.Length == _partBytes)
                 {
                     await BeginPartAsync(cancellationToken);
 
-                    // The first part goes alone: some services date an upload only by its parts.
+                    // Upload the first part alone: some services date an upload only by its parts.
                     bool hasRoom = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * MinPartBytes;
                     _part = hasRoom ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
                 }
@@ -433,7 +433,7 @@ internal sealed class S3Store : IObjectStore
             }
             catch (Exception exception) when (exception is StoreException or OperationCanceledException)
             {
-                // Cleaning drops it later.
+                // Cleaning aborts the upload later.
             }
         }
 

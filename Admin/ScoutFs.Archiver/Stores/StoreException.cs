@@ -2,12 +2,12 @@ using System;
 
 namespace ScoutFs.Archiver.Stores;
 
-/// <summary>A store did not do what it was asked for; the message says what, and why.</summary>
+/// <summary>A store operation failed. The message names the operation and the cause.</summary>
 internal sealed class StoreException : Exception
 {
-    /// <summary>Made where the sentence can be written.</summary>
+    /// <summary>Creates the exception with a message for the user.</summary>
     /// <param name="message">Full sentences.</param>
-    /// <param name="isMissing">The object does not exist: asking again does not help.</param>
+    /// <param name="isMissing">The object does not exist, so a retry will not help.</param>
     /// <param name="inner">What the store's library threw.</param>
     public StoreException(string message, bool isMissing = false, Exception? inner = null)
         : base(message, inner) => IsMissing = isMissing;

@@ -6,12 +6,12 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>What the archiver does with a mounted volume. Any thread.</summary>
-/// <remarks>Failures are <see cref="VolumeCallException"/>. No call waits for the archive. All calls are for one mount,
-/// and fail as lost when that has ended.</remarks>
+/// <summary>The archiver's interface to a mounted volume. Thread-safe.</summary>
+/// <remarks>Failures throw <see cref="VolumeCallException"/>. No call waits for a recall. All calls are bound to one
+/// mount, and fail with <c>Lost</c> after it is unmounted.</remarks>
 internal interface IArchiveVolume : IDisposable
 {
-    /// <summary>Turns to the mount that is there now. No other call may be running.</summary>
+    /// <summary>Binds to the current mount. No other call may be in progress.</summary>
     Task ReopenAsync(CancellationToken cancellationToken);
 
     /// <summary>The greatest mark for this archive; zeros when there is none.</summary>
@@ -20,13 +20,13 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>The other archive whose mark has the greatest seq; null when no other has a mark.</summary>
     Task<(string Archive, ulong Seq)?> FindOtherMarkAsync(CancellationToken cancellationToken);
 
-    /// <summary>Puts a mark in place of lesser ones, and returns when it is durable.</summary>
+    /// <summary>Sets a marker, removes lesser ones, and waits until the change is durable.</summary>
     Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken);
 
     /// <summary>Returns when everything that was changed through this mount is durable.</summary>
     Task SyncAsync(CancellationToken cancellationToken);
 
-    /// <summary>The volume as a whole.</summary>
+    /// <summary>Reads the volume's FSID, committed seq and free space.</summary>
     Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken);
 
     /// <summary>Whether the volume allows nodes that run the Linux kernel module.</summary>
@@ -39,11 +39,11 @@ internal interface IArchiveVolume : IDisposable
     /// missed.</summary>
     IAsyncEnumerable<ChangedInode> ListUncommittedAsync(ulong committedSeq, CancellationToken cancellationToken);
 
-    /// <summary>An inode, with everything that programs have written before.</summary>
-    /// <returns>Null when it is gone.</returns>
+    /// <summary>Reads the state of an inode, including all earlier writes by applications.</summary>
+    /// <returns>Null if the inode was deleted.</returns>
     Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Everything about many inodes, in any order. Those that are gone are left out.</summary>
+    /// <summary>Describes inodes, in any order. Deleted inodes are omitted.</summary>
     Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 
@@ -55,39 +55,41 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>The inode of a path below the mount; 0: it does not exist.</summary>
     Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken);
 
-    /// <summary>What the archiver has noted at a file.</summary>
+    /// <summary>Reads a file's tag.</summary>
     Task<FileTag?> FindTagAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Notes something at files, the release index first, in one call.</summary>
+    /// <summary>Sets the tags of files in one call, updating the release index before each tag.</summary>
     /// <returns>Why it failed for some, by inode number.</returns>
     Task<IReadOnlyDictionary<ulong, VolumeCallException>> SetTagsAsync(
         IReadOnlyCollection<TagChange> changes, CancellationToken cancellationToken);
 
-    /// <summary>Notes the copy that a file's blocks can be brought back from, before they are released.</summary>
+    /// <summary>Writes the release note, which names the copy to recall from, before a file's blocks are
+    /// released.</summary>
     /// <remarks>
-    /// Each version of a file has a note of its own, and of several the greatest counts. A tag is one for all versions,
-    /// and a mover that was held up for long could write an old one over that of newer contents: programs would then
-    /// get the old ones back. Here it cannot do harm.
+    /// Each data_version has its own note, and the greatest is valid. The tag, in contrast, is shared by all versions:
+    /// a stalled mover could overwrite it with an older one, and a recall would then stage stale data. A late note is
+    /// harmless.
     /// </remarks>
     Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken);
 
     /// <summary>The copy that offline blocks of a file are in.</summary>
     /// <param name="ino">The file.</param>
-    /// <param name="version">Its version: that of the copy, or a later one if it was changed since.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>Null when they are in no archive of ours.</returns>
+    /// <param name="version">The file's data_version: that of the copy, or a later one if the file has changed
+    /// since.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>Null if the blocks are not in this archive.</returns>
     Task<CopyRecord?> FindReleasedAsync(ulong ino, ulong version, CancellationToken cancellationToken);
 
     /// <summary>Takes a file out of the release index.</summary>
     Task RemoveFromIndexAsync(ulong ino, string attribute, CancellationToken cancellationToken);
 
-    /// <summary>Places of the release index: files of a class, those that were unused for longest first.</summary>
+    /// <summary>Lists the files of one size class in the release index, least recently used first.</summary>
     IAsyncEnumerable<IndexedFile> ListIndexAsync(int sizeClass, ulong lastUsed, CancellationToken cancellationToken);
 
     /// <summary>Files that have <see cref="Planning.ReleaseIndex.Excluded"/>.</summary>
     IAsyncEnumerable<ulong> ListExcludedAsync(CancellationToken cancellationToken);
 
-    /// <summary>Extended attributes but for those of the archiver.</summary>
+    /// <summary>Reads all extended attributes except the archiver's own.</summary>
     Task<IReadOnlyDictionary<string, byte[]>> ListXattrsAsync(
         InodeState inode, CancellationToken cancellationToken);
 
@@ -103,25 +105,25 @@ internal interface IArchiveVolume : IDisposable
     IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Names of an inode.</summary>
+    /// <summary>Lists the directory entries of an inode.</summary>
     Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken);
 
     /// <summary>Paths of an inode from the root of the volume.</summary>
     Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Where a symbolic link leads, or which device a node is for.</summary>
+    /// <summary>Reads the target of a symbolic link or the number of a device node.</summary>
     Task<(string? Target, ulong Device)> ReadNodeAsync(InodeState inode, CancellationToken cancellationToken);
 
-    /// <summary>Numbers of inodes that exist in the group of a number.</summary>
+    /// <summary>Lists the allocated inode numbers in the inode group of the given one.</summary>
     Task<IReadOnlyCollection<ulong>> ListInodesAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Parts of a range of a file that have contents, on the volume or in an archive.</summary>
+    /// <summary>Lists the online and offline data extents in a range of a file.</summary>
     Task<IReadOnlyList<FileExtent>> ListExtentsAsync(
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken);
 
-    /// <summary>Fills a buffer with contents of a file, all of which are on the volume.</summary>
-    /// <exception cref="VolumeCallException">Changed, when the file is too short, or a version is given and the file
-    /// has another one before or after.</exception>
+    /// <summary>Fills a buffer with file data, all of which must be online.</summary>
+    /// <exception cref="VolumeCallException"><c>Changed</c>: the file is too short, or its data_version differs from
+    /// the given one before or after the read.</exception>
     Task ReadAsync(ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken);
 
     /// <summary>All data of small files that are online, by inode number. Those that have another version now, or
@@ -129,18 +131,19 @@ internal interface IArchiveVolume : IDisposable
     Task<IReadOnlyDictionary<ulong, ReadOnlyMemory<byte>>> ReadFilesAsync(
         IReadOnlyCollection<InodeState> files, CancellationToken cancellationToken);
 
-    /// <summary>Brings back all data of small files.</summary>
+    /// <summary>Stages all data of small files.</summary>
     /// <returns>Why it failed for some, by inode number.</returns>
     Task<IReadOnlyDictionary<ulong, VolumeCallException>> StageFilesAsync(
         IReadOnlyCollection<(InodeState Inode, ReadOnlyMemory<byte> Data)> files, CancellationToken cancellationToken);
 
-    /// <summary>Frees all blocks of files, in one call: for each first the note as <see cref="SetReleasedAsync"/> makes
-    /// it, then the release, then the file leaves the release index. What fails ends the work on its file.</summary>
+    /// <summary>Releases all blocks of files in one call. For each file it writes the note as
+    /// <see cref="SetReleasedAsync"/> does, releases the blocks, and removes the file from the release index. A failure
+    /// skips the remaining steps for that file.</summary>
     /// <returns>Why it failed for some, by inode number.</returns>
     Task<IReadOnlyDictionary<ulong, VolumeCallException>> ReleaseAsync(
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken);
 
-    /// <summary>Brings contents back. They begin with a block, and end with one or with the file.</summary>
+    /// <summary>Stages data. The range must start at a block boundary, and end at one or at EOF.</summary>
     Task StageAsync(
         ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken);
 
@@ -156,14 +159,13 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Gives an inode the owner, group, permissions, atime and mtime of a record.</summary>
     Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken);
 
-    /// <summary>Gives a new inode what a lost one had: contents in the archive alone, time of creation,
-    /// project.</summary>
-    /// <param name="ino">The new one; a file has never had contents.</param>
-    /// <param name="record">The lost one.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Restores the creation time and project ID of a lost inode, and its data as offline extents.</summary>
+    /// <param name="ino">The new inode. A regular file must never have had data.</param>
+    /// <param name="record">The record of the lost inode.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     Task RestoreAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken);
 
-    /// <summary>Makes archived blocks of a file a hole.</summary>
+    /// <summary>Punches a hole in the offline blocks of a file.</summary>
     Task PunchAsync(ulong ino, ulong version, ulong offset, ulong length, CancellationToken cancellationToken);
 
     /// <summary>All quota rules, as <see cref="QuotaText"/> writes them.</summary>
@@ -175,8 +177,7 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Puts a file under retention.</summary>
     Task RetainAsync(ulong ino, CancellationToken cancellationToken);
 
-    /// <summary>Programs of this node that wait for contents, and then those that begin to, until it is
-    /// cancelled.</summary>
+    /// <summary>Lists this node's processes that wait for a recall, then follows new waiters until canceled.</summary>
     IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(CancellationToken cancellationToken);
 
     /// <summary>How many operations of this node wait for a recall.</summary>
@@ -191,6 +192,6 @@ internal interface IArchiveVolume : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken);
 
-    /// <summary>Ends waits for a file with an input/output error.</summary>
+    /// <summary>Fails the operations that wait for a file with EIO.</summary>
     Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken);
 }

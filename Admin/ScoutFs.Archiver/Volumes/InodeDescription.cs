@@ -3,11 +3,11 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>Everything about an inode but its contents.</summary>
+/// <summary>All metadata of an inode.</summary>
 /// <param name="Inode">Its state.</param>
-/// <param name="Links">Its names.</param>
-/// <param name="Xattrs">Extended attributes but for those of the archiver.</param>
-/// <param name="Tag">What the archiver has noted at it.</param>
+/// <param name="Links">Its directory entries.</param>
+/// <param name="Xattrs">Its extended attributes, except the archiver's own.</param>
+/// <param name="Tag">Its tag, or null.</param>
 /// <param name="Released">The copy that the archiver last released it to, which may be outdated; null: none.</param>
 /// <param name="IsIndexed">It is in the release index, or the volume has none.</param>
 internal sealed record InodeDescription(
@@ -21,7 +21,7 @@ internal sealed record InodeDescription(
     /// <summary>The xattr of a pinned file. The catalogue records it like a user's, so a rebuild restores it.</summary>
     public const string PinXattr = "scoutfs.hide.srch.archiver-pin";
 
-    /// <summary>It is a file whose data_version has no copy, so that a glance does not describe it reliably.</summary>
+    /// <summary>It is a file whose data_version has no copy, so a relaxed read does not describe it reliably.</summary>
     public bool HasNewVersion => Inode.IsFile && Tag?.Copy?.Version != Inode.DataVersion;
 
     /// <summary>The file is never released.</summary>

@@ -2,7 +2,7 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>An inode as the volume has it.</summary>
+/// <summary>The attributes of an inode on the volume.</summary>
 internal sealed record InodeState
 {
     /// <summary>Inode number of the root directory.</summary>
@@ -28,28 +28,28 @@ internal sealed record InodeState
     /// <summary>Length in bytes.</summary>
     public ulong Size { get; init; }
 
-    /// <summary>Its place among all changes.</summary>
+    /// <summary>The seq of its last change of any kind.</summary>
     public ulong MetaSeq { get; init; }
 
     /// <summary>Transaction that last wrote or truncated it.</summary>
     public ulong DataSeq { get; init; }
 
-    /// <summary>Version of its contents.</summary>
+    /// <summary>Its data_version.</summary>
     public ulong DataVersion { get; init; }
 
-    /// <summary>Blocks of 4 KiB that are on the volume.</summary>
+    /// <summary>The number of online 4 KiB blocks.</summary>
     public ulong OnlineBlocks { get; init; }
 
-    /// <summary>Blocks of 4 KiB that are in an archive alone.</summary>
+    /// <summary>The number of offline 4 KiB blocks.</summary>
     public ulong OfflineBlocks { get; init; }
 
-    /// <summary>Last change of contents.</summary>
+    /// <summary>Modification time (mtime).</summary>
     public RecordTime Mtime { get; init; }
 
     /// <summary>Its atime; null: unknown.</summary>
     public RecordTime? Atime { get; init; }
 
-    /// <summary>Creation.</summary>
+    /// <summary>Creation time (crtime).</summary>
     public RecordTime Crtime { get; init; }
 
     /// <summary>It is under retention.</summary>

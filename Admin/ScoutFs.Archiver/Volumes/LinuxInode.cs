@@ -8,9 +8,9 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>An inode of a mount of Linux, opened by its number: whatever its names are, and become meanwhile.</summary>
-/// <remarks>Failures are <see cref="VolumeCallException"/>. Nothing stays open for long, since a mount in use cannot be
-/// unmounted.</remarks>
+/// <summary>An inode of a Linux mount, opened with open_by_handle_at(2) so that renames do not affect it.</summary>
+/// <remarks>Failures throw <see cref="VolumeCallException"/>. Dispose it promptly: an open file blocks
+/// unmounting.</remarks>
 internal sealed class LinuxInode : IDisposable
 {
     private const int HandleBytes = 12;
@@ -29,14 +29,14 @@ internal sealed class LinuxInode : IDisposable
     /// <summary>Opens an inode for reading.</summary>
     /// <param name="mountPoint">Directory of its mount.</param>
     /// <param name="ino">Its number.</param>
-    /// <param name="isNode">It is no file and no directory: it is not to be opened but looked at.</param>
+    /// <param name="isNode">It is neither a regular file nor a directory, and is opened with O_PATH.</param>
     public static LinuxInode Open(string mountPoint, ulong ino, bool isNode)
     {
         if (!Environment.IsPrivilegedProcess)
         {
             throw new VolumeCallException(
                 VolumeFault.Lost,
-                "Files of all users are looked at, which root alone may do. Start the archiver as root.");
+                "Opening files by inode number requires root privileges. Start the archiver as root.");
         }
 
         int flags = ExportNative.OpenCloseOnExec;
@@ -46,7 +46,7 @@ internal sealed class LinuxInode : IDisposable
             flags | ExportNative.OpenDirectory,
             0));
 
-        // As FUSE has them: length and type, both halves of the number, a generation.
+        // A FUSE file handle: length, type, the high and low halves of the inode number, and the generation.
         byte[] handle = new byte[20];
         BinaryPrimitives.WriteInt32LittleEndian(handle, HandleBytes);
         BinaryPrimitives.WriteInt32LittleEndian(handle.AsSpan(4), HandleType);
@@ -55,7 +55,7 @@ internal sealed class LinuxInode : IDisposable
         return new LinuxInode(Take(Libc.OpenByHandle(mount, handle, isNode ? flags | PathOnly : flags)));
     }
 
-    /// <summary>Where a symbolic link leads.</summary>
+    /// <summary>Reads the target of a symbolic link.</summary>
     public string ReadLink()
     {
         byte[] target = new byte[1 << 12];
@@ -63,7 +63,7 @@ internal sealed class LinuxInode : IDisposable
         return length >= 0 ? NameText.Decode(target.AsSpan(0, (int)length)) : throw Failure();
     }
 
-    /// <summary>Number of a device node, as the C library has it.</summary>
+    /// <summary>Reads the number of a device node, encoded as by makedev(3).</summary>
     public ulong ReadDevice()
     {
         if (Libc.GetStatus(

@@ -16,7 +16,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>A volume that this machine has mounted.</summary>
+/// <summary>A volume that is mounted on this host.</summary>
 internal sealed class MountedVolume : IArchiveVolume
 {
     private const long BlockBytes = 4096;
@@ -27,10 +27,10 @@ internal sealed class MountedVolume : IArchiveVolume
 
     private readonly ScoutFsVolume _anyMount;
 
-    // What is noted at files for another archive means nothing here.
+    // The archive's ID. Tags of other archives are ignored.
     private readonly string _archive;
 
-    // Volumes of the first format version have none, and can be archived all the same.
+    // Volumes of format version 1 have no xattr index, but can still be archived.
     private bool _hasIndex;
 
     private ScoutFsVolume _volume;
@@ -47,7 +47,7 @@ internal sealed class MountedVolume : IArchiveVolume
     /// <summary>Finds the volume of a mount point.</summary>
     /// <param name="mountPoint">The mount point.</param>
     /// <param name="archive">The archive's <see cref="StoreMark.Id"/>.</param>
-    /// <param name="cancellationToken">Gives up.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task<MountedVolume> OpenAsync(
         string mountPoint, string archive, CancellationToken cancellationToken)
     {
@@ -87,7 +87,7 @@ internal sealed class MountedVolume : IArchiveVolume
         if ((await ChangeAsync(edits, cancellationToken)).TryGetValue(Root, out var failure))
         {
             throw new VolumeCallException(
-                failure.Fault, $"Cannot note at {MountPoint} how far it is archived: {failure.Message}", failure);
+                failure.Fault, $"Cannot record the archiver's progress on {MountPoint}: {failure.Message}", failure);
         }
 
         await SyncAsync(cancellationToken);
@@ -220,7 +220,7 @@ internal sealed class MountedVolume : IArchiveVolume
     /// <inheritdoc/>
     public async Task<CopyRecord?> FindReleasedAsync(ulong ino, ulong version, CancellationToken cancellationToken)
     {
-        // Most files have not changed since.
+        // Most files have not changed since their release.
         string name = ReleasedCopy.AttributeOf(version);
         if (await RunAsync(_volume.GetXattrAsync(ino, name, cancellationToken)) is not { } value)
         {
@@ -361,7 +361,7 @@ internal sealed class MountedVolume : IArchiveVolume
     public Task ReadAsync(
         ulong ino, ulong? version, ulong offset, Memory<byte> buffer, CancellationToken cancellationToken)
     {
-        // The node reads from the device and sends in turn, so several calls keep both busy.
+        // The node alternates between reading the device and sending, so concurrent calls keep both busy.
         const int CallBytes = 8 << 20;
         return Task.WhenAll(Enumerable.Range(0, (buffer.Length + CallBytes - 1) / CallBytes)
             .Select(call => call * CallBytes)
@@ -375,7 +375,7 @@ internal sealed class MountedVolume : IArchiveVolume
                 : _volume.OpenChangingContents(ino, start, part.Length);
             await contents.ReadExactlyAsync(part, cancellationToken);
 
-            // They are good when the end has come.
+            // The data is validated only when the end of the stream is read.
             return await contents.ReadAsync(new byte[1], cancellationToken) == 0;
         }
     }
@@ -388,7 +388,7 @@ internal sealed class MountedVolume : IArchiveVolume
         var read = await InParallelAsync(versions, some => _volume.ReadFilesAsync(some, cancellationToken));
         var found = read.ToDictionary(file => file.Version.Ino, file => file.Data);
 
-        // Those above 1 MiB, and all if the node is older.
+        // Read the rest one by one: files above 1 MiB, or all files if the node is too old for the batch call.
         foreach (var file in files.Where(file => !found.TryGetValue(file.Ino, out var data)
             || (ulong)data.Length != file.Size))
         {
@@ -588,7 +588,7 @@ internal sealed class MountedVolume : IArchiveVolume
         }
         catch (ScoutFsException)
         {
-            // The node is older or has gone. The log has the reason too.
+            // The node is too old or has exited. The reason is also in the log.
         }
     }
 
@@ -680,7 +680,7 @@ internal sealed class MountedVolume : IArchiveVolume
         {
             ScoutFsError.NotFound => VolumeFault.Gone,
 
-            // Another mover has released it since it was looked at.
+            // Offline: another mover has released the file since it was checked.
             ScoutFsError.ContentsChanged or ScoutFsError.Offline => VolumeFault.Changed,
             ScoutFsError.NotMounted or ScoutFsError.Unavailable or ScoutFsError.NodeTooOld => VolumeFault.Lost,
             _ => VolumeFault.Refused,
@@ -719,7 +719,7 @@ internal sealed class MountedVolume : IArchiveVolume
         }
     }
 
-    // The node serves the files of one call in turn, and waits for the kernel or the device for each.
+    // The node handles the files of one call sequentially, and waits for the kernel or the device for each.
     private static async Task<IEnumerable<TResult>> InParallelAsync<T, TResult>(
         IEnumerable<T> files, Func<T[], IAsyncEnumerable<TResult>> call)
     {

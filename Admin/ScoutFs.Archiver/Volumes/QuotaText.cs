@@ -4,8 +4,8 @@ using ScoutFs.Client;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>A quota rule as a line of numbers: priority, operation, limit, whether it is of the count, and for each
-/// part of its name source, value, and whether it selects.</summary>
+/// <summary>Encodes a quota rule as a line of numbers: priority, operation, limit and the count flag, then source,
+/// value and the select flag for each part of its name.</summary>
 internal static class QuotaText
 {
     private const int NumberCount = 13;

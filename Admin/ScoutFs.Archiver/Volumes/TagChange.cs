@@ -2,9 +2,9 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>Something to note at a file.</summary>
+/// <summary>An update of a file's tag and release index entry.</summary>
 /// <param name="Ino">The file.</param>
-/// <param name="Tag">What <see cref="IArchiveVolume.FindTagAsync"/> is to find.</param>
-/// <param name="Indexed">Attribute of the release index that it gets; null: none.</param>
-/// <param name="Unindexed">That it loses, if it has it; null: none.</param>
+/// <param name="Tag">The new tag, as <see cref="IArchiveVolume.FindTagAsync"/> will return it.</param>
+/// <param name="Indexed">The release index xattr to set, or null.</param>
+/// <param name="Unindexed">The release index xattr to remove if present, or null.</param>
 internal sealed record TagChange(ulong Ino, FileTag Tag, string? Indexed, string? Unindexed);

@@ -2,26 +2,26 @@ using System;
 
 namespace ScoutFs.Archiver.Volumes;
 
-/// <summary>Why the volume did not do what it was asked for.</summary>
+/// <summary>The reason that a call to the volume failed.</summary>
 internal enum VolumeFault
 {
     /// <summary>There is no such inode any more.</summary>
     Gone,
 
-    /// <summary>The file has other contents than those that the call was for.</summary>
+    /// <summary>The file's data has changed since the version that the call named.</summary>
     Changed,
 
     /// <summary>This file cannot be read or changed.</summary>
     Refused,
 
-    /// <summary>The volume is not mounted, or its node does not answer.</summary>
+    /// <summary>The volume is not mounted, or its node does not respond.</summary>
     Lost,
 }
 
-/// <summary>A call that failed; the message says what happened.</summary>
+/// <summary>A call to the volume failed.</summary>
 internal sealed class VolumeCallException : Exception
 {
-    /// <summary>Made where the sentence can be written.</summary>
+    /// <summary>Creates the exception with a message for the user.</summary>
     public VolumeCallException(VolumeFault fault, string message, Exception? inner = null)
         : base(message, inner) => Fault = fault;
 
