@@ -12,7 +12,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary>What most commands work with: configuration, volume and store.</summary>
+/// <summary>The configuration, volume and stores that most commands need.</summary>
 internal sealed class ArchiverSession : IDisposable
 {
     private ArchiverSession(ArchiverSettings settings, MountedVolume volume, StoreSet stores) =>
@@ -37,10 +37,10 @@ internal sealed class ArchiverSession : IDisposable
         HelpName = "FILE",
     };
 
-    /// <summary>Opens all of it.</summary>
-    /// <param name="file">The configuration; null: the usual one.</param>
-    /// <param name="cancellationToken">Gives up.</param>
-    /// <param name="volume">Another volume than that of the configuration.</param>
+    /// <summary>Reads the configuration, and opens the stores and the volume.</summary>
+    /// <param name="file">The configuration file; null: the default.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <param name="volume">A mount point that overrides the configured one.</param>
     public static async Task<ArchiverSession> OpenAsync(
         string? file, CancellationToken cancellationToken, string? volume = null)
     {
@@ -90,7 +90,7 @@ internal sealed class ArchiverSession : IDisposable
     public Task RequireAccessAsync(CancellationToken cancellationToken) =>
         ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
 
-    /// <summary>Makes a replicator for the volume's number in the archive.</summary>
+    /// <summary>Creates a replicator for the volume's number in the archive.</summary>
     public Replicator MakeReplicator(ulong number, Action<string> say) => new(
         Volume,
         number,

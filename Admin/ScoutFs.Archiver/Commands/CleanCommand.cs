@@ -10,18 +10,18 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>clean</c>: forgets what was deleted or overwritten long ago.</summary>
+/// <summary><c>clean</c>: deletes copies whose retention period has expired.</summary>
 internal static class CleanCommand
 {
     /// <summary>The command.</summary>
     public static Command Create()
     {
         var config = ArchiverSession.ConfigOption();
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only count." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Count what would be deleted, but change nothing." };
         var command = new Command(
             "clean",
-            "Deletes copies of what was deleted or overwritten longer ago than clean.keepDays. \"run\" does it now and "
-            + "then by itself.")
+            "Deletes the copies of data that was deleted or overwritten more than clean.keepDays ago. \"run\" does "
+            + "this automatically every clean.everyHours.")
         {
             config, dryRun,
         };
@@ -42,12 +42,12 @@ internal static class CleanCommand
         long looked = 0;
         var result = new CleanResult();
         await ProgressLine.RunAsync(
-            () => string.Create(CultureInfo.InvariantCulture, $"{looked} inodes looked at"),
+            () => string.Create(CultureInfo.InvariantCulture, $"{looked} inodes checked"),
             async _ => result = await cleaner.CleanAsync(
                 number, isDry, count => Volatile.Write(ref looked, count), cancellationToken));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{result.InodeCount} inodes in the catalogue, {result.DeletedCount} deleted since the last time; ")
+            $"{result.InodeCount} inodes in the catalogue, {result.DeletedCount} deleted since the last cleaning; ")
             + string.Create(
                 CultureInfo.InvariantCulture,
                 $"{result.ForgottenCount} old copies {(isDry ? "would be " : "")}deleted ")

@@ -4,20 +4,20 @@ using System.Threading;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary>Ctrl-C and SIGTERM: the first ends the work cleanly, the next the program at once.</summary>
+/// <summary>Handles SIGINT and SIGTERM: the first signal cancels the work, and a second kills the process.</summary>
 internal sealed class EndSignals : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
     private readonly PosixSignalRegistration[] _registrations;
 
-    /// <summary>Listens until it is disposed.</summary>
+    /// <summary>Registers the handlers, which remain until disposal.</summary>
     public EndSignals() => _registrations =
     [
         PosixSignalRegistration.Create(PosixSignal.SIGINT, Take),
         PosixSignalRegistration.Create(PosixSignal.SIGTERM, Take),
     ];
 
-    /// <summary>Cancelled by the first.</summary>
+    /// <summary>Canceled by the first signal.</summary>
     public CancellationToken Token => _end.Token;
 
     /// <inheritdoc/>

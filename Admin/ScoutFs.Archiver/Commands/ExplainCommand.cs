@@ -12,7 +12,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>explain</c>: what the archiver thinks of files.</summary>
+/// <summary><c>explain</c>: shows the archive state of files and the archiver's next step.</summary>
 internal static class ExplainCommand
 {
     /// <summary>The command.</summary>
@@ -25,7 +25,7 @@ internal static class ExplainCommand
         };
         var config = ArchiverSession.ConfigOption();
         var command = new Command(
-            "explain", "Says of each file whether it has a copy and where, and what is done with it next, and why.")
+            "explain", "Shows for each file where its copies are, what the archiver will do with it next, and why.")
         {
             paths, config,
         };

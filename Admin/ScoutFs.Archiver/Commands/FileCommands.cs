@@ -29,7 +29,7 @@ internal static class FileCommands
     public static Command CreateRecall() => Create(
         "recall",
         "recalled",
-        "Brings offline files back online. Users without access to the archive run \"scoutfs recalls --ask\".",
+        "Recalls offline files. Users without access to the archive run \"scoutfs recalls --ask\".",
         (session, report, _) => Task.FromResult<IFileOperation>(MakeRecall(session, report)));
 
     /// <summary>The command <c>pin</c>.</summary>

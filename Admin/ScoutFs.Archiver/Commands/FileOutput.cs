@@ -23,7 +23,7 @@ internal sealed class FileOutput
     // Set before the work begins.
     private Action<string> _say = Console.Error.WriteLine;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates the output of one command.</summary>
     /// <param name="done">The word for success, such as "released".</param>
     /// <param name="isJson">Each result is printed as JSON, in place of failures and a summary as text.</param>
     public FileOutput(string done, bool isJson)
@@ -67,7 +67,7 @@ internal sealed class FileOutput
         return FailedCount == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    /// <summary>Takes the result of a file.</summary>
+    /// <summary>Records the result for a file.</summary>
     public void Add(NamedFile file, ulong size, FileResult result)
     {
         _ = Interlocked.Increment(ref _counts[(int)result.Outcome]);

@@ -15,7 +15,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>init</c>: writes a configuration with what is needed and nothing else.</summary>
+/// <summary><c>init</c>: writes a minimal configuration and initializes the stores.</summary>
 internal static class InitCommand
 {
     private static readonly JsonWriterOptions Readable =
@@ -31,12 +31,12 @@ internal static class InitCommand
         };
         var store = new Argument<string?>("ARCHIVE")
         {
-            Description = "Directory for the copies, on another disk than the volume's; or s3://BUCKET/PREFIX.",
+            Description = "Directory for the copies, on a different disk from the volume; or s3://BUCKET/PREFIX.",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var endpoint = new Option<string?>("--endpoint")
         {
-            Description = "Address of an S3 service other than Amazon's, as https://s3.example.org.",
+            Description = "URL of an S3 service, such as https://s3.example.org. [default: Amazon S3]",
             HelpName = "URL",
         };
         var region = new Option<string?>("--region")
@@ -46,7 +46,7 @@ internal static class InitCommand
         };
         var replace = new Option<string[]>("--replace")
         {
-            Description = "Set up a store again that is empty because it was replaced. It is filled from the others.",
+            Description = "Reinitialize a store that is empty because it was replaced. It is filled from the others.",
             HelpName = "STORE",
         };
         var abandon = new Option<string[]>("--abandon")
@@ -94,12 +94,12 @@ internal static class InitCommand
         if (isNew && File.Exists(file))
         {
             throw new NodeException(
-                $"There is a configuration {file} already. Edit it, and type \"scoutfs-archiver init\" without more to "
-                + "begin the archive that it names.");
+                $"The configuration {file} already exists. Edit it, then run \"scoutfs-archiver init\" without VOLUME "
+                + "and ARCHIVE to initialize the archive that it names.");
         }
 
         if (isNew && store is null)
-            throw new NodeException("Say where the archive is to be, too.", ExitCodes.Usage);
+            throw new NodeException("ARCHIVE is missing. Specify a directory or s3://BUCKET/PREFIX.", ExitCodes.Usage);
         if (isNew)
             TrustedPaths.WriteNewFile(file, "configuration file", Describe(volume!, store!, endpoint, region));
         try
@@ -161,11 +161,11 @@ internal static class InitCommand
 
         foreach (string fault in setup.Unavailable)
             await Console.Error.WriteLineAsync(NameText.Escape($"{fault} It was not set up."));
-        Console.WriteLine($"The configuration is {file}. \"scoutfs-archiver run\" archives.");
+        Console.WriteLine($"The configuration is {file}. Start archiving with \"scoutfs-archiver run\".");
         return setup.Unavailable.Count == 0 ? ExitCodes.Success : ExitCodes.Failed;
     }
 
-    // Stores can be set up before the volume is mounted. Then "run" checks whose it is.
+    // Stores can be set up before the volume is mounted. "run" then checks which archive owns it.
     private static async Task<MountedVolume?> FindVolumeAsync(
         string mountPoint, string archiveId, bool isNeeded, CancellationToken cancellationToken)
     {

@@ -5,14 +5,14 @@ using Spectre.Console;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary>A line on the terminal that shows how far long work is. Elsewhere nothing is shown.</summary>
+/// <summary>Shows a progress line on standard error, if that is a terminal.</summary>
 internal static class ProgressLine
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Does work, and shows a text that changes.</summary>
-    /// <param name="describe">The text now.</param>
-    /// <param name="work">The work; it says sentences with what it is given.</param>
+    /// <summary>Runs the work while it refreshes the progress line.</summary>
+    /// <param name="describe">Returns the current progress text.</param>
+    /// <param name="work">The work. Its argument prints a message without garbling the progress line.</param>
     public static async Task RunAsync(Func<string> describe, Func<Action<string>, Task> work)
     {
         if (Console.IsErrorRedirected)

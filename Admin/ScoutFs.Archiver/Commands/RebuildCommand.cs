@@ -12,7 +12,7 @@ using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Archiver.Commands;
 
-/// <summary><c>rebuild</c>: a new volume with the files of a lost one.</summary>
+/// <summary><c>rebuild</c>: restores the files of a lost volume into a new one.</summary>
 internal static class RebuildCommand
 {
     /// <summary>The command.</summary>
@@ -26,11 +26,11 @@ internal static class RebuildCommand
             HelpName = "FSID",
         };
         var at = TimeOption.Create(
-            "As it was at a time, as 2026-05-01T12:00Z, back to clean.keepDays. [default: the latest]");
+            "Rebuild the state at a time within clean.keepDays, such as 2026-05-01T12:00Z. [default: the latest]");
         var command = new Command(
             "rebuild",
             "Restores all files of a lost volume into a new one, with their names and attributes. File data stays "
-            + "offline until it is read. An interrupted rebuild is completed by the next.")
+            + "offline until it is read. Repeat the command to resume an interrupted rebuild.")
         {
             into, config, lost, at,
         };
@@ -90,8 +90,8 @@ internal static class RebuildCommand
             + DateTimeOffset.FromUnixTimeSeconds(volume.Time).ToString("u", CultureInfo.InvariantCulture)));
         throw new NodeException(
             others.Count == 0
-                ? "The archive has no other volume than this one."
-                : $"Say with --from which volume was lost:\n{list}",
+                ? "The archive contains no other volume to rebuild from."
+                : $"Select the lost volume with --from:\n{list}",
             ExitCodes.Usage);
     }
 
@@ -99,9 +99,9 @@ internal static class RebuildCommand
         ? "Reading the catalogue"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"{result.MadeCount} files and directories made ({ByteText.Of(result.Bytes)} in the archive), ")
+            $"{result.MadeCount} files and directories created ({ByteText.Of(result.Bytes)} in the archive), ")
         + string.Create(
-            CultureInfo.InvariantCulture, $"{result.ThereCount} were there, {result.FaultCount} could not be made")
+            CultureInfo.InvariantCulture, $"{result.ThereCount} already existed, {result.FaultCount} failed")
         + Mention(result.EmptyCount, "empty for lack of a copy")
         + Mention(result.OutdatedCount, "missing or outdated");
 

@@ -21,7 +21,7 @@ internal static class RunCommand
         var config = ArchiverSession.ConfigOption();
         var once = new Option<bool>("--once")
         {
-            Description = "Copy what has changed until now, release if there is need to, and end. Nothing is recalled.",
+            Description = "Copy the current changes, release files if necessary, and exit. Recalls are not served.",
         };
         var dryRun = new Option<bool>("--dry-run")
         {
@@ -34,7 +34,7 @@ internal static class RunCommand
         var command = new Command(
             "run",
             "Archives, releases and recalls until Ctrl-C or SIGTERM. It waits for a missing volume or store. Start one "
-            + "on each node that has the volume: they share the work, and each serves the recalls of its own node.")
+            + "on each node that mounts the volume: they share the work, and each serves the recalls of its own node.")
         {
             config, once, dryRun, untilEof,
         };

@@ -7,7 +7,7 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary>The option <c>--at</c>.</summary>
 internal static class TimeOption
 {
-    /// <summary>Creates it.</summary>
+    /// <summary>Creates the option with the given help text.</summary>
     public static Option<DateTimeOffset?> Create(string description) => new("--at")
     {
         Description = description,

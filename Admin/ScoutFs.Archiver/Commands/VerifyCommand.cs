@@ -17,7 +17,7 @@ internal static class VerifyCommand
     public static Command Create()
     {
         var config = ArchiverSession.ConfigOption();
-        var quick = new Option<bool>("--quick") { Description = "Only look whether each copy is there in its length." };
+        var quick = new Option<bool>("--quick") { Description = "Check only the existence and length of each copy." };
         var command = new Command(
             "verify",
             "Compares the volume with the catalogue, and each file's newest copy in every store with its checksum. "

@@ -50,7 +50,7 @@ internal sealed class ContainerImage
             + (nameBytes > ShortNameBytes ? BlockBytes + RoundUp(nameBytes + 1) : 0);
     }
 
-    /// <summary>Makes a container.</summary>
+    /// <summary>Builds a container from files.</summary>
     /// <returns>It, and its index: the members in the same order, with their offsets.</returns>
     public static (ContainerImage Image, IReadOnlyList<MemberRecord> Index) Build(
         IReadOnlyCollection<(MemberRecord Member, ReadOnlyMemory<byte> Data)> files)
@@ -116,7 +116,7 @@ internal sealed class ContainerImage
             : Convert.ToInt64(Encoding.ASCII.GetString(digits), 8);
     }
 
-    // TarReader gives up at a damaged header. This continues with the next valid one.
+    // TarReader fails at a corrupt header, whereas this scan continues with the next valid one.
     private Dictionary<string, int> Scan()
     {
         var starts = new Dictionary<string, int>(StringComparer.Ordinal);

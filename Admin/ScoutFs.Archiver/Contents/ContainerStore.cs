@@ -102,7 +102,7 @@ internal sealed class ContainerStore(IObjectStore store)
         }
         catch (StoreException exception) when (!exception.IsCold)
         {
-            // S3 refuses a range behind the end of a truncated object.
+            // S3 rejects a range past the end of a truncated object.
             if (await store.FindLengthAsync(copy.Key, cancellationToken) < (long)(copy.Offset + copy.Bytes))
                 throw Damaged(copy);
             throw;
@@ -167,7 +167,7 @@ internal sealed class ContainerStore(IObjectStore store)
     }
 
     private DamagedCopyException Damaged(CopyRecord copy) =>
-        new($"The member at offset {copy.Offset} of {copy.Key} in {store.Name} has other contents than were copied.");
+        new($"The member at offset {copy.Offset} of {copy.Key} in {store.Name} does not match its checksum.");
 
     private async Task PutAsync(string key, ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
     {

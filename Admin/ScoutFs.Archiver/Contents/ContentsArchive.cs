@@ -15,7 +15,7 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>Copies contents of files into a store, and reads them back. Any thread.</summary>
+/// <summary>Copies file data to a store and reads it back. Thread-safe.</summary>
 internal sealed class ContentsArchive
 {
     private const ulong BlockBytes = 4096;
@@ -32,13 +32,13 @@ internal sealed class ContentsArchive
     // When the restore of a container was requested.
     private readonly ConcurrentDictionary<string, long> _restores = new(StringComparer.Ordinal);
 
-    // Made on first use, since it has objects of this class for the other stores.
+    // Created on first use, because it contains instances of this class for the other stores.
     private RecallSources? _sources;
 
-    /// <summary>Makes one.</summary>
-    /// <param name="volume">Whose files.</param>
-    /// <param name="store">Where to.</param>
-    /// <param name="readsBack">Each copy is read once before it counts as one.</param>
+    /// <summary>Creates an instance for one volume and one store.</summary>
+    /// <param name="volume">The volume to copy from.</param>
+    /// <param name="store">The store to copy to.</param>
+    /// <param name="readsBack">Whether each copy is read back and verified before it is returned.</param>
     public ContentsArchive(IArchiveVolume volume, IObjectStore store, bool readsBack)
     {
         (_volume, _store, _readsBack) = (volume, store, readsBack);
@@ -62,12 +62,13 @@ internal sealed class ContentsArchive
     /// it does not see later damage.</summary>
     public ContentsArchive ForOneRound() => new(_volume, _store, _readsBack) { Time = Time, CachesChecks = true };
 
-    /// <summary>Copies a file, all of which is on the volume.</summary>
+    /// <summary>Copies a file, all of which must be online.</summary>
     /// <param name="fsid">The volume's number.</param>
-    /// <param name="inode">The file as it was just now.</param>
-    /// <param name="copied">Told how many bytes each step has copied.</param>
-    /// <param name="cancellationToken">Ends it; nothing is left behind.</param>
-    /// <returns>Null when the file was changed or deleted meanwhile: it is among the changes again.</returns>
+    /// <param name="inode">The file's current state.</param>
+    /// <param name="copied">Receives the number of bytes copied by each step.</param>
+    /// <param name="cancellationToken">Cancels the copy, leaving no partial object.</param>
+    /// <returns>Null if the file was changed or deleted during the copy. A changed file is in the change feed
+    /// again.</returns>
     public Task<CopyRecord?> CopyAsync(
         ulong fsid, InodeState inode, Action<int>? copied, CancellationToken cancellationToken) => WriteAsync(
         ArchiveKeys.OfContents(fsid, inode.Ino, inode.DataVersion),
@@ -92,7 +93,7 @@ internal sealed class ContentsArchive
     {
         var places = await PlanAsync(inode, cancellationToken);
 
-        // Each read compares the version; nothing but holes needs none.
+        // Each read checks the data_version, but a file that is all holes has no reads, so check it here.
         if (places.Count == 0 && version is not null
             && (await _volume.FindInodeAsync(inode.Ino, cancellationToken))?.DataVersion != inode.DataVersion)
             return null;
@@ -114,7 +115,7 @@ internal sealed class ContentsArchive
                     var piece = buffer[..(int)place.Length];
                     writing = WritePieceAsync(writing, place, piece);
 
-                    // The checksum of an only piece is that of the whole.
+                    // With a single piece, its checksum is that of the whole object.
                     if (places.Count > 1)
                         hashing = AppendAsync(hashing, whole, piece);
                     return Task.WhenAll(writing, hashing);
@@ -158,7 +159,7 @@ internal sealed class ContentsArchive
         }
 
         if (_readsBack && await FindFaultAsync(copy, pieces, cancellationToken) is { } fault)
-            throw new StoreException($"{fault} It was written just now: the store is not to be trusted.");
+            throw new StoreException($"{fault} It was written just now. Check the store.");
         return copy;
     }
 
@@ -207,7 +208,7 @@ internal sealed class ContentsArchive
             return null;
         await _store.FlushAsync(cancellationToken);
 
-        // Without a digest it is among the changes that the catalogue does not have.
+        // Clearing the digest makes the archiver write a new catalogue record.
         if (copy != tag.Copy)
         {
             var corrected = tag with { Copy = copy, Record = "" };
@@ -218,7 +219,7 @@ internal sealed class ContentsArchive
         return copy;
     }
 
-    /// <summary>Compares a copy with what was noted of it.</summary>
+    /// <summary>Verifies a copy against its recorded checksums.</summary>
     /// <returns>Null, or a sentence that says what is wrong.</returns>
     public Task<string?> FindFaultAsync(CopyRecord copy, CancellationToken cancellationToken) =>
         FindFaultAsync(copy, written: null, cancellationToken);
@@ -288,7 +289,7 @@ internal sealed class ContentsArchive
         }
     }
 
-    /// <summary>Whether a copy is there in its length: cheap, but no proof.</summary>
+    /// <summary>Checks that a copy exists with the right length, without reading its data.</summary>
     public async Task<bool> IsThereAsync(CopyRecord copy, CancellationToken cancellationToken)
     {
         if (copy.IsMember)
@@ -335,13 +336,13 @@ internal sealed class ContentsArchive
         DamagedCopyException Damaged() => new($"{copy.MapKey} in {_store.Name} is damaged.");
     }
 
-    /// <summary>Reads a piece of a copy and compares it.</summary>
+    /// <summary>Reads one piece of a copy and verifies its checksum.</summary>
     /// <param name="copy">The copy.</param>
     /// <param name="piece">One of <see cref="ReadMapAsync"/>.</param>
-    /// <param name="buffer">Room for it.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="buffer">Receives the piece.</param>
+    /// <param name="cancellationToken">Cancels the read.</param>
     /// <exception cref="StoreException">It cannot be read.</exception>
-    /// <exception cref="DamagedCopyException">It is not what was copied.</exception>
+    /// <exception cref="DamagedCopyException">The piece is truncated or fails its checksum.</exception>
     public async Task ReadPieceAsync(
         CopyRecord copy, ContentsPiece piece, Memory<byte> buffer, CancellationToken cancellationToken)
     {
@@ -373,7 +374,7 @@ internal sealed class ContentsArchive
     }
 
     private DamagedCopyException Differs(CopyRecord copy) =>
-        new($"{copy.Key} in {_store.Name} has other contents than were copied.");
+        new($"{copy.Key} in {_store.Name} does not match its checksum.");
 
     private async Task CompareAsync(
         CopyRecord copy, IReadOnlyList<ContentsPiece> pieces, bool checksWhole, CancellationToken cancellationToken)
@@ -406,7 +407,7 @@ internal sealed class ContentsArchive
             throw Differs(copy);
     }
 
-    // Parts that have contents, cut at multiples of the greatest piece.
+    // Returns the file's data extents, split at multiples of the maximum piece size.
     private async Task<IReadOnlyList<FileExtent>> PlanAsync(InodeState inode, CancellationToken cancellationToken)
     {
         bool isDense = inode.OnlineBlocks >= (inode.Size + BlockBytes - 1) / BlockBytes;

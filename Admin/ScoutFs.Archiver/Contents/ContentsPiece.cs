@@ -8,16 +8,17 @@ using System.Text;
 namespace ScoutFs.Archiver.Contents;
 
 /// <summary>A piece of a file in a copy.</summary>
-/// <param name="Offset">Where in the file it begins.</param>
+/// <param name="Offset">Its offset in the file.</param>
 /// <param name="Length">Bytes, at most <see cref="MaxBytes"/>.</param>
-/// <param name="Start">Where in the object it begins.</param>
+/// <param name="Start">Its offset in the object.</param>
 /// <param name="Sha256">Its SHA-256, hexadecimal.</param>
 internal readonly record struct ContentsPiece(ulong Offset, ulong Length, ulong Start, string Sha256)
 {
-    /// <summary>A file is cut at multiples of this; nobody gets contents before their piece was compared.</summary>
+    /// <summary>Files are split at multiples of this. No data is staged before its whole piece has been
+    /// verified.</summary>
     public const int MaxBytes = 16 << 20;
 
-    /// <summary>First byte of the file behind it.</summary>
+    /// <summary>The file offset of the first byte past the piece.</summary>
     public ulong End => Offset + Length;
 
     /// <summary>The checksum of some bytes, as pieces and copies have it.</summary>
@@ -36,7 +37,7 @@ internal readonly record struct ContentsPiece(ulong Offset, ulong Length, ulong 
     /// <summary>Reads a line of a map.</summary>
     /// <param name="line">The line.</param>
     /// <param name="start">Where the piece before ends.</param>
-    /// <returns>Null when it is none.</returns>
+    /// <returns>Null if the line is malformed.</returns>
     public static ContentsPiece? TryParse(string line, ulong start) =>
         line.Split(' ') is [var offset, var length, { Length: 64 } sha256]
         && ulong.TryParse(offset, NumberStyles.None, CultureInfo.InvariantCulture, out ulong from)

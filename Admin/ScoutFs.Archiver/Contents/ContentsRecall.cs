@@ -11,35 +11,35 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>Brings contents of files back from their copies. Any thread.</summary>
-/// <remarks>Only blocks that are in the archive alone are written: a file that was changed since it was released keeps
-/// its changes. That they still are is what the data_version says, which every step names.</remarks>
+/// <summary>Recalls file data from its copies. Thread-safe.</summary>
+/// <remarks>Only offline blocks are staged, so a file that was changed after its release keeps those changes. Each
+/// stage call names the data_version, which guarantees that the blocks are still offline.</remarks>
 internal sealed class ContentsRecall
 {
-    // A file that is written to all the time gets another version each time; then programs wait for themselves.
+    // Bounds the retries for a file that is written continuously, and so has a new data_version at each attempt.
     private const int MaxTries = 100;
     private const ulong BlockBytes = 4096;
 
-    // Described together. Files of one container are usually neighbours in a tree.
+    // Files that are described in one call. The files of a container are usually neighbors in a tree.
     private const int FilesOfBatch = 4000;
 
     private readonly IArchiveVolume _volume;
     private readonly RecallSources _sources;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates an instance that recalls from the given archive.</summary>
     public ContentsRecall(IArchiveVolume volume, ContentsArchive archive) =>
         (_volume, _sources) = (volume, new RecallSources(archive));
 
     /// <summary>Receives the bytes of each step of a file that is recalled by itself, for a progress line.</summary>
     public Action<ulong>? Staged { get; init; }
 
-    /// <summary>Brings back what is in the archive alone of a range.</summary>
+    /// <summary>Recalls the offline blocks in a range of a file.</summary>
     /// <param name="ino">The file.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="length">Bytes.</param>
-    /// <param name="cancellationToken">Ends it; what was brought back stays.</param>
-    /// <returns>Bytes that came back; null when the archive has no copy of the file.</returns>
-    /// <exception cref="DamagedCopyException">The copy is not what was copied.</exception>
+    /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
+    /// <returns>The number of bytes recalled; null if the archive has no copy of the file.</returns>
+    /// <exception cref="DamagedCopyException">The copy is corrupt.</exception>
     public async Task<ulong?> RecallAsync(
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
@@ -65,16 +65,16 @@ internal sealed class ContentsRecall
             }
             catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed && tries < MaxTries)
             {
-                // Somebody has written to other parts of the file; these are still missing.
+                // A process wrote to another part of the file. Retry, because this range is still offline.
             }
         }
     }
 
-    /// <summary>Brings back whole files, a container at a time. One that fails does not stop the others.</summary>
+    /// <summary>Recalls whole files, one container at a time. A failed file does not stop the others.</summary>
     /// <param name="inos">The files; those of a directory should be next to each other.</param>
-    /// <param name="countParallel">Containers and separate objects at a time.</param>
+    /// <param name="countParallel">The number of containers and separate objects to read concurrently.</param>
     /// <param name="done">Called once for each file, on any thread.</param>
-    /// <param name="cancellationToken">Ends it; what was brought back stays.</param>
+    /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
     /// <exception cref="VolumeCallException">The mount has ended.</exception>
     public async Task RecallManyAsync(
         IEnumerable<ulong> inos, int countParallel, Action<RecallOutcome> done, CancellationToken cancellationToken)
@@ -115,7 +115,7 @@ internal sealed class ContentsRecall
         }
     }
 
-    // Files that are wholly offline are staged together. Whatever is unusual takes the way of a single file.
+    // Files that are wholly offline are staged together. All others fall back to a single-file recall.
     private async Task RecallMembersAsync(
         List<InodeDescription> files, Action<RecallOutcome> done, CancellationToken cancellationToken)
     {
@@ -178,7 +178,7 @@ internal sealed class ContentsRecall
         if (offset >= end)
             return [];
 
-        // All of a small file, as most are.
+        // The common case: a wholly offline file needs no extent listing.
         if (IsAllOffline(inode))
             return [new FileExtent(offset, end - offset, true)];
         var extents = await _volume.ListExtentsAsync(inode.Ino, offset, end - offset, cancellationToken);
@@ -199,7 +199,7 @@ internal sealed class ContentsRecall
         var maps = new Dictionary<ContentsArchive, IReadOnlyList<ContentsPiece>>();
         int room = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
 
-        // Window by window: each is put together from its pieces, and between them are zeros.
+        // Each window is assembled from its pieces, with zeros in the gaps.
         var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset)).ToList();
         await ReadAhead.RunAsync(windows, room, FillAsync, StageWindowAsync, cancellationToken);
         return (ulong)missing.Sum(extent => (long)extent.Length);

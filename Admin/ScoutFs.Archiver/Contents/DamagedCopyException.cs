@@ -2,10 +2,10 @@ using System;
 
 namespace ScoutFs.Archiver.Contents;
 
-/// <summary>A copy is not what was copied: asking again does not help, and its contents go nowhere.</summary>
+/// <summary>A copy is corrupt. A retry will not help, and its data must not be staged.</summary>
 internal sealed class DamagedCopyException : Exception
 {
-    /// <summary>Made where the sentence can be written.</summary>
+    /// <summary>Creates the exception with a message for the user.</summary>
     public DamagedCopyException(string message)
         : base(message)
     {

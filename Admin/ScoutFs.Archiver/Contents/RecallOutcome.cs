@@ -4,6 +4,6 @@ namespace ScoutFs.Archiver.Contents;
 
 /// <summary>How the recall of one of many files ended.</summary>
 /// <param name="Ino">The file.</param>
-/// <param name="Bytes">Bytes that came back; null when the archive has no copy of the file.</param>
-/// <param name="Failure">Why it failed; null: it did not. Of a cold copy the restore was requested.</param>
+/// <param name="Bytes">The number of bytes recalled; null if the archive has no copy of the file.</param>
+/// <param name="Failure">The error, or null. For a cold copy, a restore has been requested.</param>
 internal readonly record struct RecallOutcome(ulong Ino, ulong? Bytes, Exception? Failure);

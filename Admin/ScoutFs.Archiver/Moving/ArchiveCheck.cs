@@ -43,7 +43,7 @@ internal sealed class ArchiveCheck
     private long _countFaults;
     private long _countRepaired;
 
-    /// <summary>Makes one, for a volume and its number in the archive.</summary>
+    /// <summary>Creates a check for a volume and its number in the archive.</summary>
     public ArchiveCheck(
         IArchiveVolume volume,
         IObjectStore store,
@@ -87,7 +87,7 @@ internal sealed class ArchiveCheck
 
     /// <summary>Checks everything.</summary>
     /// <param name="positions">How far the movers were before this call.</param>
-    /// <param name="cancellationToken">Ends it; repairs stay.</param>
+    /// <param name="cancellationToken">Cancels the check. Completed repairs are kept.</param>
     public async Task RunAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         if (Replicator is not null)

@@ -10,24 +10,25 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Merges parts of the catalogue, and forgets what was deleted or overwritten long ago. One caller.</summary>
+/// <summary>Merges catalogue parts, and deletes expired records and copies. Not thread-safe.</summary>
 /// <remarks>
-/// <para>Merged records are durable before the parts they came from are deleted, and contents go last, when no record
-/// names them. Whatever interrupts it, or if two movers do it at once, records are there at least once, and equal ones
-/// count as one.</para>
-/// <para>What was merged is read once more before its parts are deleted: nothing else has these records.</para>
-/// <para>Contents are deleted by the volume that copied them alone, and not even by that once another volume was
-/// rebuilt from them. A copy in which the volume has offline blocks stays, whatever the catalogue says.</para>
+/// <para>Merged records are durable before their source parts are deleted. File data is deleted last, when no record
+/// names it. So every record exists at least once, even after an interruption or if two movers clean concurrently, and
+/// readers ignore duplicates.</para>
+/// <para>The merged part is read back before its sources are deleted, because it becomes the only copy of these
+/// records.</para>
+/// <para>Only the volume that made a copy deletes it, and not even that one once another volume has been rebuilt from
+/// its copies. A copy that backs offline blocks is kept, whatever the catalogue says.</para>
 /// </remarks>
 internal sealed class CatalogueCleaner
 {
-    /// <summary>Parts of a level that are merged into one of the next.</summary>
+    /// <summary>The number of parts on one level that triggers a merge into the next level.</summary>
     public const int PartsOfLevel = 32;
 
     /// <summary>Level of the part that a cleaning makes of all others.</summary>
     public const int WholeLevel = 9;
 
-    // Nothing takes that long to be written.
+    // An incomplete write older than this is abandoned.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
 
     private readonly IArchiveVolume _volume;
@@ -39,7 +40,7 @@ internal sealed class CatalogueCleaner
     private readonly Dictionary<string, string> _damaged = new(StringComparer.Ordinal);
     private IReadOnlyList<string> _damagedContainers = [];
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a cleaner for one volume and one store.</summary>
     public CatalogueCleaner(IArchiveVolume volume, IObjectStore store, CleanSettings settings, TimeProvider time) =>
         (_volume, _store, _settings, _time) = (volume, store, settings, time);
 
@@ -48,8 +49,8 @@ internal sealed class CatalogueCleaner
         _damaged.Values.Select(message => $"{message} Run \"scoutfs-archiver verify\", then delete that part.")
             .Concat(_damagedContainers);
 
-    /// <summary>Merges small parts, so that there are never many. Nothing is forgotten.</summary>
-    /// <returns>Parts that became one.</returns>
+    /// <summary>Merges small parts to keep their number low. No record is dropped.</summary>
+    /// <returns>The number of parts that were merged.</returns>
     public async Task<int> MergeAsync(ulong fsid, CancellationToken cancellationToken)
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
@@ -76,11 +77,11 @@ internal sealed class CatalogueCleaner
         return merged.Length;
     }
 
-    /// <summary>Finds out what was deleted, and forgets what is older than the configuration wants.</summary>
+    /// <summary>Detects deleted inodes, and deletes records and copies older than the retention period.</summary>
     /// <param name="fsid">The volume.</param>
     /// <param name="isDry">Only count.</param>
-    /// <param name="progress">Told how many inodes were looked at.</param>
-    /// <param name="cancellationToken">Ends it; what was not yet forgotten stays.</param>
+    /// <param name="progress">Receives the number of inodes checked so far.</param>
+    /// <param name="cancellationToken">Cancels the cleaning. What has not been deleted yet is kept.</param>
     public async Task<CleanResult> CleanAsync(
         ulong fsid, bool isDry, Action<long>? progress, CancellationToken cancellationToken)
     {
@@ -111,7 +112,7 @@ internal sealed class CatalogueCleaner
                 IReadOnlyList<InodeRecord> all = records;
                 var presence = await census.FindAsync(last.Ino, cancellationToken);
 
-                // The volume is asked once more before an inode that it did not list is taken for deleted.
+                // Look the inode up again before recording an unlisted one as deleted.
                 if (!last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
                     && await _volume.FindInodeAsync(last.Ino, cancellationToken) is null)))
                 {
@@ -121,7 +122,7 @@ internal sealed class CatalogueCleaner
                 }
                 else if (last.IsGone && presence == InodePresence.Linked)
                 {
-                    // A crash or a return to a snapshot has undone its deletion.
+                    // A crash or a snapshot rollback has undone its deletion.
                     all = [.. records.Where(record => !record.IsGone)];
                 }
                 else if (last.IsGone && presence == InodePresence.Unlinked && last.Time < since)
@@ -164,7 +165,7 @@ internal sealed class CatalogueCleaner
         await ReplaceAsync(parts, whole, count, cancellationToken);
         foreach (var (ino, copy) in dropped)
         {
-            // It took a while to come here.
+            // Check again, because the scan may have taken a long time.
             if (await IsNeededAsync(ino, copy))
                 continue;
             await _store.DeleteAsync(copy.Key, cancellationToken);
@@ -176,7 +177,7 @@ internal sealed class CatalogueCleaner
         await _store.DropUnfinishedAsync(_time.GetUtcNow().UtcDateTime - Unfinished, cancellationToken);
         return result;
 
-        // After a return to a snapshot the catalogue has later states of a file than the volume.
+        // After a snapshot rollback, the catalogue has later states of a file than the volume does.
         async ValueTask<bool> IsNeededAsync(ulong ino, CopyRecord copy)
         {
             if (await _volume.FindInodeAsync(ino, cancellationToken) is not { OfflineBlocks: > 0 } inode)
@@ -203,8 +204,8 @@ internal sealed class CatalogueCleaner
         if (found != countRecords)
         {
             throw new StoreException(
-                $"{whole} in {_store.Name} has {found} records, and {countRecords} were written: the store is not to "
-                + "be trusted. The parts that it was made of stay.");
+                $"{whole} in {_store.Name} has {found} records, but {countRecords} were written. Check the store. "
+                + "The parts that were merged into it are kept.");
         }
 
         foreach (string part in parts.Except(_damaged.Keys))

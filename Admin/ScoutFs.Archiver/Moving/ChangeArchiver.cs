@@ -13,17 +13,18 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Copies what has changed. One caller.</summary>
+/// <summary>Archives changed inodes. Not thread-safe.</summary>
 /// <remarks>
-/// <para>Changes come from the volume's index, in batches. For each batch, in this order: contents are in the store;
-/// records are in the catalogue; both are durable; then the files get their tags. So a tag never names what is not
-/// there, and after a crash at any point the same changes come again and find the rest to do.</para>
-/// <para>Tagging changes a file, so it comes once more, and is found done by the digest in its tag.</para>
+/// <para>Changes are read from the volume's change feed in batches. For each batch, in this order, the data is written
+/// to the store, the records are added to the catalogue, both are flushed, and the files are tagged. A tag therefore
+/// never names a missing copy, and after a crash at any point the same changes are read again and completed.</para>
+/// <para>Tagging is itself a change, so the file is listed once more. The digest in its tag then shows that nothing is
+/// left to do.</para>
 /// </remarks>
 internal sealed class ChangeArchiver
 {
-    /// <summary>Files with objects of their own that are recorded together: what a crash makes a mover copy
-    /// again.</summary>
+    /// <summary>How many files with objects of their own are recorded together. It bounds what must be copied again
+    /// after a crash.</summary>
     public const int BatchInodes = 200;
 
     // Changes that are read together. Their small files share containers and one part of the catalogue.
@@ -35,7 +36,7 @@ internal sealed class ChangeArchiver
     // Bounds the memory of _directories. Forgetting one only costs another record.
     private const int MaxDirectories = 100_000;
 
-    // How old the place of such a directory in the catalogue may become.
+    // How long a directory in _directories may go without being recorded again.
     private static readonly TimeSpan DirectoriesAgain = TimeSpan.FromHours(1);
 
     private readonly IArchiveVolume _volume;
@@ -48,20 +49,20 @@ internal sealed class ChangeArchiver
     private readonly TimeProvider _time;
     private readonly ExcludedPaths _excluded;
 
-    // Directories that are in the catalogue, since a while ago.
+    // Directories that have been recorded in the catalogue since _directoriesSince.
     private readonly HashSet<ulong> _directories = [];
     private long _directoriesSince;
 
     // Interlocked: the offline blocks of the files that are being recalled.
     private long _reservedBlocks;
 
-    // Of the record that RecordRootAsync wrote last.
+    // The digest of the record that RecordRootAsync wrote last.
     private string? _rootDigest;
 
-    // As the store has them; null: not read yet.
+    // The quota rules in the store; null until they have been read.
     private string? _quotaRules;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates an archiver for one volume and one store.</summary>
     public ChangeArchiver(
         IArchiveVolume volume,
         IObjectStore store,
@@ -81,8 +82,8 @@ internal sealed class ChangeArchiver
         _excluded = new ExcludedPaths(settings.Exclude);
     }
 
-    /// <summary>Deals with all changes of some shares up to a seq.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>Processes all changes in the given shards up to a seq.</summary>
+    /// <returns>The number of changes processed.</returns>
     public async Task<int> ArchiveAsync(
         ulong fsid,
         ChangePositions positions,
@@ -106,7 +107,7 @@ internal sealed class ChangeArchiver
                 if (!shares.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
                     continue;
 
-                // A position is a whole seq, so the last one of a batch may come again.
+                // A position covers a whole seq, so the last seq of a batch may be read again after a restart.
                 if (changes.Count >= BatchChanges)
                     await BeginAsync(change.Seq - 1);
                 changes.Add(change);
@@ -154,13 +155,12 @@ internal sealed class ChangeArchiver
         }
     }
 
-    /// <summary>Archives inodes in the state that they have now, though they keep changing. They stay among the
-    /// changes.</summary>
+    /// <summary>Archives the current state of inodes that keep changing. They remain in the change feed.</summary>
     /// <param name="fsid">The volume.</param>
-    /// <param name="positions">They learn what failed.</param>
+    /// <param name="positions">Receives the failures.</param>
     /// <param name="changes">The inodes.</param>
     /// <param name="mark">Makes a new <see cref="EpochMarker"/>; these states are beyond the last one.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Files whose data was copied.</returns>
     public async Task<IReadOnlyCollection<ulong>> ArchiveBusyAsync(
         ulong fsid,
@@ -180,9 +180,9 @@ internal sealed class ChangeArchiver
         ulong fsid, ChangePositions positions, IEnumerable<ChangedInode> changes, CancellationToken cancellation) =>
         ArchiveBatchAsync(fsid, positions, [.. changes], null, cancellation);
 
-    /// <summary>Records changes of the root directory and of quota rules, if the root is in one of some
-    /// shares.</summary>
-    /// <remarks>Each <see cref="EpochMarker"/> puts it behind the changes that may be archived.</remarks>
+    /// <summary>Records changes of the root directory and of quota rules, if the root is in one of the given
+    /// shards.</summary>
+    /// <remarks>Each <see cref="EpochMarker"/> moves the root's seq past the changes that may be archived.</remarks>
     public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
         if (!shares.Contains(ShardAssignment.ShareOf(InodeState.RootIno))
@@ -204,11 +204,11 @@ internal sealed class ChangeArchiver
         _quotaRules = rules;
     }
 
-    /// <summary>Tries again what could not be copied.</summary>
+    /// <summary>Retries the files that could not be copied.</summary>
     /// <param name="fsid">The volume.</param>
-    /// <param name="positions">They know what failed.</param>
-    /// <param name="committedSeq">All changes up to here have been dealt with, or failed.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="positions">Lists the failures.</param>
+    /// <param name="committedSeq">All changes up to this seq have been processed or have failed.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task RetryAsync(
         ulong fsid, ChangePositions positions, ulong committedSeq, CancellationToken cancellationToken)
     {
@@ -218,7 +218,7 @@ internal sealed class ChangeArchiver
         var now = new List<ChangedInode>();
         foreach (ulong ino in failed)
         {
-            // Later changes come by themselves.
+            // A file with a later change will appear in the change feed.
             if (await FindSeqAsync(ino) is { } seq && seq <= committedSeq)
                 now.Add(new ChangedInode(seq, ino));
         }
@@ -230,7 +230,7 @@ internal sealed class ChangeArchiver
         foreach (ulong ino in failed.Except(still.ListFailed().Keys))
             positions.Recover(ino);
 
-        // Their tags are durable with this position, which is no further than the others.
+        // Position 0 advances no shard. It only tracks when the new tags are durable.
         positions.Finish(0, [], durableAt);
 
         async Task<ulong?> FindSeqAsync(ulong ino)
@@ -246,8 +246,8 @@ internal sealed class ChangeArchiver
         }
     }
 
-    /// <summary>What would be done with an inode.</summary>
-    /// <returns>Null when it is gone.</returns>
+    /// <summary>Determines what archiving would do with an inode.</summary>
+    /// <returns>Null if the inode was deleted.</returns>
     public async Task<(InodeState Inode, FileTag? Tag, FilePlan Plan, bool IsExcluded)?> PlanAsync(
         ulong ino, CancellationToken cancellationToken)
     {
@@ -279,17 +279,17 @@ internal sealed class ChangeArchiver
     private async Task<Batch> GlanceAsync(
         ChangePositions positions, List<ChangedInode> changes, BusyBatch? busy, CancellationToken cancellation)
     {
-        // One that changes while the list is read may be in it twice.
+        // An inode that changes while the feed is read may be listed twice.
         var seqs = new Dictionary<ulong, ulong>(changes.Count);
         foreach (var change in changes)
             seqs[change.Ino] = change.Seq;
         var seen = seqs.Count == 0 ? [] : await _volume.GlanceAtEachAsync(seqs.Keys, FailAsync, cancellation);
         return new Batch(seen, busy, IsUnchanged, FailAsync);
 
-        // A later change has a place of its own. Two records of one seq could not be told apart.
+        // A later change has its own entry in the feed. Two records with the same seq could not be ordered.
         bool IsUnchanged(InodeDescription file) => busy is not null || file.Inode.MetaSeq <= seqs[file.Inode.Ino];
 
-        // One file does not keep the others waiting.
+        // A failed file must not block the others.
         async Task FailAsync(ulong ino, Exception exception)
         {
             positions.Fail(ino, seqs[ino], exception.Message, await _volume.TryFindPathAsync(ino, cancellation));
@@ -386,7 +386,7 @@ internal sealed class ChangeArchiver
             }
             catch (VolumeCallException exception) when (exception.Fault is VolumeFault.Changed or VolumeFault.Gone)
             {
-                // It is among the changes again, or there is nothing to do any more.
+                // The file is in the change feed again, or has been deleted.
             }
             catch (Exception exception) when (exception is DamagedCopyException
                 or VolumeCallException { Fault: VolumeFault.Refused } or StoreException { IsMissing: true })
@@ -395,7 +395,7 @@ internal sealed class ChangeArchiver
             }
             catch (StoreException exception)
             {
-                // A store that takes nothing ends the batch. One that refuses this object fails only its file.
+                // If the probe fails too, the store is down and the batch ends. Otherwise only this file fails.
                 await _store.WriteTextAsync(ArchiveKeys.Probe(fsid), "probe\n", cancellationToken);
                 await fail(file.Inode.Ino, exception);
             }
@@ -408,7 +408,7 @@ internal sealed class ChangeArchiver
             return 0;
         foreach (var (ino, exception) in await _volume.SetTagsAsync(tags, cancellation))
         {
-            // What was deleted meanwhile cleaning finds out.
+            // Files deleted in the meantime are left for cleaning to detect.
             if (exception.Fault == VolumeFault.Lost)
                 throw exception;
             if (exception.Fault == VolumeFault.Refused)
@@ -421,7 +421,7 @@ internal sealed class ChangeArchiver
     }
 
     private async Task ReportAsync(ulong ino, Exception exception, CancellationToken cancellationToken) =>
-        _report.Say($"{await _volume.NameAsync(ino, cancellationToken)}: {exception.Message} It is tried again later.");
+        _report.Say($"{await _volume.NameAsync(ino, cancellationToken)}: {exception.Message} Retrying later.");
 
     private Task<IReadOnlyList<InodeDescription>> DescribeDirectoriesAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) =>
@@ -438,8 +438,8 @@ internal sealed class ChangeArchiver
         await _store.FlushAsync(cancellationToken);
     }
 
-    // A directory in which something happens all the time is never left alone for long enough to be among the changes,
-    // and without it the catalogue would have its files, but not where they belong.
+    // A directory that changes constantly never passes its quiet time. Record it along with its files, or the catalogue
+    // would have the files but not their paths.
     private async Task AddDirectoriesAsync(List<InodeRecord> records, CancellationToken cancellationToken)
     {
         if (_time.GetElapsedTime(_directoriesSince) > DirectoriesAgain || _directories.Count > MaxDirectories)
@@ -487,11 +487,11 @@ internal sealed class ChangeArchiver
             {
                 throw new VolumeCallException(
                     VolumeFault.Refused,
-                    $"It was released by hand at data_version {inode.DataVersion}, which this archive does not have. "
-                    + "Bring its data back with \"scoutfs stage\".");
+                    $"It was released manually at data_version {inode.DataVersion}, which this archive does not have. "
+                    + "Stage its data with \"scoutfs stage\".");
             }
 
-            // Newer contents have a place of their own among the changes.
+            // Newer data has its own entry in the change feed.
             if (await _volume.FindInodeAsync(ino, cancellationToken) is not { } whole
                 || whole.DataVersion != inode.DataVersion)
                 return null;
@@ -516,7 +516,7 @@ internal sealed class ChangeArchiver
                 _report.FinishCopy();
                 break;
             case FileStep.Leave:
-                _report.Say($"Inode {ino}: {plan.Reason} It is left alone.");
+                _report.Say($"Inode {ino}: {plan.Reason} It is skipped.");
                 copy = null;
                 break;
             case FileStep.Record when inode.Size == 0:
@@ -538,14 +538,14 @@ internal sealed class ChangeArchiver
             if (plan.Step == FileStep.Exclude && !file.IsIndexed)
                 return (null, new TagChange(ino, old, ReleaseIndex.Excluded, null));
 
-            // It came back from the archive, and takes space again, as one that was used just now.
+            // The file was recalled. Return it to the release index as just used.
             if (copy is null || inode.OnlineBlocks == 0 || file.IsIndexed)
                 return null;
             var back = old with { Used = Math.Max(record.Time, old.Used + 1) };
             return (null, new TagChange(ino, back, ReleaseIndex.AttributeOf(back), null));
         }
 
-        // Bytes that are in the archive alone need the tag that says where.
+        // Keep the existing tag, which says where the offline data is.
         if (plan.Step == FileStep.Leave)
             return (record, null);
         bool isSame = copy is not null && old?.Copy?.Key == copy.Key;
@@ -556,7 +556,7 @@ internal sealed class ChangeArchiver
         ulong dataSeq = busy is null ? inode.DataSeq : FileTag.OpenDataSeq;
         var tag = new FileTag { Copy = copy, DataSeq = dataSeq, Record = digest, Used = used };
 
-        // What takes no space is not looked for when space is needed.
+        // A file without online blocks is no candidate for release.
         string? indexed = plan.Step == FileStep.Exclude ? ReleaseIndex.Excluded
             : inode.OnlineBlocks > 0 ? ReleaseIndex.AttributeOf(tag)
             : null;

@@ -6,7 +6,7 @@ internal sealed record CleanResult
     /// <summary>Inodes in the catalogue.</summary>
     public long InodeCount { get; set; }
 
-    /// <summary>Of these, deleted since the last time.</summary>
+    /// <summary>How many of these were deleted since the last cleaning.</summary>
     public long DeletedCount { get; set; }
 
     /// <summary>Copies that were deleted from the archive.</summary>

@@ -10,13 +10,13 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Which files the configuration leaves out.</summary>
+/// <summary>Matches files against the patterns of archive.exclude.</summary>
 internal sealed class ExcludedPaths
 {
     private readonly IReadOnlyList<string> _ofNames;
     private readonly IReadOnlyList<string> _ofPaths;
 
-    /// <summary>Reads patterns with * and ?: those with a / are of whole paths, others of names.</summary>
+    /// <summary>Takes patterns with * and ?. Those that contain / match whole paths; the others match names.</summary>
     public ExcludedPaths(IReadOnlyList<string> patterns)
     {
         _ofNames = [.. patterns.Where(pattern => !pattern.Contains('/', StringComparison.Ordinal))];
@@ -24,17 +24,17 @@ internal sealed class ExcludedPaths
             .Select(pattern => pattern.TrimStart('/'))];
     }
 
-    /// <summary>Paths are of interest at all.</summary>
+    /// <summary>Whether any pattern matches whole paths.</summary>
     public bool NeedsPaths => _ofPaths.Count > 0;
 
-    /// <summary>Whether a file is left out: all of its names are.</summary>
-    /// <param name="names">Last parts of its paths.</param>
+    /// <summary>Checks whether a file is excluded, which requires that all of its hard links match.</summary>
+    /// <param name="names">The last components of its paths.</param>
     /// <param name="paths">Paths from the root of the volume; empty unless they are needed.</param>
     public bool Covers(IReadOnlyCollection<string> names, IReadOnlyCollection<string> paths) =>
         (_ofNames.Count > 0 && names.Count > 0 && names.All(name => IsLike(_ofNames, name)))
         || (paths.Count > 0 && paths.All(path => IsLike(_ofPaths, path.TrimStart('/'))));
 
-    /// <summary>Whether a file of a volume is left out.</summary>
+    /// <summary>Checks whether a file of a volume is excluded.</summary>
     public async Task<bool> CoversAsync(
         IArchiveVolume volume, InodeDescription file, CancellationToken cancellationToken)
     {

@@ -21,7 +21,7 @@ internal sealed class ExclusionReview
     private readonly string _policy;
     private readonly MoverReport _report;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a review for the given exclude patterns.</summary>
     public ExclusionReview(
         IArchiveVolume volume, IObjectStore store, IReadOnlyList<string> patterns, MoverReport report)
     {
@@ -47,7 +47,7 @@ internal sealed class ExclusionReview
         await _store.WriteTextAsync(ArchiveKeys.Policy(fsid), _policy, cancellationToken);
     }
 
-    /// <summary>Checks the excluded files of some shares.</summary>
+    /// <summary>Checks the excluded files of the given shards.</summary>
     public Task ReviewAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken) => RequeueAsync(
         _volume.ListExcludedAsync(cancellationToken)
             .Where(ino => shares.Contains(ShardAssignment.ShareOf(ino)))

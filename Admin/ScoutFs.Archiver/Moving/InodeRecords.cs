@@ -36,7 +36,7 @@ internal static class InodeRecords
         return InodeHistory.ListReplaced(records, files is [var file] ? TagOf(file)?.Copy : null);
     }
 
-    /// <summary>The change that makes the archiver look at a file again.</summary>
+    /// <summary>The tag change that makes the archiver process a file again.</summary>
     public static TagChange Requeue(InodeDescription file) =>
         new(file.Inode.Ino, (file.Tag ?? new FileTag()) with { Record = "" }, null, null);
 
@@ -75,7 +75,7 @@ internal static class InodeRecords
     /// <summary>Digest of everything that a rebuilt volume gets, and of the volume that the record is of.</summary>
     public static string DigestOf(ulong fsid, InodeRecord record)
     {
-        // A read is no reason for a new record.
+        // Ignore atime, so that a read does not cause a new record.
         var lasting = record with { Seq = fsid, Time = 0, Atime = null };
         byte[] hash = SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(lasting, CatalogueJson.Default.InodeRecord));
         return Convert.ToHexStringLower(hash.AsSpan(0, 16));

@@ -14,10 +14,9 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Archives, releases, recalls and cleans, side by side, until it is told to end.</summary>
-/// <remarks>Each kind of work is repeated when it fails, after a pause and with the reason said: a store or node that
-/// is away for a while stops nothing for good. What one of them has to know of a crash, it finds in the volume and the
-/// store.</remarks>
+/// <summary>Archives, releases, recalls and cleans concurrently until it is canceled.</summary>
+/// <remarks>Each task logs its failures and retries with backoff, so a temporary outage of a store or node stops
+/// nothing permanently. All state needed after a crash is on the volume and in the store.</remarks>
 internal sealed class Mover : IDisposable
 {
     private const int MaxPassesOnce = 4;
@@ -25,7 +24,7 @@ internal sealed class Mover : IDisposable
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
-    // Whoever looks at the newest changes makes all nodes commit theirs.
+    // Polling for the newest changes forces all nodes to commit, so poll infrequently.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
@@ -45,13 +44,13 @@ internal sealed class Mover : IDisposable
     private VolumeEpoch? _life;
     private MoverGroup? _group;
 
-    // When the last cleaning began; of cleaning alone.
+    // When the last cleaning began. Used only by the cleaning task.
     private long _cleaned;
 
     // Replaced as a whole.
     private volatile IReadOnlySet<int> _shares = new HashSet<int>();
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a mover for one volume and one archive.</summary>
     public Mover(
         IArchiveVolume volume, IObjectStore store, ArchiverSettings settings, MoverReport report, TimeProvider time)
     {
@@ -69,7 +68,7 @@ internal sealed class Mover : IDisposable
     /// <summary>Replication, scrub and the health of the stores.</summary>
     public CopyKeeper Copies { get; }
 
-    /// <summary>Recalls that wait for their turn, and that are being served.</summary>
+    /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
 
     /// <summary>Files that could not be archived.</summary>
@@ -79,7 +78,7 @@ internal sealed class Mover : IDisposable
     public DateTimeOffset? ArchivedUntil =>
         _group?.ArchivedUntil is > 0 and long seconds ? DateTimeOffset.FromUnixTimeSeconds(seconds) : null;
 
-    /// <summary>Works until it is cancelled.</summary>
+    /// <summary>Runs until it is canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -87,7 +86,7 @@ internal sealed class Mover : IDisposable
             using var mount = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             await RepeatAsync(_volume.ReopenAsync, endsWhenDone: true, mount.Token);
 
-            // Recalls need nothing of a store but to read it.
+            // Recalls only read the store, so they need not wait for the join.
             await Task.WhenAll(
                 KeepAsync(_recalls.RunAsync, mount),
                 KeepAsync(Copies.WatchAsync, mount, endsWhenDone: true),
@@ -97,7 +96,7 @@ internal sealed class Mover : IDisposable
         await LeaveAsync();
     }
 
-    /// <summary>Archives everything that has changed until now, releases if there is need to, and ends.</summary>
+    /// <summary>Archives all changes made so far, releases files if necessary, and returns.</summary>
     /// <remarks>Failures are thrown.</remarks>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
@@ -130,7 +129,7 @@ internal sealed class Mover : IDisposable
         Copies.Dispose();
     }
 
-    // Work for the whole volume is done by one mover, the first of all.
+    // Volume-wide work is done by the running mover whose name sorts first.
     private bool IsLeader() => _group!.Alive is [var first, ..] && first == _settings.Name;
 
     private bool LeadsReplication() => _group!.LeadsReplication;
@@ -164,7 +163,7 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    // Tags make files come once more, when they are committed. On a volume in use there are always more changes.
+    // Tagged files reappear in the feed after the commit. Passes are limited because a busy volume never settles.
     private async Task<ulong> SettleAsync(ChangeArchiver archiver, CancellationToken cancellationToken)
     {
         for (int passes = 0; ;)
@@ -180,7 +179,7 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    // The newest changes behind a seq: those of files that are never quiet are among them.
+    // Lists the newest changes after a seq, which include those of files that are never quiet.
     private async Task<List<ChangedInode>> ListPendingAsync(ulong seq, CancellationToken cancellationToken)
     {
         var shares = _shares;
@@ -234,7 +233,7 @@ internal sealed class Mover : IDisposable
         _life = life;
         Copies.Join(life.Number);
 
-        // What the last mount had not committed is lost, and with it tags of files.
+        // Anything that the previous mount had not committed is lost, including tags.
         _positions.Lose();
         await WriteVolumeRecordAsync(cancellationToken);
         await _group.BeatAsync(_positions, cancellationToken);
@@ -252,7 +251,7 @@ internal sealed class Mover : IDisposable
         }
         catch (Exception exception) when (exception is StoreException or OperationCanceledException)
         {
-            // The others find out by themselves.
+            // The other movers take over after the heartbeat timeout.
         }
     }
 
@@ -418,7 +417,7 @@ internal sealed class Mover : IDisposable
         }
     }
 
-    // Repeats work while a mount lasts. Whoever finds that it has ended ends all work on it, and so does a bug.
+    // Retries a task while the mount lasts. A lost mount or an unexpected exception cancels all tasks of the mount.
     private async Task KeepAsync(
         Func<CancellationToken, Task> work, CancellationTokenSource mount, bool endsWhenDone = false)
     {
@@ -480,10 +479,10 @@ internal sealed class Mover : IDisposable
             catch (Exception exception) when (exception is StoreException or VolumeCallException or IOException
                 or DamagedCopyException)
             {
-                _report.Say($"{exception.Message} It is tried again until it works.");
+                _report.Say($"{exception.Message} Retrying until it succeeds.");
             }
 
-            // What worked for a while begins anew.
+            // Reset the backoff if the task ran for a while before it failed.
             pause = _time.GetElapsedTime(start) > LongestPause ? Pause : pause;
             try
             {

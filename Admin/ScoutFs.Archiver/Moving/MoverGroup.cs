@@ -11,10 +11,10 @@ using ScoutFs.Archiver.Stores;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>The movers of a volume, which know of each other by records in the store. One caller.</summary>
+/// <summary>Tracks the movers of a volume through their records in the store. Not thread-safe.</summary>
 internal sealed class MoverGroup
 {
-    /// <summary>Time between two signs of life.</summary>
+    /// <summary>The heartbeat interval.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     /// <summary>A mover that is silent for so long is presumed dead. A store may be slow.</summary>
@@ -32,7 +32,7 @@ internal sealed class MoverGroup
     private long _archivedUntil;
     private bool _hasJoined;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates one mover's view of the group.</summary>
     /// <param name="store">Where the records are.</param>
     /// <param name="fsid">The volume.</param>
     /// <param name="name">This mover.</param>
@@ -46,7 +46,7 @@ internal sealed class MoverGroup
         _beat = (ulong)time.GetUtcNow().ToUnixTimeMilliseconds();
     }
 
-    /// <summary>Shares of this mover.</summary>
+    /// <summary>The shards assigned to this mover.</summary>
     public IReadOnlySet<int> Shares { get; private set; } = new HashSet<int>();
 
     /// <summary>Names of all movers that are alive.</summary>
@@ -62,7 +62,7 @@ internal sealed class MoverGroup
         set => Volatile.Write(ref _archivedUntil, value);
     }
 
-    /// <summary>Gives a sign of life, learns what others have done, and shares the work anew.</summary>
+    /// <summary>Writes a heartbeat, merges the progress of the other movers, and reassigns the shards.</summary>
     public async Task BeatAsync(ChangePositions positions, CancellationToken cancellationToken)
     {
         var alive = new List<string> { _name };
@@ -98,7 +98,7 @@ internal sealed class MoverGroup
         _hasJoined = true;
         await WriteAsync(positions, hasEnded: false, cancellationToken);
 
-        // What they knew is in this mover's own record now.
+        // Their positions and failures are now in this mover's own record.
         foreach (string key in dead)
             await _store.DiscardAsync(key, cancellationToken);
         LeadsReplication = leadsReplication;
@@ -108,7 +108,7 @@ internal sealed class MoverGroup
             .ToHashSet();
     }
 
-    /// <summary>What all movers of a volume have dealt with, and their records by name.</summary>
+    /// <summary>Reads the combined positions of a volume's movers, and their records by name.</summary>
     public static async Task<(ChangePositions Positions, IReadOnlyDictionary<string, MoverRecord> Movers)> ReadAllAsync(
         IObjectStore store, ulong fsid, CancellationToken cancellationToken)
     {
@@ -119,8 +119,7 @@ internal sealed class MoverGroup
         return (positions, movers);
     }
 
-    /// <summary>Names of the movers of some volumes that are running. It takes as long as it takes to presume a silent
-    /// one dead.</summary>
+    /// <summary>Lists the running movers of the given volumes. It may wait for the full heartbeat timeout.</summary>
     public static async Task<IReadOnlyList<string>> FindRunningAsync(
         IObjectStore store, IReadOnlyCollection<ulong> fsids, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -150,7 +149,7 @@ internal sealed class MoverGroup
         }
     }
 
-    /// <summary>Leaves the work to others at once.</summary>
+    /// <summary>Marks this mover as exited, so that the others take over its shards immediately.</summary>
     public Task LeaveAsync(ChangePositions positions, CancellationToken cancellationToken) =>
         WriteAsync(positions, hasEnded: true, cancellationToken);
 

@@ -29,7 +29,7 @@ internal sealed class MoverReport
     // Guarded by _latch.
     private readonly Dictionary<string, long> _said = new(StringComparer.Ordinal);
 
-    /// <summary>Creates one.</summary>
+    /// <summary>Creates a report with all counters at zero.</summary>
     /// <param name="time">Clock.</param>
     /// <param name="warn">Logs a warning.</param>
     /// <param name="inform">Logs an ordinary event; null: as a warning.</param>
@@ -52,7 +52,7 @@ internal sealed class MoverReport
     /// <summary>Changes that were read from the volume's index.</summary>
     public long SeenCount => _seen.Value;
 
-    /// <summary>Files whose contents were copied.</summary>
+    /// <summary>Files whose data was copied.</summary>
     public long CopiedCount => _copied.Value;
 
     /// <summary>Bytes that were copied.</summary>
@@ -67,7 +67,7 @@ internal sealed class MoverReport
     /// <summary>Recalls that were served.</summary>
     public long RecalledCount => _recalled.Value;
 
-    /// <summary>Bytes that came back.</summary>
+    /// <summary>Bytes that were recalled.</summary>
     public long BytesRecalled => _recalledBytes.Value;
 
     /// <summary>The counter of a name; the first call creates it.</summary>
@@ -81,7 +81,7 @@ internal sealed class MoverReport
     /// <summary>Counts changes that were read.</summary>
     public void See(int count) => _seen.Add(count);
 
-    /// <summary>Counts bytes on their way.</summary>
+    /// <summary>Counts bytes as they are copied.</summary>
     public void Copy(int bytes) => _copiedBytes.Add(bytes);
 
     /// <summary>The same for a whole copy.</summary>

@@ -11,18 +11,18 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Brings back what programs of this node wait for.</summary>
-/// <remarks>Who waits is told by the node at once. What cannot be read is tried again as long as somebody waits, and
-/// the reason is said; only contents that are lost for good end the wait, with an input/output error.</remarks>
+/// <summary>Recalls the data that processes on this node wait for.</summary>
+/// <remarks>The node reports each waiter immediately. A failed read is logged and retried as long as a process waits.
+/// Only permanently lost data ends the wait, with EIO.</remarks>
 internal sealed class RecallServer : IDisposable
 {
-    // Whoever reads a file from its beginning to its end waits once in so many pieces.
+    // Readahead: a sequential reader waits only once per this many pieces.
     private const int PiecesAhead = 4;
 
     // In place of an inode number: recalls that are still queued.
     private const ulong AllFiles = 0;
 
-    // Who waits is told once. What could not be done for him then may be possible now.
+    // The node reports each waiter only once. List them again periodically, to retry those that were not served.
     private static readonly TimeSpan ListAgain = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
@@ -40,7 +40,7 @@ internal sealed class RecallServer : IDisposable
     // Guarded by _latch.
     private readonly RecallQueue _queue;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a server for one volume.</summary>
     public RecallServer(
         IArchiveVolume volume,
         RecallSettings settings,
@@ -62,7 +62,7 @@ internal sealed class RecallServer : IDisposable
     /// <summary>Called after a recall has failed because every copy is lost.</summary>
     public Func<CancellationToken, Task>? NoteLoss { get; init; }
 
-    /// <summary>Recalls that wait for their turn, and that are being served.</summary>
+    /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Count
     {
         get
@@ -72,7 +72,7 @@ internal sealed class RecallServer : IDisposable
         }
     }
 
-    /// <summary>Serves until it is cancelled, or the volume does not answer any more.</summary>
+    /// <summary>Serves recalls until it is canceled or the volume stops responding.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -81,7 +81,7 @@ internal sealed class RecallServer : IDisposable
         {
             while (await WatchAsync(cancellationToken))
             {
-                // All who wait are listed again.
+                // Each iteration lists all waiters again.
             }
         }
         finally
@@ -94,7 +94,7 @@ internal sealed class RecallServer : IDisposable
     /// <inheritdoc/>
     public void Dispose() => _changed.Dispose();
 
-    // False when the list has ended by itself.
+    // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
     {
         using var time = new CancellationTokenSource(ListAgain, _time);
@@ -172,7 +172,7 @@ internal sealed class RecallServer : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // Whoever goes on is told of the same waits.
+            // The node reports the same waiters to the next server.
         }
         finally
         {
@@ -190,13 +190,13 @@ internal sealed class RecallServer : IDisposable
             if (await _recall.RecallAsync(ino, offset, length, cancellationToken) is not { } recalled)
             {
                 _report.Say(
-                    $"A program waits for inode {ino}, whose contents are not in this archive. Another one must bring "
-                    + "them back, or \"scoutfs recalls --fail EIO\" ends the wait.");
+                    $"A process waits for inode {ino}, whose data is not in this archive. Recall it from the archive "
+                    + "that has it, or end the wait with \"scoutfs recalls --fail EIO\".");
                 await ExplainAsync(ino, "This archive does not have the file's data.", cancellationToken);
                 return true;
             }
 
-            // That it takes space again is found among the changes, with many others.
+            // The file returns to the release index later, in a batch from the change feed.
             if (recalled > 0)
             {
                 _report.Recall(recalled);
@@ -209,34 +209,34 @@ internal sealed class RecallServer : IDisposable
         }
         catch (DamagedCopyException exception)
         {
-            _report.Say($"Inode {ino} cannot be recalled: {exception.Message} Programs that wait for it get an error.");
+            _report.Say($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
             await FailAsync(ino, cancellationToken);
             return true;
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
-            _report.Say($"Inode {ino} cannot be recalled: {exception.Message} Programs that wait for it get an error.");
+            _report.Say($"Inode {ino} cannot be recalled: {exception.Message} Waiting processes get EIO.");
             await FailAsync(ino, cancellationToken);
             return true;
         }
         catch (StoreException exception) when (exception.IsCold)
         {
-            // A restore takes hours, in which others need the slot. Waiting programs are listed again each minute.
-            _report.Say($"Programs wait for inode {ino}: {exception.Message} Its restore was requested.");
+            // A restore takes hours, so free the slot for other recalls. Waiters are listed again every minute.
+            _report.Say($"Processes wait for inode {ino}: {exception.Message} Its restore was requested.");
             await ExplainAsync(
                 ino, "The copy is being restored from cold storage, which can take hours.", cancellationToken);
             return attempt > 1;
         }
         catch (StoreException exception)
         {
-            _report.Say($"Programs wait for inode {ino}: {exception.Message} It is tried until it works.");
+            _report.Say($"Processes wait for inode {ino}: {exception.Message} Retrying until it succeeds.");
             await ExplainAsync(ino, $"The store is unavailable: {exception.Message}", cancellationToken);
             await ExplainAsync(AllFiles, $"Earlier recalls are being retried: {exception.Message}", cancellationToken);
             return false;
         }
         catch (VolumeCallException exception) when (!exception.IsNoSpace)
         {
-            _report.Say($"Programs wait for inode {ino}: {exception.Message} It is tried until it works.");
+            _report.Say($"Processes wait for inode {ino}: {exception.Message} Retrying until it succeeds.");
             await ExplainAsync(ino, $"The recall is being retried: {exception.Message}", cancellationToken);
             return exception.Fault == VolumeFault.Gone;
         }

@@ -12,15 +12,15 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>Frees space of files that have a copy, when the volume is filling up. One caller.</summary>
-/// <remarks>A file is released when its required copies have just been read with the right checksum, and are of the
-/// data that the file has: the release names its data_version, so that a last-instant change refuses it.</remarks>
+/// <summary>Releases archived files when the volume is filling up. Not thread-safe.</summary>
+/// <remarks>A file is released only right after its required copies have been read and verified, and only if they match
+/// its current data. The release names the data_version, so it fails if the file changes at the last moment.</remarks>
 internal sealed class SpaceReleaser
 {
-    // Freed space is seen with the next commit.
+    // Freed space becomes visible only with the next commit.
     private const int FilesBetweenChecks = 200;
 
-    // Released in one call. In a cluster each call waits for locks, and little else.
+    // Files released in one call. In cluster mode, the latency of a call is mostly lock waits.
     private const int FilesOfCall = 64;
     private const int ParallelCount = 4;
     private const ulong BlockBytes = 4096;
@@ -34,7 +34,7 @@ internal sealed class SpaceReleaser
     private readonly MoverReport _report;
     private readonly TimeProvider _time;
 
-    /// <summary>Makes one, for a volume and its number in the archive.</summary>
+    /// <summary>Creates a releaser for a volume and its number in the archive.</summary>
     public SpaceReleaser(
         IArchiveVolume volume,
         ulong fsid,
@@ -54,7 +54,7 @@ internal sealed class SpaceReleaser
         _time = time;
     }
 
-    /// <summary>Releases files of some shares until there is space again, or nothing is left to release.</summary>
+    /// <summary>Releases files of the given shards until enough space is free or no candidate is left.</summary>
     /// <returns>Files that were released.</returns>
     public async Task<int> ReleaseAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken)
     {
@@ -77,7 +77,7 @@ internal sealed class SpaceReleaser
         {
             _report.Say(
                 $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others lack "
-                + "required copies, are too small, were used lately or are kept by a policy (release.*, policies).");
+                + "required copies, are too small, were used recently or are kept by a policy (release.*, policies).");
         }
 
         return count;
@@ -185,7 +185,7 @@ internal sealed class SpaceReleaser
         }
     }
 
-    // A read changes no file, so the index does not know of it. Such a file moves to its place when its turn comes.
+    // A read is not a change, so the index misses it. Such a file is reindexed by its atime when it comes up.
     private async IAsyncEnumerable<IndexedFile> ReorderAsync(
         IAsyncEnumerable<IndexedFile> indexed, bool isDry, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -323,7 +323,7 @@ internal sealed class SpaceReleaser
             if (exception.Fault == VolumeFault.Lost)
                 throw exception;
 
-            // One file does not keep the others from being released.
+            // A failed file must not prevent the release of the others.
             if (exception.Fault == VolumeFault.Refused)
                 await SayAsync(ino, exception, cancellationToken);
         }

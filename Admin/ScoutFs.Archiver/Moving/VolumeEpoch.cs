@@ -10,14 +10,15 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Moving;
 
-/// <summary>A volume since it was last set back to a snapshot, and its number in the archive. One caller.</summary>
+/// <summary>The period since a volume's last snapshot rollback, and its number in the archive. Not
+/// thread-safe.</summary>
 /// <remarks>
-/// <para>A volume that was set back gives out inode numbers, versions and seqs a second time. So the archive takes it
-/// for another volume, with the next number, which inherits the copies that its files name.</para>
-/// <para>Before changes up to a seq are archived, that seq is made durable on the volume, and then in the store. A
-/// snapshot that has this mark has all these changes. So a volume was set back if its mark is behind that of the store,
-/// however far its seqs have come since. No clocks are compared.</para>
-/// <para>What was found holds for one mount.</para>
+/// <para>A volume that was rolled back reuses inode numbers, versions and seqs. The archive therefore treats it as a
+/// new volume with the next number, which inherits the copies that its files name.</para>
+/// <para>Before changes up to a seq are archived, a marker with that seq is made durable on the volume and then in the
+/// store. A snapshot that has the marker has all of these changes. So a volume was rolled back if its marker is older
+/// than the store's, however far its seqs have advanced since. No clocks are compared.</para>
+/// <para>An instance is valid for one mount.</para>
 /// </remarks>
 internal sealed class VolumeEpoch
 {
@@ -30,26 +31,26 @@ internal sealed class VolumeEpoch
     private VolumeEpoch(IArchiveVolume volume, IObjectStore store, EpochMarker reached) =>
         (_volume, _store, _reached) = (volume, store, reached);
 
-    /// <summary>What stands for the fsid in the archive: the fsid itself, until the volume is set back.</summary>
+    /// <summary>The volume's number in the archive. It equals the FSID until the first rollback.</summary>
     public required ulong Number { get; init; }
 
-    /// <summary>Its number at the time of the snapshot, if it was set back and not archived since.</summary>
+    /// <summary>The number at the time of the snapshot, if the volume was rolled back and not archived since.</summary>
     public required ulong? Earlier { get; init; }
 
-    /// <summary>A sentence for people that says so; null when there is nothing to say.</summary>
+    /// <summary>A message that reports the rollback; null if there was none.</summary>
     public string? Notice => Earlier is null
         ? null
-        : "The volume was set back to an earlier state. The archive keeps what it had of it, and records it anew as "
-            + $"{Number:x16}.";
+        : "The volume was rolled back to an earlier state. The archive keeps its existing copies, and records the "
+            + $"volume from now on as {Number:x16}.";
 
-    /// <summary>Finds that of a mount. Nothing is changed.</summary>
+    /// <summary>Determines the epoch of a mount without changing anything.</summary>
     public static async Task<VolumeEpoch> FindAsync(
         IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
     {
         ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
         for (ulong life = 0; ; life++)
         {
-            // The store first: other movers write the other way round.
+            // Read the store first, because other movers write the volume first.
             ulong number = unchecked(fsid + life);
             var seqs = await ListReachedAsync(store, number, cancellationToken);
             var stored = new EpochMarker(life, seqs.DefaultIfEmpty().Max());
@@ -61,18 +62,18 @@ internal sealed class VolumeEpoch
         }
     }
 
-    /// <summary>Prepares for archiving changes up to a seq. Where there are none, nothing is written.</summary>
+    /// <summary>Prepares for archiving changes up to a seq. Writes nothing if there are no changes.</summary>
     /// <param name="lastSeq">The seq.</param>
-    /// <param name="committedSeq">What the volume has committed; no less.</param>
-    /// <param name="cancellationToken">Ends it.</param>
-    /// <returns>Up to where they may be archived. Behind that only the root has changed, as it does by each
-    /// mark.</returns>
+    /// <param name="committedSeq">The volume's committed seq, at least <paramref name="lastSeq"/>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The seq up to which changes may be archived. Beyond it only the root has changed, as it does with each
+    /// marker.</returns>
     public async Task<ulong> ReachAsync(ulong lastSeq, ulong committedSeq, CancellationToken cancellationToken)
     {
         if (lastSeq <= _reached.Seq)
             return lastSeq;
 
-        // That of another mover will do.
+        // A marker written by another mover is sufficient.
         var seqs = await ListReachedAsync(_store, Number, cancellationToken);
         _reached = _reached with { Seq = seqs.Append(_reached.Seq).Max() };
         if (lastSeq <= _reached.Seq
@@ -84,13 +85,13 @@ internal sealed class VolumeEpoch
         return lastSeq;
     }
 
-    /// <summary>Notes a committed seq on the volume and in the store.</summary>
+    /// <summary>Writes a marker with a committed seq to the volume and the store.</summary>
     public async Task MarkAsync(ulong committedSeq, CancellationToken cancellationToken)
     {
         if (committedSeq <= _reached.Seq)
             return;
 
-        // A new mark would hide it.
+        // A new marker would hide a rollback of the store.
         if (await FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"The archive {_store.Name} was rolled back.");
         var seqs = await ListReachedAsync(_store, Number, cancellationToken);
@@ -106,10 +107,10 @@ internal sealed class VolumeEpoch
     }
 
     /// <summary>Finds out whether the store has lost what was written to it, as by a restore from a backup.</summary>
-    /// <returns>The seq of the volume's mark that the store has never heard of; null when all is well.</returns>
+    /// <returns>The seq of the volume's marker if the store has no record of it; otherwise null.</returns>
     public async Task<ulong?> FindStoreRollbackAsync(CancellationToken cancellationToken)
     {
-        // The volume first: a mark is announced in the store before it is there.
+        // Read the volume first, because a marker is announced in the store before it is set on the volume.
         var mark = await _volume.FindMarkAsync(cancellationToken);
         if (mark.Life != _reached.Life || mark.Seq == 0
             || (await ListReachedAsync(_store, Number, cancellationToken)).Any(seq => seq >= mark.Seq))
@@ -120,7 +121,7 @@ internal sealed class VolumeEpoch
             : mark.Seq;
     }
 
-    /// <summary>Notes the seq of the volume's mark in the store.</summary>
+    /// <summary>Records the seq of the volume's marker in the store.</summary>
     public async Task ConfirmAsync(ulong seq, CancellationToken cancellationToken)
     {
         await _store.WriteTextAsync(KeyOf(seq), "The volume has come so far.\n", cancellationToken);

@@ -4,17 +4,17 @@ using ScoutFs.Archiver.Catalogue;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
-/// <summary>Who has a name that several inodes of a catalogue claim.</summary>
+/// <summary>Decides which inode gets a directory entry that several inodes of a catalogue claim.</summary>
 /// <remarks>
-/// <para>Programs save a file by renaming a new one over it. Until the next cleaning the catalogue has both under one
-/// name. It belongs to the inode that was changed last: whoever gets a name changes by that, and whoever has lost it
-/// was recorded with it before.</para>
-/// <para>Names are seen twice, so that memory is needed only for those that are contested. One thread at a time; what
-/// <see cref="Holds"/> asks may be asked by any number.</para>
+/// <para>Applications save a file by renaming a new one over it. Until the next cleaning, the catalogue has both inodes
+/// under one name. The name belongs to the inode that changed last: gaining a name changes an inode, and the inode that
+/// lost the name was recorded earlier.</para>
+/// <para>Two passes are made, so that only contested names need memory. Not thread-safe, except that
+/// <see cref="Holds"/> may be called concurrently.</para>
 /// </remarks>
 internal sealed class NameConflictResolver
 {
-    // 128 MiB; names that share a bit by chance are looked at once more, nothing else.
+    // A 128 MiB bitmap. A hash collision only causes a name to be checked in the second pass.
     private const int CountBits = 1 << 30;
 
     private readonly BitArray _seen = new(CountBits);
@@ -23,7 +23,7 @@ internal sealed class NameConflictResolver
     /// <summary>Some names were seen more than once.</summary>
     public bool AnyContested => _contested.Count > 0;
 
-    /// <summary>The first time: sees all names of an inode.</summary>
+    /// <summary>First pass: registers all names of an inode.</summary>
     public void See(InodeRecord record)
     {
         foreach (var link in record.Links)
@@ -36,7 +36,7 @@ internal sealed class NameConflictResolver
         }
     }
 
-    /// <summary>The second time: notes who changed last.</summary>
+    /// <summary>Second pass: assigns each contested name to the inode that changed last.</summary>
     public void Claim(InodeRecord record)
     {
         foreach (var link in record.Links)
@@ -47,11 +47,11 @@ internal sealed class NameConflictResolver
         }
     }
 
-    /// <summary>Whether an inode has one of its names, or another one has it by now.</summary>
+    /// <summary>Checks whether an inode still owns one of its recorded names.</summary>
     public bool Holds(InodeRecord record, LinkRecord link) =>
         !_contested.TryGetValue(HashOf(link), out var holder) || holder == (record.Seq, record.Ino);
 
-    // FNV-1a. The directory is spread over all bits first: numbers of directories differ as little as letters do.
+    // FNV-1a. Mix the directory's inode number first, because such numbers differ as little as characters do.
     private static ulong HashOf(LinkRecord link)
     {
         ulong hash = Spread(14695981039346656037 ^ link.Directory);

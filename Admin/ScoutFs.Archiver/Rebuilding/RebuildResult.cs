@@ -2,7 +2,7 @@ using System.Threading;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
-/// <summary>What rebuilding has done. Any thread.</summary>
+/// <summary>The counters of a rebuild. Thread-safe.</summary>
 internal sealed class RebuildResult
 {
     private long _countMade;
@@ -11,16 +11,16 @@ internal sealed class RebuildResult
     private long _countFaults;
     private long _countEmpty;
 
-    /// <summary>Inodes that were made.</summary>
+    /// <summary>Inodes that were created.</summary>
     public long MadeCount => Volatile.Read(ref _countMade);
 
-    /// <summary>Inodes that an earlier run has made.</summary>
+    /// <summary>Inodes that an earlier run had created.</summary>
     public long ThereCount => Volatile.Read(ref _countThere);
 
-    /// <summary>Bytes of files whose contents are in the archive.</summary>
+    /// <summary>The total size of the files whose data is in the archive.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
-    /// <summary>Paths that could not be made.</summary>
+    /// <summary>Paths that could not be created.</summary>
     public long FaultCount => Volatile.Read(ref _countFaults);
 
     /// <summary>Files that are empty because the archive has no copy of their data.</summary>
@@ -39,9 +39,9 @@ internal sealed class RebuildResult
         _ = Interlocked.Add(ref _bytes, (long)bytes);
     }
 
-    /// <summary>Counts an inode that was there.</summary>
+    /// <summary>Counts an inode that already existed.</summary>
     public void Find() => Interlocked.Increment(ref _countThere);
 
-    /// <summary>Counts a path that could not be made.</summary>
+    /// <summary>Counts a path that could not be created.</summary>
     public void Fail() => Interlocked.Increment(ref _countFaults);
 }

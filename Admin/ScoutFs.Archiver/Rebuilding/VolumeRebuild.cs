@@ -12,14 +12,14 @@ using ScoutFs.Archiver.Volumes;
 
 namespace ScoutFs.Archiver.Rebuilding;
 
-/// <summary>Makes the files of a lost volume anew from the catalogue: names and attributes at once, contents when
-/// somebody reads them.</summary>
+/// <summary>Re-creates the files of a lost volume from the catalogue. Names and attributes are restored immediately;
+/// file data stays offline until it is read.</summary>
 /// <remarks>
-/// <para>Directories first, of which all are kept in memory; then everything else, in the order of the catalogue; last
-/// the times of directories. A run that was interrupted is completed by the next: see
+/// <para>Directories are created first, and are all kept in memory. The other inodes follow in catalogue order, and the
+/// timestamps of directories are set last. The next run resumes an interrupted one: see
 /// <see cref="InodeRestorer.ResumeAsync"/>.</para>
-/// <para>What belongs to a directory that the catalogue does not have, or whose name another inode has got since, comes
-/// into "lost+found" under its inode number.</para>
+/// <para>An inode whose parent is not in the catalogue, or whose name another inode has taken, is placed in
+/// "lost+found" under its inode number.</para>
 /// </remarks>
 internal sealed class VolumeRebuild
 {
@@ -32,7 +32,7 @@ internal sealed class VolumeRebuild
     private readonly InodeRestorer _restorer;
     private readonly Action<string> _say;
 
-    // By number in the lost volume: what it was, and its number here.
+    // Keyed by inode number on the lost volume: the directory's record, and its new inode number.
     private readonly Dictionary<ulong, InodeRecord> _directories = [];
     private readonly Dictionary<ulong, ulong> _made = new() { [RootIno] = RootIno };
     private readonly NameConflictResolver _names = new();
@@ -40,10 +40,10 @@ internal sealed class VolumeRebuild
     // Something failed that another run may complete.
     private volatile bool _isRepeatable;
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates a rebuild into the given volume.</summary>
     /// <param name="volume">The new volume.</param>
     /// <param name="store">The archive.</param>
-    /// <param name="say">Shows a sentence.</param>
+    /// <param name="say">Prints a message.</param>
     public VolumeRebuild(IArchiveVolume volume, IObjectStore store, Action<string> say)
     {
         _volume = volume;
@@ -55,12 +55,12 @@ internal sealed class VolumeRebuild
     /// <summary>What has been done so far.</summary>
     public RebuildResult Result { get; } = new();
 
-    /// <summary>Makes all of a volume.</summary>
-    /// <param name="fsid">The lost one.</param>
+    /// <summary>Rebuilds all files of a volume.</summary>
+    /// <param name="fsid">The lost volume's number in the archive.</param>
     /// <param name="number">The new volume's number in the archive.</param>
-    /// <param name="time">As it was then, in seconds since 1970.</param>
-    /// <param name="countParallel">Files at a time.</param>
-    /// <param name="cancellationToken">Ends it; the next run goes on.</param>
+    /// <param name="time">The point in time to restore, in seconds since 1970.</param>
+    /// <param name="countParallel">The number of files to create concurrently.</param>
+    /// <param name="cancellationToken">Cancels the rebuild. The next run resumes it.</param>
     public async Task RunAsync(
         ulong fsid, ulong number, long time, int countParallel, CancellationToken cancellationToken)
     {
@@ -80,8 +80,8 @@ internal sealed class VolumeRebuild
         if (!hasRecords)
         {
             throw new StoreException(
-                $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was made. Choose a later time "
-                + "with --at, or another volume with --from.");
+                $"The catalogue of volume {fsid:x16} has no record of that time. Nothing was created. Choose a later "
+                + "time with --at, or another volume with --from.");
         }
 
         if (_names.AnyContested)
@@ -175,7 +175,7 @@ internal sealed class VolumeRebuild
     private static bool IsDirectory(InodeRecord record) =>
         new InodeState { Ino = record.Ino, Mode = record.Mode }.IsDirectory;
 
-    // Its parents come first, however deep it lies.
+    // Creates missing ancestors first, without recursion, so that any depth works.
     private async Task MakeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
     {
         var way = new Stack<InodeRecord>();
@@ -239,7 +239,7 @@ internal sealed class VolumeRebuild
 
     private async Task MakeAsync(InodeRecord record, CancellationToken cancellationToken)
     {
-        // If it has lost some of its names, it has the others.
+        // Skip the names that other inodes have taken, and keep the rest.
         var held = record.Links.Where(link => _names.Holds(record, link)).ToList();
         var (directory, name) = await FindPlaceAsync(record, held.FirstOrDefault(), cancellationToken);
         var (ino, isNew) = await _volume.CreateAsync(directory, name, record, cancellationToken);
@@ -250,7 +250,7 @@ internal sealed class VolumeRebuild
         if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
         {
             Result.LeaveEmpty();
-            _say($"{path} has no copy: it comes back empty.");
+            _say($"{path} has no copy, so it is restored empty.");
         }
 
         if (progress == RestoreProgress.Done)

@@ -50,7 +50,7 @@ internal sealed class StoreAccessTests
                 (await Assert.ThrowsAsync<StoreException>(
                     () => store.FindLengthAsync("volumes/a", CancellationToken.None))).Message,
             ];
-            Assert.That(refusals, Is.All.Contain(disk).And.All.Contain("Mount the disk"));
+            Assert.That(refusals, Is.All.Contain(disk).And.All.Contain("Mount its disk"));
             var missing = await Assert.ThrowsAsync<StoreException>(
                 () => store.OpenAsync("volumes/a", 0, null, CancellationToken.None));
             Assert.That(missing.IsMissing, Is.False, "Nobody's wait may end with an error for that");
@@ -116,7 +116,7 @@ internal sealed class StoreAccessTests
         using var stranger = new S3Store(place, new BasicAWSCredentials("nobody", "nothing"));
         var refused = await Assert.ThrowsAsync<StoreException>(
             () => stranger.OpenAsync("key", 0, null, CancellationToken.None));
-        Assert.That(refused.Message, Does.Contain("does not accept the keys").And.Not.Contain("nothing"));
+        Assert.That(refused.Message, Does.Contain("rejects the credentials").And.Not.Contain("nothing"));
 
         using var lost = server.OpenStore("other", "");
         var missing = await Assert.ThrowsAsync<StoreException>(
