@@ -19,7 +19,7 @@ internal sealed class ContainerStore(IObjectStore store)
     /// <param name="image">The container.</param>
     /// <param name="index">Its members.</param>
     /// <param name="readsBack">The container is read once and compared.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public async Task WriteAsync(
         string key,
         ContainerImage image,

@@ -15,7 +15,7 @@ internal static class ReadAhead
     /// <param name="bufferBytes">The most that a step needs.</param>
     /// <param name="read">Fills a buffer.</param>
     /// <param name="use">Consumes it.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task RunAsync<T>(
         IReadOnlyList<T> steps,
         int bufferBytes,

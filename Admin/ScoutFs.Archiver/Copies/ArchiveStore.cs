@@ -137,7 +137,7 @@ internal sealed class ArchiveStore : ForwardingStore
             return null;
         return found is null
             ? $"{Name} has not been set up as the store \"{Label.Name}\". Run \"scoutfs-archiver init\"."
-            : $"{Name} is labelled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "
+            : $"{Name} is labeled as the store \"{found.Name}\" of ({found.Stores}), but this configuration has it as "
                 + $"\"{Label.Name}\" of ({Label.Stores}). All nodes need the same stores, with the same one first. "
                 + "After changing them run \"scoutfs-archiver init\".";
     }

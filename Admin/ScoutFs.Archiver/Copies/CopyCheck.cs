@@ -44,7 +44,7 @@ internal sealed class CopyCheck
     /// <summary>Finds out which stores are available.</summary>
     /// <param name="contents">The first store.</param>
     /// <param name="limit">A limit for the checks, besides those of the stores.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task<CopyCheck> BeginAsync(
         ContentsArchive contents, BandwidthLimit? limit, CancellationToken cancellationToken)
     {

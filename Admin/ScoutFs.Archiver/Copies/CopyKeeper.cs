@@ -51,7 +51,7 @@ internal sealed class CopyKeeper(
         _joined = new Joined(fsid, replicator, scrubber);
     }
 
-    /// <summary>Checks the stores until it is cancelled, also while the first one is unavailable.</summary>
+    /// <summary>Checks the stores until it is canceled, also while the first one is unavailable.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
         while (_stores.All.Count > 1)
@@ -72,7 +72,7 @@ internal sealed class CopyKeeper(
         }
     }
 
-    /// <summary>Repairs the copies that recalls have found bad, until it is cancelled.</summary>
+    /// <summary>Repairs the copies that recalls have found bad, until it is canceled.</summary>
     public async Task RepairAsync(CancellationToken cancellationToken)
     {
         var repair = new CopyRepair(volume, _joined!.Fsid, contents);
@@ -93,11 +93,11 @@ internal sealed class CopyKeeper(
         }
     }
 
-    /// <summary>Replicates until it is cancelled. A slow store does not hold up the others.</summary>
+    /// <summary>Replicates until it is canceled. A slow store does not hold up the others.</summary>
     public Task ReplicateAsync(ArchiveStore replica, Func<bool> isLeader, CancellationToken cancellationToken) =>
         ReplicateAsync(_joined!, replica, isLeader, cancellationToken);
 
-    /// <summary>Scrubs whenever that is due, until it is cancelled.</summary>
+    /// <summary>Scrubs whenever that is due, until it is canceled.</summary>
     public async Task ScrubAsync(Func<bool> isLeader, CancellationToken cancellationToken)
     {
         var (fsid, _, scrubber) = _joined!;

@@ -12,6 +12,6 @@ internal enum CopyState
     /// <summary>It has the right length, and cannot be read without a restore.</summary>
     Cold,
 
-    /// <summary>The store could not be asked.</summary>
+    /// <summary>The store is unavailable.</summary>
     Unavailable,
 }

@@ -22,7 +22,7 @@ internal sealed class PartTransfer(
     // Records that are grouped by container at a time.
     private const int BatchRecords = 20_000;
 
-    // After so many in one part, the target is taken to be full or broken.
+    // After this many failures in one part, the target is presumed full or broken.
     private const int MaxFailures = 20;
 
     private readonly CopyTransfer _transfer = new(contents, settings.ReadsBack);
@@ -40,10 +40,10 @@ internal sealed class PartTransfer(
     public long LostCount => Volatile.Read(ref _lostCount);
 
     /// <summary>Copies a part.</summary>
-    /// <param name="target">Where to.</param>
+    /// <param name="target">The store to copy to.</param>
     /// <param name="part">Its key.</param>
     /// <param name="replaced">Parts of the target that it may have been merged from; their data is there.</param>
-    /// <param name="cancellationToken">Ends it; the data that was copied stays.</param>
+    /// <param name="cancellationToken">Cancels the call. Copied data is kept.</param>
     /// <returns>False: a merge or cleaning has replaced the part.</returns>
     /// <exception cref="StoreException">Some of it cannot be copied now.</exception>
     /// <exception cref="DamagedCopyException">The part is damaged in every store that has it.</exception>
@@ -81,7 +81,7 @@ internal sealed class PartTransfer(
                 }
                 catch (StoreException exception) when (exception.IsCold || failures.Count < MaxFailures)
                 {
-                    // The others go on, and each cold one has its restore requested.
+                    // The other copies continue, and each cold one has its restore requested.
                     if (!exception.IsCold || failures.IsEmpty)
                         failures.Enqueue(exception);
                 }

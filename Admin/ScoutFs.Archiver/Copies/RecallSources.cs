@@ -18,7 +18,7 @@ internal sealed class RecallSources
     private readonly StoreSet _stores;
     private readonly Dictionary<ArchiveStore, ContentsArchive> _contents;
 
-    /// <summary>Makes one, from the first store.</summary>
+    /// <summary>Creates the sources, given the first store.</summary>
     public RecallSources(ContentsArchive first)
     {
         _stores = StoreSet.Of(first.Store);
@@ -31,7 +31,7 @@ internal sealed class RecallSources
     /// <param name="ino">The file.</param>
     /// <param name="copy">Its copy, which is queued for repair if one store has lost it and another has not.</param>
     /// <param name="read">Reads from one store. It may be repeated.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="DamagedCopyException">It is lost in every store.</exception>
     /// <exception cref="StoreException">The same, if missing; or a store that may have it is unavailable or cold, and
     /// its restore has been requested.</exception>

@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Copies;
 /// or may have lost a repacked container since. Data stays if a record names it or the first store has it.</remarks>
 internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvider time)
 {
-    // Nothing takes that long to be written.
+    // An incomplete write older than this is abandoned.
     private static readonly TimeSpan Unfinished = TimeSpan.FromDays(2);
 
     private readonly ArchiveStore _first = replica.Set.First;
@@ -22,7 +22,7 @@ internal sealed class ReplicaCleaner(ArchiveStore replica, ulong fsid, TimeProvi
     /// <summary>Applies tombstones.</summary>
     /// <param name="deleted">Keys with a tombstone.</param>
     /// <param name="parts">The current catalogue, which both stores have.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The keys whose tombstones this store needs no longer.</returns>
     public async Task<IReadOnlyList<string>> ApplyAsync(
         IReadOnlyCollection<string> deleted, IReadOnlyList<string> parts, CancellationToken cancellationToken)

@@ -25,7 +25,7 @@ internal sealed class Replicator : IDisposable
     // A merge can replace a part while it is being copied.
     private const int MaxAttempts = 4;
 
-    // After so many failed parts the target is probed, in case the rest would fail too.
+    // After this many failed parts the target is probed, in case the rest would fail too.
     private const int MaxFailures = 5;
 
     private readonly StoreSet _stores;
@@ -39,7 +39,7 @@ internal sealed class Replicator : IDisposable
     // The tombstones that each store needs no longer.
     private readonly ConcurrentDictionary<(ArchiveStore, ulong), HashSet<string>> _applied = new();
 
-    /// <summary>Makes one, for a volume, its number in the archive, and the first store.</summary>
+    /// <summary>Creates a replicator for a volume, its number in the archive, and the first store.</summary>
     public Replicator(
         IArchiveVolume volume,
         ulong fsid,
@@ -132,7 +132,7 @@ internal sealed class Replicator : IDisposable
                         return null;
                 }
 
-                return "The catalogue was merged again and again while it was being copied.";
+                return "The catalogue was merged repeatedly while it was being copied.";
             }
             catch (Exception exception) when (IsFailure(exception))
             {

@@ -26,8 +26,8 @@ internal sealed class RequiredCopies(
     /// <param name="ino">The file.</param>
     /// <param name="copy">Its copy.</param>
     /// <param name="policy">The settings for that file.</param>
-    /// <param name="report">Told about each bad copy, in words that follow the name of the file.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="report">Receives a message for each bad copy, worded to follow the file's name.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Why the file must stay online, or empty if that was reported; null when it may be released.</returns>
     public async Task<string?> WhyNotReleaseAsync(
         ulong ino,
@@ -39,7 +39,7 @@ internal sealed class RequiredCopies(
         _behind ??= await FindBehindAsync(cancellationToken);
         var available = check.Available.ToList();
 
-        // Where a file is most likely to fail comes first, so that nothing is read in vain.
+        // Check the stores that are most likely to fail first, to avoid needless reads.
         var left = new Queue<ArchiveStore>(check.Stores.All.OrderBy(store =>
             !available.Contains(store) ? 0
             : policy.Copies < available.Count && !IsNamed(store) ? 3

@@ -24,7 +24,7 @@ internal sealed class Scrubber(
     MoverReport report,
     TimeProvider time)
 {
-    // The catalogue is read again after so long, and stores that were unavailable are included again.
+    // The catalogue is read again after this time, and stores that were unavailable are included again.
     private static readonly TimeSpan MaxStep = TimeSpan.FromHours(1);
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(10);
 
@@ -32,16 +32,16 @@ internal sealed class Scrubber(
     private readonly CopyRepair _repair = new(volume, fsid, contents);
     private ScrubState _state = new();
 
-    // The inode whose fault was last put down to an outdated list of parts.
+    // The inode whose fault was last attributed to an outdated list of parts.
     private ulong _doubted;
     private ulong _failed;
 
-    /// <summary>Told the state after each inode.</summary>
+    /// <summary>Receives the state after each inode.</summary>
     public Action<ScrubState>? Progress { get; init; }
 
     /// <summary>Begins a scrub if one is due, and continues it for a while.</summary>
-    /// <param name="mayContinue">Asked before each inode.</param>
-    /// <param name="cancellationToken">Ends it; at most the last seconds are repeated.</param>
+    /// <param name="mayContinue">Called before each inode.</param>
+    /// <param name="cancellationToken">Cancels the scrub; at most the last seconds are repeated.</param>
     /// <returns>Whether there is more to do now.</returns>
     public async Task<bool> StepAsync(Func<bool> mayContinue, CancellationToken cancellationToken)
     {

@@ -31,7 +31,7 @@ internal sealed record StoreHealth(string Name, string Location, string? Fault)
     /// <param name="stores">The stores.</param>
     /// <param name="fsid">The volume's number in the archive; null: unknown, so there are no backlogs.</param>
     /// <param name="time">The clock.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task<IReadOnlyList<StoreHealth>> ReadAsync(
         StoreSet stores, ulong? fsid, TimeProvider time, CancellationToken cancellationToken)
     {

@@ -20,7 +20,7 @@ internal sealed class StoreSetup : IDisposable
     private readonly List<Found> _found = [];
     private readonly List<string> _unavailable = [];
 
-    /// <summary>Makes one.</summary>
+    /// <summary>Creates an instance.</summary>
     public StoreSetup(IReadOnlyList<StoreSettings> settings, Func<StoreSettings, IObjectStore> open) =>
         (_settings, _open) = (settings, open);
 
@@ -37,7 +37,7 @@ internal sealed class StoreSetup : IDisposable
 
     /// <summary>Reads all stores, and changes nothing.</summary>
     /// <param name="replaced">Names of stores that may be empty although they have been in use.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeException">The stores cannot form one archive.</exception>
     public async Task InspectAsync(IReadOnlyCollection<string> replaced, CancellationToken cancellationToken)
     {
@@ -88,7 +88,7 @@ internal sealed class StoreSetup : IDisposable
     /// <summary>Refuses to remove stores while an offline file has no copy in the remaining ones.</summary>
     /// <param name="volume">The archived volume.</param>
     /// <param name="abandoned">Names of stores that may be removed all the same.</param>
-    /// <param name="cancellationToken">Ends it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NodeException">There is such a file.</exception>
     public async Task RequireRemovableAsync(
         IArchiveVolume volume, IReadOnlyCollection<string> abandoned, CancellationToken cancellationToken)
@@ -167,7 +167,7 @@ internal sealed class StoreSetup : IDisposable
         }
     }
 
-    // Before an archiver starts on a new first store, that must know how far the volume had come, and its heirs.
+    // Before an archiver starts on a new first store, that needs the volume's last seq and its heirs.
     private async Task CopyNotesAsync(CancellationToken cancellationToken)
     {
         if (_found[0].Settings != _settings[0])

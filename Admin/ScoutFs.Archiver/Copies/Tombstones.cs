@@ -17,7 +17,7 @@ internal static class Tombstones
     /// <summary>The key of the tombstone of an object of a volume.</summary>
     public static string KeyOf(string key)
     {
-        ulong fsid = ArchiveKeys.FsidOf(key) ?? throw new ArgumentException($"{key} is of no volume.", nameof(key));
+        ulong fsid = ArchiveKeys.FsidOf(key) ?? throw new ArgumentException($"{key} names no volume.", nameof(key));
         return FolderOf(fsid)
             + key[ArchiveKeys.OfVolume(fsid).Length..].Replace("/", Separator, StringComparison.Ordinal);
     }

@@ -34,7 +34,7 @@ internal sealed class CatalogueTree
     /// <param name="top">Inode number of the top directory.</param>
     /// <param name="time">The tree as it was then, in seconds since 1970.</param>
     /// <param name="ignoredDeletions">Inodes that were found deleted at or after this time count as present.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static async Task<CatalogueTree> FindAsync(
         CatalogueScan catalogue, ulong top, long time, long ignoredDeletions, CancellationToken cancellationToken)
     {

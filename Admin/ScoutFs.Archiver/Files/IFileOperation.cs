@@ -12,7 +12,7 @@ internal interface IFileOperation
     /// <summary>Processes a batch. A failure of the whole store or volume is thrown.</summary>
     /// <param name="inodes">Distinct inodes of any type.</param>
     /// <param name="finish">Called once for each regular file, with its inode number, from any thread.</param>
-    /// <param name="cancellationToken">Stops it; finished files stay finished.</param>
+    /// <param name="cancellationToken">Cancels the call; finished files stay finished.</param>
     Task RunAsync(
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken);
 }

@@ -31,7 +31,7 @@ internal sealed class PathHistory
     /// <summary>Searches the catalogue.</summary>
     /// <param name="catalogue">The catalogue.</param>
     /// <param name="names">The path from the root of the volume.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     public static Task<PathHistory> FindAsync(
         CatalogueScan catalogue, IReadOnlyList<string> names, CancellationToken cancellationToken) =>
         FindAsync(catalogue, InodeState.RootIno, names, cancellationToken);

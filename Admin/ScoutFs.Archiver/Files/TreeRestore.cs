@@ -32,7 +32,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
     public async Task<ulong> RestoreFileAsync(InodeRecord record, IReadOnlyList<Place> places)
     {
-        // Not cancellable, so that an interrupted command leaves no half-made file.
+        // Not cancelable, so that an interrupted command leaves no half-made file.
         if (!new ArchivedVersion(record, record.Time).IsRestorable)
             throw new VolumeCallException(VolumeFault.Gone, "The data of this version was not archived.");
         var (ino, isNew) = await CreateAsync(record, places[0]);
@@ -60,7 +60,7 @@ internal sealed class TreeRestore(IArchiveVolume volume, InodeRestorer restorer,
     /// <param name="place">Where to create it.</param>
     /// <param name="marker">Identifies the command.</param>
     /// <param name="archive">Archives the files below the new inode, and returns whether all succeeded.</param>
-    /// <param name="cancellationToken">Stops it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The new inode.</returns>
     /// <exception cref="VolumeCallException">The name exists, or the volume refused a step.</exception>
     public async Task<ulong> RestoreTreeAsync(

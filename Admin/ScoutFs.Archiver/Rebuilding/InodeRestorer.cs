@@ -26,7 +26,7 @@ internal sealed class InodeRestorer(IArchiveVolume volume, ContentsArchive conte
     /// <param name="ino">The new inode.</param>
     /// <param name="record">What it is to become.</param>
     /// <param name="hasSize">An interrupted call has already given the file its size and data_version.</param>
-    /// <param name="cancellationToken">Cancels it.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>Why the file's data cannot be recalled; null when nothing is known against that.</returns>
     /// <exception cref="VolumeCallException">The volume refused a step.</exception>
     public async Task<string?> CompleteAsync(

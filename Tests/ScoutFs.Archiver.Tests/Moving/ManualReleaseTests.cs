@@ -32,7 +32,7 @@ internal sealed class ManualReleaseTests
         Assert.That(await archive.RecallAsync(10), Is.Null);
         await archive.ArchiveAsync();
         Assert.That(archive.Volume.Read(10), Is.Null);
-        Assert.That(archive.Said, Has.Some.Contain("released by hand"));
+        Assert.That(archive.Said, Has.Some.Contain("released manually"));
     }
 
     private static async Task<SimulatedArchive> MakeRewrittenAsync(bool wasReleased, byte[] contents)

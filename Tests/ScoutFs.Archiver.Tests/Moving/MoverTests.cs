@@ -43,7 +43,7 @@ internal sealed class MoverTests
         Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["renamed 01", "abandoned 02"]));
         Assert.That(archive.Store.Objects.Keys, Has.Exactly(3).Contain("/contents/"));
         Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None));
-        Assert.That(archive.Said, Has.One.Contain("set back"));
+        Assert.That(archive.Said, Has.One.Contain("The volume was rolled back"));
     }
 
     [Test]
@@ -131,7 +131,7 @@ internal sealed class MoverTests
             await RunOnceAsync(archive);
             Assert.That(await ListAsync(archive, isSetBack ? Fsid + 1 : Fsid), Is.EqualTo(["old 01", "file 03"]));
             Assert.That(await VolumeRecord.HasHeirsAsync(archive.Store, Fsid, None), Is.EqualTo(isSetBack));
-            Assert.That(archive.Said, Has.None.Contain("rolled back"), "The store has lost nothing");
+            Assert.That(archive.Said, Has.None.Contain("was rolled back."), "The store has lost nothing");
         }
     }
 
@@ -173,7 +173,7 @@ internal sealed class MoverTests
             archive.Store.CallsLeft = int.MaxValue;
             await RunOnceAsync(archive);
             Assert.That(await ListAsync(archive, Fsid), Is.EqualTo(["renamed 01", "new 02"]));
-            Assert.That(archive.Said, Has.Some.Contain("rolled back"));
+            Assert.That(archive.Said, Has.Some.Contain("was rolled back."));
         }
     }
 

@@ -34,7 +34,7 @@ internal sealed class RecallServerTests
         await ServeAsync(archive, () => archive.Volume.FailedWaits.Count > 0 && archive.Volume.Read(11) is not null);
         Assert.That(archive.Volume.FailedWaits, Is.EqualTo([10UL]));
         Assert.That(archive.Volume.Read(10), Is.Null);
-        Assert.That(archive.Said, Has.Some.Contain("other contents than were copied"));
+        Assert.That(archive.Said, Has.Some.Contain("does not match its checksum"));
     }
 
     [Test]

@@ -116,9 +116,9 @@ internal sealed class ArchiverSoak
 
         // No crash of the other volume was taken for it, either.
         string[] notices = [.. Directory.GetFiles(_place, "*.log").SelectMany(File.ReadLines)
-            .Where(line => line.Contains("was set back", StringComparison.Ordinal))];
+            .Where(line => line.Contains("The volume was rolled back", StringComparison.Ordinal))];
         if (notices is not [var notice])
-            throw new SoakFailure($"One volume was set back once, and archivers said so {notices.Length} times.");
+            throw new SoakFailure($"One volume was rolled back once, but that was reported {notices.Length} times.");
         Mount("again", ["again"]);
         Finish("rebuild", _mounts[0], "--from", notice.Split(' ')[^1].TrimEnd('.'));
         Configure(startPercent: 100);
