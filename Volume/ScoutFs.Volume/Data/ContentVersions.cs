@@ -29,7 +29,7 @@ public sealed class ContentVersions
     private readonly DataBuffers _buffers;
     private readonly Dictionary<ulong, Entry> _entries = [];
     private readonly List<ulong> _idle = [];
-    private TurnNeed? _turn;
+    private OpeningEnded? _turn;
     private ulong _givenSeq;
     private ulong _prunedAt;
     private int _countOpening;
@@ -207,7 +207,7 @@ public sealed class ContentVersions
     }
 
     /// <summary>The prerequisite that a blocked claim waits on; it completes at the next <c>EndOpening</c>.</summary>
-    public IPrerequisite Turn => _turn ??= new TurnNeed();
+    public IPrerequisite Turn => _turn ??= new OpeningEnded();
 
     private bool IsGiven(ulong seq) => seq <= _givenSeq;
 
@@ -254,7 +254,7 @@ public sealed class ContentVersions
         public bool IsInUse;
     }
 
-    private sealed class TurnNeed : IPrerequisite
+    private sealed class OpeningEnded : IPrerequisite
     {
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

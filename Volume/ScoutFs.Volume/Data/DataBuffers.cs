@@ -38,7 +38,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // Dirty chunks needed to start background writeback (16 MiB, so that data that is soon changed again or deleted is
     // never written) and to keep it running (4 MiB).
     private const int BeginChunks = 256;
-    private const int GoOnChunks = 64;
+    private const int ContinueChunks = 64;
 
     private readonly Lock _gate;
     private readonly IBlockDevice _device;
@@ -48,7 +48,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private readonly List<PendingLoad> _loads = [];
     private Task<FsError>? _writing;
     private TaskCompletionSource<FsError>? _syncing;
-    private TaskCompletionSource<FsError>? _room;
+    private TaskCompletionSource<FsError>? _buffersFreed;
 
     // Writes have completed that no flush covers yet.
     private bool _mustFlush;
@@ -115,21 +115,21 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     /// <summary>Counts the consecutive blocks that are not buffered and must be read from the device.</summary>
     /// <param name="blkno">First block.</param>
-    /// <param name="most">Maximum number of blocks to count.</param>
-    public ulong CountAbsent(ulong blkno, ulong most)
+    /// <param name="maxBlocks">Maximum number of blocks to count.</param>
+    public ulong CountAbsent(ulong blkno, ulong maxBlocks)
     {
         if (_chunks.Count == 0)
-            return most;
-        for (ulong at = blkno; at < blkno + most; at = ((at / ChunkBlocks) + 1) * ChunkBlocks)
+            return maxBlocks;
+        for (ulong at = blkno; at < blkno + maxBlocks; at = ((at / ChunkBlocks) + 1) * ChunkBlocks)
         {
             if (!_chunks.TryGetValue(at / ChunkBlocks, out var chunk))
                 continue;
             int held = chunk.Held >> IndexOf(at);
             if (held != 0)
-                return Math.Min(most, at - blkno + (ulong)BitOperations.TrailingZeroCount(held));
+                return Math.Min(maxBlocks, at - blkno + (ulong)BitOperations.TrailingZeroCount(held));
         }
 
-        return most;
+        return maxBlocks;
     }
 
     /// <summary>Marks a block dirty and returns its buffer for the caller to fill or modify.</summary>
@@ -139,10 +139,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     /// <summary>Like <see cref="Dirty(ulong)"/>, for as many consecutive blocks as are in the same chunk.</summary>
     /// <returns>The buffer of at least one block.</returns>
-    public Span<byte> Dirty(ulong blkno, ulong most)
+    public Span<byte> Dirty(ulong blkno, ulong maxBlocks)
     {
         WriteStamp++;
-        var blocks = Hold(blkno, most, out var chunk, out ushort bits);
+        var blocks = Hold(blkno, maxBlocks, out var chunk, out ushort bits);
         chunk.Dirty |= bits;
         return blocks;
     }
@@ -203,7 +203,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     public void Stop()
     {
         _isStopped = true;
-        NotifyRoom(FsError.Isolated);
+        NotifyFreed(FsError.Isolated);
     }
 
     /// <summary>Waits for in-flight writes after <see cref="Stop"/>. Call without the mount-wide lock.</summary>
@@ -283,7 +283,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     /// <inheritdoc/>
     public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
     {
-        Task<FsError> room;
+        Task<FsError> freed;
         lock (_gate)
         {
             // Only the operation knows how many buffers it needs. Wake it when any are freed, or now if all are free.
@@ -291,11 +291,11 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
                 return FsError.None;
             if (!_isKeeping || _isStopped)
                 _writing ??= WriteOutAsync();
-            _room ??= new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
-            room = _room.Task;
+            _buffersFreed ??= new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
+            freed = _buffersFreed.Task;
         }
 
-        return await room.OrCancelledAsync(cancellationToken);
+        return await freed.OrCancelledAsync(cancellationToken);
     }
 
     /// <summary>Frees the memory. Call after <see cref="DrainAsync"/>.</summary>
@@ -307,7 +307,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         _pool.Dispose();
     }
 
-    private Span<byte> Hold(ulong blkno, ulong most, out Chunk chunk, out ushort bits)
+    private Span<byte> Hold(ulong blkno, ulong maxBlocks, out Chunk chunk, out ushort bits)
     {
         ulong number = blkno / ChunkBlocks;
         if (!_chunks.TryGetValue(number, out chunk!))
@@ -318,7 +318,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             _chunks.Add(number, chunk);
         }
 
-        int count = (int)Math.Min(most, (ulong)(ChunkBlocks - IndexOf(blkno)));
+        int count = (int)Math.Min(maxBlocks, (ulong)(ChunkBlocks - IndexOf(blkno)));
         bits = (ushort)(((1 << count) - 1) << IndexOf(blkno));
         chunk.Held |= bits;
         return chunk.Blocks(blkno, count);
@@ -349,7 +349,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
 
     private void RemoveIfIdle(Chunk chunk)
     {
-        if (chunk.Dirty != 0 || chunk.Unflushed != 0 || chunk.WritesUnderWay > 0)
+        if (chunk.Dirty != 0 || chunk.Unflushed != 0 || chunk.WritesInFlight > 0)
             return;
         _ = _chunks.Remove(chunk.Number);
         _pool.Return(chunk.Memory);
@@ -462,7 +462,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         }
 
         RemoveIdle();
-        NotifyRoom(FsError.None);
+        NotifyFreed(FsError.None);
     }
 
     // Redirties every block that may have been lost, including those in flight.
@@ -478,12 +478,12 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     // Call with the mount-wide lock held. No buffers become free while written data is retained.
-    private void NotifyRoom(FsError error)
+    private void NotifyFreed(FsError error)
     {
         if (_isKeeping && error == FsError.None)
             return;
-        _ = _room?.TrySetResult(error);
-        _room = null;
+        _ = _buffersFreed?.TrySetResult(error);
+        _buffersFreed = null;
     }
 
     // Writes the dirty chunks and continues while enough new ones appear. Started with the mount-wide lock held.
@@ -493,10 +493,10 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         var writes = new Queue<(Task<FsError> Task, int Chunks)>();
         var chunks = new List<Chunk>();
         var result = FsError.None;
-        for (int least = 1; result == FsError.None; least = Math.Min(_pool.CapacityBlocks / 16, GoOnChunks))
+        for (int minChunks = 1; result == FsError.None; minChunks = Math.Min(_pool.CapacityBlocks / 16, ContinueChunks))
         {
             lock (_gate)
-                TakeDirty(chunks, _isWaiting ? int.MaxValue : least);
+                TakeDirty(chunks, _isWaiting ? int.MaxValue : minChunks);
             if (chunks.Count == 0)
                 break;
             result = await WriteRunsAsync(chunks, writes);
@@ -509,26 +509,26 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             result = _isStopped ? result.Or(FsError.Isolated) : result;
             RemoveIdle();
             _writing = null;
-            NotifyRoom(result);
+            NotifyFreed(result);
         }
 
         return result;
     }
 
     // Takes chunks in block order. Skips chunks in flight: the device could reorder two writes of one block.
-    private void TakeDirty(List<Chunk> chunks, int least)
+    private void TakeDirty(List<Chunk> chunks, int minChunks)
     {
         // Under buffer pressure, deferred blocks are written without waiting for a commit.
-        bool takesLate = _isCommitting || _room is not null || _chunks.Count > _pool.CapacityBlocks / 2;
+        bool takesLate = _isCommitting || _buffersFreed is not null || _chunks.Count > _pool.CapacityBlocks / 2;
         chunks.Clear();
         foreach (var chunk in _chunks.Values)
         {
             int taken = takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late;
-            if (taken != 0 && chunk.WritesUnderWay == 0)
+            if (taken != 0 && chunk.WritesInFlight == 0)
                 chunks.Add(chunk);
         }
 
-        if (chunks.Count < least || _isStopped)
+        if (chunks.Count < minChunks || _isStopped)
         {
             chunks.Clear();
             return;
@@ -538,7 +538,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         foreach (var chunk in chunks)
         {
             // Hold one reference until all writes of the chunk have been started.
-            chunk.WritesUnderWay = 1;
+            chunk.WritesInFlight = 1;
             chunk.Writing = (ushort)(takesLate ? chunk.Dirty : chunk.Dirty & ~chunk.Late);
             chunk.Dirty &= (ushort)~chunk.Writing;
             chunk.Late &= (ushort)~chunk.Writing;
@@ -596,7 +596,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         lock (_gate)
         {
             foreach (var chunk in run.Chunks)
-                chunk.WritesUnderWay++;
+                chunk.WritesInFlight++;
         }
 
         var error = await device.WriteAsync(
@@ -606,7 +606,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
             foreach (var chunk in run.Chunks)
                 EndWrite(chunk, error);
             if (error == FsError.None)
-                NotifyRoom(FsError.None);
+                NotifyFreed(FsError.None);
         }
 
         return error;
@@ -616,7 +616,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     private void EndWrite(Chunk chunk, FsError error)
     {
         chunk.HasFailed |= error != FsError.None;
-        if (--chunk.WritesUnderWay > 0)
+        if (--chunk.WritesInFlight > 0)
             return;
         if (chunk.HasFailed)
             chunk.Dirty |= (ushort)(chunk.Writing & chunk.Held);
@@ -670,7 +670,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
         public ushort Unflushed;
         public ushort Flushing;
         public ushort Held;
-        public int WritesUnderWay;
+        public int WritesInFlight;
         public bool HasFailed;
 
         public ulong First => Number * ChunkBlocks;

@@ -22,7 +22,7 @@ public sealed class DeviceReader : IDisposable
     private const int BufferCount = 128;
 
     // Per caller, so that one fragmented file cannot fill the device queue.
-    private const int MaxUnderWay = 16;
+    private const int MaxInFlight = 16;
 
     private readonly IBlockDevice _device;
     private readonly BlockPool _buffers = new(BufferCount);
@@ -41,7 +41,7 @@ public sealed class DeviceReader : IDisposable
     {
         using var pinned = new PinnedMemory(target);
         int skew = pinned.SkewBytes;
-        Queue<Task<FsError>>? underWay = null;
+        Queue<Task<FsError>>? inFlight = null;
         var result = FsError.None;
         for (int i = 0; i < reads.Count && result == FsError.None; i++)
         {
@@ -56,15 +56,15 @@ public sealed class DeviceReader : IDisposable
                     break;
                 }
 
-                underWay ??= new Queue<Task<FsError>>();
-                underWay.Enqueue(ReadPartAsync(_device, part, isDirect, target, cancellationToken).AsTask());
-                if (underWay.Count == MaxUnderWay)
-                    result = await underWay.Dequeue();
+                inFlight ??= new Queue<Task<FsError>>();
+                inFlight.Enqueue(ReadPartAsync(_device, part, isDirect, target, cancellationToken).AsTask());
+                if (inFlight.Count == MaxInFlight)
+                    result = await inFlight.Dequeue();
             }
         }
 
         // Do not return the memory to the caller while a request can still write to it.
-        while (underWay is not null && underWay.TryDequeue(out var read))
+        while (inFlight is not null && inFlight.TryDequeue(out var read))
         {
             var error = await read;
             result = result == FsError.None ? error : result;
@@ -80,8 +80,8 @@ public sealed class DeviceReader : IDisposable
     private static DeviceRead FirstPart(in DeviceRead read, int skew, int targetBytes, out bool isDirect)
     {
         int skip = (int)(read.DeviceOffset % BlockBytes);
-        bool isInStep = (skew + read.TargetOffset) % BlockBytes == skip;
-        if (isInStep && skip == 0)
+        bool isAligned = (skew + read.TargetOffset) % BlockBytes == skip;
+        if (isAligned && skip == 0)
         {
             int whole = read.Bytes - (read.Bytes % BlockBytes);
             bool hasRoom = whole + BlockBytes <= targetBytes - read.TargetOffset;
@@ -91,8 +91,8 @@ public sealed class DeviceReader : IDisposable
         }
 
         isDirect = false;
-        int most = (isInStep ? BlockBytes : BlockPool.BlockBytes) - skip;
-        return read with { Bytes = Math.Min(read.Bytes, most) };
+        int maxBytes = (isAligned ? BlockBytes : BlockPool.BlockBytes) - skip;
+        return read with { Bytes = Math.Min(read.Bytes, maxBytes) };
     }
 
     private static int RoundUp(int bytes) => (bytes + BlockBytes - 1) / BlockBytes * BlockBytes;

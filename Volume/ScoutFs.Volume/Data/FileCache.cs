@@ -56,7 +56,7 @@ public sealed class FileCache : IDisposable
 
     private const int TouchCount = 4096;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _lock = new();
     private readonly BlockPool _pool;
     private readonly Dictionary<(ulong Ino, ulong Nr), LinkedListNode<Piece>> _pieces = [];
 
@@ -76,7 +76,7 @@ public sealed class FileCache : IDisposable
     {
         get
         {
-            lock (_latch)
+            lock (_lock)
                 return (long)_pieces.Count * PieceBytes;
         }
     }
@@ -94,7 +94,7 @@ public sealed class FileCache : IDisposable
         {
             int skip = (int)(offset % PieceBytes);
             int count = Math.Min(target.Length, PieceBytes - skip);
-            lock (_latch)
+            lock (_lock)
             {
                 if (!_pieces.TryGetValue((state.Ino, offset / PieceBytes), out var node))
                     return false;
@@ -121,14 +121,14 @@ public sealed class FileCache : IDisposable
     /// <summary>Whether a chunk is cached for the file's current state.</summary>
     public bool Has(in ContentState state, ulong nr)
     {
-        lock (_latch)
+        lock (_lock)
             return _pieces.TryGetValue((state.Ino, nr), out var node) && node.Value.State == state;
     }
 
     /// <summary>Whether a range has a chunk whose state differs only in the lock generation.</summary>
     public bool NeedsRevalidation(in ContentState state, ulong offset, int bytes)
     {
-        lock (_latch)
+        lock (_lock)
         {
             for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
             {
@@ -144,7 +144,7 @@ public sealed class FileCache : IDisposable
     /// item.</summary>
     public void Revalidate(in ContentState state, ulong offset, int bytes)
     {
-        lock (_latch)
+        lock (_lock)
         {
             for (ulong nr = offset / PieceBytes; nr * PieceBytes < offset + (ulong)bytes; nr++)
             {
@@ -159,7 +159,7 @@ public sealed class FileCache : IDisposable
     public bool IsWorthWhole(ulong ino, ulong offset, int bytes)
     {
         ulong nr = offset / PieceBytes;
-        lock (_latch)
+        lock (_lock)
         {
             ref var end = ref _ends[ino % TouchCount];
             ref var touched = ref _touched[(ino + nr) % TouchCount];
@@ -177,7 +177,7 @@ public sealed class FileCache : IDisposable
         var block = _pool.TryRent();
         if (block is not null)
             return block;
-        lock (_latch)
+        lock (_lock)
         {
             if (_order.Last is { } last)
                 Remove(last);
@@ -195,7 +195,7 @@ public sealed class FileCache : IDisposable
     /// <param name="block">The chunk's data, valid up to EOF.</param>
     public void Add(in ContentState state, ulong nr, PooledBlock block)
     {
-        lock (_latch)
+        lock (_lock)
         {
             if (_pieces.TryGetValue((state.Ino, nr), out var old))
                 Remove(old);
@@ -223,7 +223,7 @@ public sealed class FileCache : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_lock)
         {
             while (_order.Last is { } last)
                 Remove(last);

@@ -74,18 +74,18 @@ public static class FileExtents
     /// <param name="context">The running operation.</param>
     /// <param name="inode">A loaded inode.</param>
     /// <param name="start">First block.</param>
-    /// <param name="most">Maximum number of extents.</param>
+    /// <param name="maxExtents">Maximum number of extents.</param>
     /// <param name="end">The block after the last extent; the start block if there is none.</param>
     /// <param name="hasMore">False if fewer extents than the maximum were found.</param>
     public static bool FindEnd(
-        OperationContext context, in InodeHandle inode, ulong start, int most, out ulong end, out bool hasMore)
+        OperationContext context, in InodeHandle inode, ulong start, int maxExtents, out ulong end, out bool hasMore)
     {
         end = start;
         hasMore = true;
-        for (int i = 0; i < most && hasMore; i++)
+        for (int i = 0; i < maxExtents && hasMore; i++)
         {
             if (!Next(context, inode, end, out hasMore, out var extent)
-                || (i > 0 && hasMore && !IsBehind(context, extent, end)))
+                || (i > 0 && hasMore && !CheckNoOverlap(context, extent, end)))
             {
                 return false;
             }
@@ -108,7 +108,7 @@ public static class FileExtents
         {
             if (!isFound || before.Start > end)
                 return true;
-            if (!IsBehind(context, extent, before.End))
+            if (!CheckNoOverlap(context, extent, before.End))
                 return false;
             before = extent;
             from = KeyOf(inode, extent).Next();
@@ -235,7 +235,7 @@ public static class FileExtents
     }
 
     // Overlapping extents are corruption: one of them maps blocks that the file does not own.
-    private static bool IsBehind(OperationContext context, in DataExtent extent, ulong end)
+    private static bool CheckNoOverlap(OperationContext context, in DataExtent extent, ulong end)
     {
         if (extent.Start >= end)
             return true;

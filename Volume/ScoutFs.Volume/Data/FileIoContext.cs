@@ -447,10 +447,10 @@ public sealed class FileIoContext : IDisposable
         return error;
     }
 
-    private sealed class BlockLoad(FileIoContext port, ulong blkno) : IPrerequisite
+    private sealed class BlockLoad(FileIoContext io, ulong blkno) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            port.LoadAsync(blkno, cancellationToken);
+            io.LoadAsync(blkno, cancellationToken);
     }
 
     private struct ReadsOfInode
@@ -471,21 +471,21 @@ public sealed class FileIoContext : IDisposable
             await _drained.Task.OrCancelledAsync(cancellationToken);
     }
 
-    private sealed class InterruptedTruncate(OperationRunner runner, FileIoContext port, ulong ino) : IPrerequisite
+    private sealed class InterruptedTruncate(OperationRunner runner, FileIoContext io, ulong ino) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            TruncateOperation.FinishAsync(runner, port, ino, cancellationToken);
+            TruncateOperation.FinishAsync(runner, io, ino, cancellationToken);
     }
 
-    private sealed class OfflinePastEnd(OperationRunner runner, FileIoContext port, ulong ino) : IPrerequisite
+    private sealed class OfflinePastEnd(OperationRunner runner, FileIoContext io, ulong ino) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
-            DropOfflineOperation.RunAsync(runner, port, ino, cancellationToken);
+            DropOfflineOperation.RunAsync(runner, io, ino, cancellationToken);
     }
 
     // Prepares an overwrite: either makes a new data_version durable first, or relocates the blocks (copy-on-write).
     private sealed class Opening(
-        OperationRunner runner, FileIoContext port, ulong ino, (ulong First, ulong End) moved) : IHeldPrerequisite
+        OperationRunner runner, FileIoContext io, ulong ino, (ulong First, ulong End) moved) : IHeldPrerequisite
     {
         private bool _isKept;
 
@@ -504,12 +504,12 @@ public sealed class FileIoContext : IDisposable
             {
                 // If there is no space to relocate, fall back to a new data_version.
                 (error, var moving) = await runner.RunAsync(
-                    new RelocateBlocksOperation(ino, moved.First, moved.End, port), cancellationToken, Lock);
+                    new RelocateBlocksOperation(ino, moved.First, moved.End, io), cancellationToken, Lock);
                 if (error == FsError.None && moving.Error == FsError.None)
                     return error;
             }
 
-            (error, var done) = await runner.RunAsync(new BumpDataVersionOperation(ino, port), cancellationToken, Lock);
+            (error, var done) = await runner.RunAsync(new BumpDataVersionOperation(ino, io), cancellationToken, Lock);
             _isKept = done.IsKept;
             return error != FsError.None || !done.MustCommit
                 ? error
@@ -519,7 +519,7 @@ public sealed class FileIoContext : IDisposable
         public void GiveBack()
         {
             if (_isKept)
-                port.Versions.EndOpening(ino);
+                io.Versions.EndOpening(ino);
             _isKept = false;
             if (Lock is not null)
                 runner.Locks.Release(Lock, LockMode.Write, runner.Transaction.TransSeq);

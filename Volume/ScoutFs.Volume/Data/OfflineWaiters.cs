@@ -53,7 +53,7 @@ public sealed class OfflineWaiters
     private readonly SortedSet<Place> _waiters = new(PlaceOrder.Instance);
 
     // The exclusive waiters, indexed separately because they are polled often and there can be many others.
-    private readonly SortedSet<Place> _alone = new(PlaceOrder.Instance);
+    private readonly SortedSet<Place> _exclusive = new(PlaceOrder.Instance);
     private readonly List<Place> _ending = [];
     private ulong _lastId;
     private TaskCompletionSource? _next;
@@ -77,7 +77,7 @@ public sealed class OfflineWaiters
         waiter.Place = new Place(ino, block, ++_lastId, waiter);
         _ = _waiters.Add(waiter.Place);
         if (isAlone)
-            _ = _alone.Add(waiter.Place);
+            _ = _exclusive.Add(waiter.Place);
         _next?.SetResult();
         _next = null;
         return waiter;
@@ -108,7 +108,7 @@ public sealed class OfflineWaiters
     /// <returns>The unique ID of the wait, or 0 if there is none.</returns>
     public ulong Find(ulong ino, bool isAlone)
     {
-        var waiters = isAlone ? _alone : _waiters;
+        var waiters = isAlone ? _exclusive : _waiters;
         return waiters.Count == 0 ? 0 : Between(waiters, ino, 0, ino, ulong.MaxValue).Min.Id;
     }
 
@@ -123,7 +123,7 @@ public sealed class OfflineWaiters
         foreach (var place in _waiters)
             _ = place.Waiter!.Done.TrySetResult(error);
         _waiters.Clear();
-        _alone.Clear();
+        _exclusive.Clear();
     }
 
     /// <summary>Lists the waiters after a position, in order. Waiters for the same block are merged.</summary>
@@ -192,7 +192,7 @@ public sealed class OfflineWaiters
     private void Remove(Place place)
     {
         _ = _waiters.Remove(place);
-        _ = _alone.Remove(place);
+        _ = _exclusive.Remove(place);
     }
 
     // Waiter is null in a search key.

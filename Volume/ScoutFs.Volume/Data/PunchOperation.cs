@@ -98,8 +98,8 @@ public struct PunchOperation(
     // Returns the partial blocks at the start and end of the range. Either may be empty.
     private readonly ((ulong From, ulong End) Head, (ulong From, ulong End) Tail) Edges(ulong size)
     {
-        ulong behind = Math.Min(end, size);
-        ulong headEnd = Math.Min(behind, FileIoContext.BlocksOf(offset) * BlockBytes);
+        ulong dataEnd = Math.Min(end, size);
+        ulong headEnd = Math.Min(dataEnd, FileIoContext.BlocksOf(offset) * BlockBytes);
         var head = offset < headEnd ? (offset, headEnd) : default;
         ulong tailFrom = Math.Max(offset, end - (end % BlockBytes));
         var tail = end < size && headEnd < end && tailFrom < end ? (tailFrom, end) : default;

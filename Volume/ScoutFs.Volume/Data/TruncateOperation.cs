@@ -89,9 +89,9 @@ public struct TruncateOperation(
         if (size > old && !data.DropOfflinePastEnd(context, inode))
             return false;
         ulong tail = Math.Min(size, old);
-        ulong behind = FileIoContext.BlocksOf(size);
+        ulong endBlock = FileIoContext.BlocksOf(size);
         if ((size != old && !data.TouchTail(context, inode, tail))
-            || !FileExtents.Next(context, inode, behind, out bool hasMore, out _)
+            || !FileExtents.Next(context, inode, endBlock, out bool hasMore, out _)
             || !InodeAccess.Prepare(context, inode, changesData: true))
         {
             return false;

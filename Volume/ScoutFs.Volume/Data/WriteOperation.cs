@@ -56,7 +56,7 @@ public struct WriteOperation : IOperation
     private readonly ulong? _stagedVersion;
     private readonly Timespec _now;
     private readonly FileIoContext _data;
-    private readonly WriteFlags _traits;
+    private readonly WriteFlags _flags;
 
     /// <summary>Describes a write.</summary>
     /// <param name="ino">Inode number.</param>
@@ -90,7 +90,7 @@ public struct WriteOperation : IOperation
         _now = now;
         _data = data;
         _stagedVersion = stagedVersion;
-        _traits = traits;
+        _flags = traits;
     }
 
     /// <summary>None; NotFound, Invalid, IsDirectory, NotPermitted, Stale if the data_version is not the one being
@@ -212,7 +212,7 @@ public struct WriteOperation : IOperation
         return true;
     }
 
-    private readonly bool Has(WriteFlags trait) => (_traits & trait) != 0;
+    private readonly bool Has(WriteFlags flag) => (_flags & flag) != 0;
 
     private readonly FsError Check(in InodeItem item)
     {
@@ -339,10 +339,10 @@ public struct WriteOperation : IOperation
     }
 
     // Copies as many blocks as are in the same chunk.
-    private readonly int CopyBlocks(ulong blkno, ulong most, int done, bool isNew, ref ulong block)
+    private readonly int CopyBlocks(ulong blkno, ulong maxBlocks, int done, bool isNew, ref ulong block)
     {
         int start = done == 0 ? (int)(Offset % BlockBytes) : 0;
-        var target = _data.Buffers.Dirty(blkno, most);
+        var target = _data.Buffers.Dirty(blkno, maxBlocks);
         int length = Math.Min(target.Length - start, _bytes.Length - done);
 
         // The rest of a previously unwritten block must read as zeros. A partly overwritten block is already buffered.

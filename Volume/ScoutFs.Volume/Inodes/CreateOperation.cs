@@ -45,7 +45,7 @@ public struct CreateOperation : IOperation
     private readonly InodeNumbers _numbers;
     private readonly bool _isUnnamed;
     private readonly OpenInodes? _openInodes;
-    private readonly CreationOptions? _terms;
+    private readonly CreationOptions? _options;
     private InodeItem _item;
     private byte[]? _inherited;
 
@@ -79,7 +79,7 @@ public struct CreateOperation : IOperation
         _numbers = numbers;
         _isUnnamed = name.IsEmpty;
         _openInodes = openInodes;
-        _terms = terms;
+        _options = terms;
     }
 
     /// <summary>None; Exists, NotFound, NotDirectory, NameTooLong, Invalid, TooManyLinks, Corrupt; Stale if the entry
@@ -103,8 +103,8 @@ public struct CreateOperation : IOperation
         Error = _isUnnamed ? FsError.None : Directories.CheckName(_name.Span);
         if (Error == FsError.None && type == FileMode.Symlink)
             Error = CheckTarget(_target.Span);
-        if (Error == FsError.None && _terms is not null)
-            Error = CheckXattrs(_terms, context.Volume.FormatVersion);
+        if (Error == FsError.None && _options is not null)
+            Error = CheckXattrs(_options, context.Volume.FormatVersion);
         if (Error != FsError.None)
             return true;
         var lockMode = _isUnnamed ? LockMode.Read : LockMode.Write;
@@ -112,7 +112,7 @@ public struct CreateOperation : IOperation
             return false;
         if (error == FsError.None && isDirectory && parent.Item.Nlink == int.MaxValue)
             error = FsError.TooManyLinks;
-        if (error == FsError.None && _terms is { Pos: > 0 } && parent.Item.NextReaddirPos != _terms.Pos)
+        if (error == FsError.None && _options is { Pos: > 0 } && parent.Item.NextReaddirPos != _options.Pos)
             error = FsError.Stale;
         Error = error;
         if (error != FsError.None)
@@ -191,7 +191,7 @@ public struct CreateOperation : IOperation
     private bool FindDefaultAcl(OperationContext context, in InodeHandle parent)
     {
         _inherited = null;
-        bool inherits = _terms?.InheritsAcl ?? true;
+        bool inherits = _options?.InheritsAcl ?? true;
         if (!inherits || parent.Item.NextXattrId == 0UL || (_mode & FileMode.TypeMask) == FileMode.Symlink)
             return true;
         if (!Xattrs.Find(context, parent, PosixAcl.DefaultName, out bool isFound, out var xattr))
@@ -237,8 +237,8 @@ public struct CreateOperation : IOperation
             _ = Xattrs.Store(context, ref inode, null, PosixAcl.AccessName, rights.AccessAcl);
         if (rights.DefaultAcl is not null)
             _ = Xattrs.Store(context, ref inode, null, PosixAcl.DefaultName, rights.DefaultAcl);
-        for (int i = 0; i < (_terms?.Xattrs.Count ?? 0); i++)
-            _ = Xattrs.Store(context, ref inode, null, _terms!.Xattrs[i].Name, _terms.Xattrs[i].Value);
+        for (int i = 0; i < (_options?.Xattrs.Count ?? 0); i++)
+            _ = Xattrs.Store(context, ref inode, null, _options!.Xattrs[i].Name, _options.Xattrs[i].Value);
         InodeAccess.StoreNew(context, ref inode);
         if (_isUnnamed)
         {
@@ -256,7 +256,7 @@ public struct CreateOperation : IOperation
 
         _item = inode.Item;
         _openInodes?.Open(Ino);
-        _terms?.Made?.Invoke(Ino);
+        _options?.Made?.Invoke(Ino);
 
         // Delete the file when its last reference is dropped, unless it has been linked by then.
         if (_isUnnamed)

@@ -17,7 +17,7 @@ public sealed class InodeNumbers : IPrerequisite
     private readonly ILeader _leader;
     private ulong _next;
     private ulong _end;
-    private Task<FsError>? _asking;
+    private Task<FsError>? _request;
 
     /// <summary>Creates an empty pool.</summary>
     /// <param name="gate">The mount-wide lock.</param>
@@ -50,24 +50,24 @@ public sealed class InodeNumbers : IPrerequisite
     /// <inheritdoc/>
     public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
     {
-        Task<FsError> asking;
+        Task<FsError> request;
         lock (_gate)
         {
             if (_next < _end)
                 return FsError.None;
-            asking = _asking ??= AskAsync();
+            request = _request ??= RequestAsync();
         }
 
-        return await asking.OrCancelledAsync(cancellationToken);
+        return await request.OrCancelledAsync(cancellationToken);
     }
 
-    private async Task<FsError> AskAsync()
+    private async Task<FsError> RequestAsync()
     {
         await Task.Yield();
         var (error, range) = await _leader.AllocateInodesAsync(RequestCount, CancellationToken.None);
         lock (_gate)
         {
-            _asking = null;
+            _request = null;
             if (error != FsError.None)
                 return error;
             if (range.Nr == 0UL)

@@ -30,7 +30,7 @@ public struct ListInUseOperation(
     // Each inode group needs its own lock, and an operation can hold only a few dozen locks.
     private const int MaxGroups = 16;
 
-    private ReaddirBudget _room = room;
+    private ReaddirBudget _budget = room;
     private int _groups;
     private ulong _group;
 
@@ -52,7 +52,7 @@ public struct ListInUseOperation(
 
         // Keep the entries of an earlier attempt and resume after the last one.
         ulong pos = entries.Count > 0 ? entries[^1].Pos + 1 : fromPos < 2 ? 2 : fromPos;
-        var last = Keys.Readdir(directory, _room.LastPos);
+        var last = Keys.Readdir(directory, _budget.LastPos);
         for (var from = Keys.Readdir(directory, pos); Error == FsError.None && from <= last;)
         {
             if (!context.Next(parent.Lock, from, last, out bool isFound, out var key, out var value))
@@ -68,7 +68,7 @@ public struct ListInUseOperation(
                 return true;
             ulong ino = Disk.Ref<DirentHeader>(value).Ino;
             ulong group = ino / FormatConstants.LockGroupSize;
-            if (!_room.Fits(nameBytes) || (group != _group && ++_groups > MaxGroups))
+            if (!_budget.Fits(nameBytes) || (group != _group && ++_groups > MaxGroups))
             {
                 NextPos = key.Second;
                 return true;
@@ -87,7 +87,7 @@ public struct ListInUseOperation(
 
             openInodes.Open(ino);
             entries.Add(new EntryInUse(key.Second, ino, name, inode.Item));
-            _room.Take(nameBytes);
+            _budget.Take(nameBytes);
             from = key.Next();
         }
 

@@ -23,7 +23,7 @@ public readonly record struct ListedEntry(ulong Pos, ulong Ino, DirentType Type,
 public struct ListOperation(
     ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ReaddirBudget room) : IOperation
 {
-    private ReaddirBudget _room = room;
+    private ReaddirBudget _budget = room;
 
     /// <summary>None, NotFound, NotDirectory or Corrupt.</summary>
     public FsError Error { get; private set; }
@@ -47,7 +47,7 @@ public struct ListOperation(
 
         // Keep the entries of an earlier attempt and resume after the last one.
         ulong pos = entries.Count > 0 ? entries[^1].Pos + 1 : Math.Max(fromPos, 2);
-        var last = Keys.Readdir(directory, _room.LastPos);
+        var last = Keys.Readdir(directory, _budget.LastPos);
         var from = Keys.Readdir(directory, pos);
         while (entries.Count < limit)
         {
@@ -74,13 +74,13 @@ public struct ListOperation(
             }
 
             var name = value[Disk.SizeOf<DirentHeader>()..];
-            if (!_room.Fits(name.Length))
+            if (!_budget.Fits(name.Length))
             {
                 NextPos = key.Second;
                 return true;
             }
 
-            _room.Take(name.Length);
+            _budget.Take(name.Length);
             ref readonly var header = ref Disk.Ref<DirentHeader>(value);
             entries.Add(new ListedEntry(key.Second, header.Ino, (DirentType)header.Type, name.ToArray()));
             from = key.Next();

@@ -20,10 +20,10 @@ internal sealed class CompactionWorker
     private static readonly TimeSpan MergePoll = TimeSpan.FromSeconds(5);
 
     // Poll interval while changes are refused until a merge frees blocks, and when a merge is about to start.
-    private static readonly TimeSpan SoonMergePoll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan FastMergePoll = TimeSpan.FromMilliseconds(250);
 
     // Enough fast polls to outlast the wait for all mounts to finalize their log trees (500 ms by default).
-    private const int QuestionsSoon = 8;
+    private const int FastPollCount = 8;
 
     private readonly ILeader _leader;
     private readonly TimeProvider _time;
@@ -66,7 +66,7 @@ internal sealed class CompactionWorker
     /// interval.</summary>
     public async Task MergeAsync(CancellationToken cancellationToken)
     {
-        int soon = 0;
+        int fastPolls = 0;
         while (!cancellationToken.IsCancellationRequested)
         {
             var (error, request) = await _leader.GetLogMergeAsync(cancellationToken);
@@ -82,9 +82,10 @@ internal sealed class CompactionWorker
                 return;
             if (error == FsError.None)
                 continue;
-            soon = await WaitForHintAsync(soon > 0 || _isMetaLow() ? SoonMergePoll : MergePoll, cancellationToken)
-                ? QuestionsSoon
-                : Math.Max(soon - 1, 0);
+            var interval = fastPolls > 0 || _isMetaLow() ? FastMergePoll : MergePoll;
+            fastPolls = await WaitForHintAsync(interval, cancellationToken)
+                ? FastPollCount
+                : Math.Max(fastPolls - 1, 0);
         }
     }
 

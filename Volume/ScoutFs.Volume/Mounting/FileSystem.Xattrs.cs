@@ -64,9 +64,9 @@ public sealed partial class FileSystem
         byte[] name, ulong first, ulong last, List<ulong> inos, int limit, CancellationToken cancellationToken)
     {
         inos.Clear();
-        bool isSound = name.Length <= FormatConstants.MaxNameBytes && Xattrs.TryParseTags(name, out var tags)
+        bool isValid = name.Length <= FormatConstants.MaxNameBytes && Xattrs.TryParseTags(name, out var tags)
             && (tags & XattrTags.Srch) != 0;
-        if (!isSound)
+        if (!isValid)
             return (FsError.Invalid, false);
         if (limit <= 0 || first > last)
             return (FsError.None, false);

@@ -401,12 +401,12 @@ public sealed partial class FileSystem : IDisposable
         WriteFlags traits,
         CancellationToken cancellationToken)
     {
-        int most = MaxPieceBytes;
+        int maxBytes = MaxPieceBytes;
         int written = 0;
         var now = Now;
         while (written < bytes.Length)
         {
-            var piece = bytes.Slice(written, Math.Min(most, bytes.Length - written));
+            var piece = bytes.Slice(written, Math.Min(maxBytes, bytes.Length - written));
             ulong at = offset + (ulong)written;
             var (error, _) = await _runner.RunAsync(
                 new WriteOperation(

@@ -338,7 +338,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     {
         try
         {
-            await GiveUpLockAsync(clusterLock, from, to);
+            await ReleaseLockAsync(clusterLock, from, to);
         }
         catch (Exception exception) when (exception is not OperationCanceledException)
         {
@@ -346,10 +346,10 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         }
     }
 
-    private async ValueTask GiveUpLockAsync(ClusterLock clusterLock, LockMode from, LockMode to)
+    private async ValueTask ReleaseLockAsync(ClusterLock clusterLock, LockMode from, LockMode to)
     {
         // Invalidate the OS caches concurrently with the commit, which takes longer.
-        var forgotten = to == LockMode.Read ? Task.CompletedTask : ForgetInodesAsync(clusterLock.Range);
+        var invalidated = to == LockMode.Read ? Task.CompletedTask : InvalidateInodesAsync(clusterLock.Range);
         bool mustCommit;
         lock (_gate)
             mustCommit = from != LockMode.Read && clusterLock.DirtyTransSeq == Transaction.TransSeq;
@@ -359,7 +359,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             _ = await Transaction.SyncAsync(CancellationToken.None);
         }
 
-        await forgotten;
+        await invalidated;
 
         // The next lock holder may read data versions and report them, so they must be claimed.
         var range = clusterLock.Range;
@@ -385,7 +385,7 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
             await Data.DrainReadsAsync(range.Start.First, range.End.First);
     }
 
-    private Task ForgetInodesAsync(LockRange range) => InodeCaches is { } caches && range.Start.Zone == KeyZone.Fs
+    private Task InvalidateInodesAsync(LockRange range) => InodeCaches is { } caches && range.Start.Zone == KeyZone.Fs
         ? caches.InvalidateAsync(OpenInodes.List(range.Start.First, range.End.First, FormatConstants.RootIno))
         : Task.CompletedTask;
 
@@ -455,19 +455,19 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     {
         // Commit soon after activity stops. The OS does not forward every sync, so an application may already consider
         // its data durable.
-        const int looks = 5;
+        const int pollsPerInterval = 5;
         long committed = 0;
         long last = 0;
-        for (int look = 1; await DelayAsync(_options.CommitInterval / looks); look++)
+        for (int poll = 1; await DelayAsync(_options.CommitInterval / pollsPerInterval); poll++)
         {
             long changes;
             lock (_gate)
                 changes = Transaction.ChangeCount;
             bool isQuiet = changes == last && changes != committed;
             last = changes;
-            if (!isQuiet && look < looks)
+            if (!isQuiet && poll < pollsPerInterval)
                 continue;
-            look = 0;
+            poll = 0;
             if (AreAccessTimesDue())
                 await StoreAccessTimesAsync();
             lock (_gate)
@@ -489,14 +489,14 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
 
     private async Task StoreAccessTimesAsync()
     {
-        const int mostAtOnce = 64;
+        const int maxBatch = 64;
         ulong[] inos;
         lock (_gate)
             inos = Runner.AccessTimes.List();
         for (int from = 0, to; from < inos.Length && !Transaction.IsIsolated; from = to)
         {
             ulong group = inos[from] / FormatConstants.LockGroupSize;
-            for (to = from + 1; to < inos.Length && to - from < mostAtOnce; to++)
+            for (to = from + 1; to < inos.Length && to - from < maxBatch; to++)
             {
                 if (inos[to] / FormatConstants.LockGroupSize != group)
                     break;

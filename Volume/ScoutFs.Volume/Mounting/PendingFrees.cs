@@ -18,9 +18,9 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
 
     private static readonly TimeSpan DeferredPoll = TimeSpan.FromMilliseconds(50);
 
-    private readonly AsyncMutex _turn = new();
+    private readonly AsyncMutex _mutex = new();
 
-    // Guarded by _turn: when the last request ended, and the volume's free data blocks before it.
+    // Guarded by _mutex: when the last request ended, and the volume's free data blocks before it.
     private (long Time, ulong FreeDataBlocks)? _lastRequest;
 
     /// <inheritdoc/>
@@ -32,7 +32,7 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
         long batches = mount.Deletion.BatchCount;
         if (Count != count || await mount.Deletion.WaitForBatchAsync(batches, cancellationToken))
             return true;
-        if (await _turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _mutex.EnterAsync(cancellationToken) != FsError.None)
             return false;
         try
         {
@@ -43,7 +43,7 @@ internal sealed class PendingFrees(Mount mount) : IPendingFrees
         }
         finally
         {
-            _turn.Leave();
+            _mutex.Leave();
         }
 
         while (Count == count && (mount.Deferred.HasRecent || mount.Orphans.IsEvicting))
