@@ -5,14 +5,14 @@ using System.IO;
 
 namespace ScoutFs.Installer;
 
-/// <summary>Versions of programs and libraries. wixl leaves them out of its tables; and a file without a version there
-/// never replaces one on disk that has any, so that an upgrade would lose it.</summary>
+/// <summary>Adds file versions to the MSI tables, because wixl omits them. An unversioned file never replaces a
+/// versioned one on disk, so an upgrade would lose it.</summary>
 internal static class FileVersions
 {
-    // Begins VS_FIXEDFILEINFO: its signature, and the version of its own form.
+    // The start of VS_FIXEDFILEINFO: dwSignature and dwStrucVersion.
     private static readonly byte[] Signature = [0xbd, 0x04, 0xef, 0xfe, 0x00, 0x00, 0x01, 0x00];
 
-    /// <summary>Reads the version of a program or library, on any system; null when it has none.</summary>
+    /// <summary>Reads the version of a program or library on any OS; null if it has none.</summary>
     public static string? Read(string path)
     {
         byte[] bytes = File.ReadAllBytes(path);
@@ -27,7 +27,8 @@ internal static class FileVersions
         return $"{high >> 16}.{high & 0xffff}.{low >> 16}.{low & 0xffff}";
     }
 
-    /// <summary>Enters the versions. Hashes are only for files without one.</summary>
+    /// <summary>Returns SQL that sets the versions and deletes the hashes, which only unversioned files may
+    /// have.</summary>
     public static IEnumerable<string> Statements(IEnumerable<ProductFile> files)
     {
         foreach (var file in files)

@@ -4,22 +4,22 @@ using System.Xml.Linq;
 
 namespace ScoutFs.Installer;
 
-/// <summary>The generated part of the sources: a component for each file that Product.wxs does not name.</summary>
+/// <summary>Generates Files.wxs, with a component for each file that Product.wxs does not name.</summary>
 internal static class FilesDocument
 {
     private static readonly XNamespace Wix = "http://schemas.microsoft.com/wix/2006/wi";
 
-    // Services and custom actions refer to them.
+    // Product.wxs declares these itself, because the service and the custom actions refer to them.
     private static readonly string[] Named = ["scoutfs.exe", "scoutfsd.exe"];
 
-    /// <summary>Writes it.</summary>
+    /// <summary>Writes the document.</summary>
     /// <exception cref="PackageException">A program is missing.</exception>
     public static void Write(IReadOnlyList<ProductFile> files, string path)
     {
         foreach (string name in Named)
         {
             if (files.All(file => file.Name != name))
-                throw new PackageException($"{name} is not among the files. Publish it there before.");
+                throw new PackageException($"{name} is missing from the folder \"files\". Publish it there first.");
         }
 
         var groups = files.Where(file => !Named.Contains(file.Name))

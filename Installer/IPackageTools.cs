@@ -2,26 +2,26 @@ using System.Collections.Generic;
 
 namespace ScoutFs.Installer;
 
-/// <summary>What makes packages on a system.</summary>
+/// <summary>The tools that build and sign MSI packages on one OS.</summary>
 internal interface IPackageTools
 {
-    /// <summary>Makes a package out of sources.</summary>
-    /// <param name="folder">What paths in the sources are relative to.</param>
-    /// <param name="sources">The sources, by absolute paths.</param>
+    /// <summary>Compiles WiX sources into a package.</summary>
+    /// <param name="folder">Base directory for relative paths in the sources.</param>
+    /// <param name="sources">Absolute paths of the sources.</param>
     /// <param name="version">Version of the product.</param>
-    /// <param name="package">The package to make.</param>
-    /// <exception cref="PackageException">It failed; the tools have said why.</exception>
+    /// <param name="package">Path of the package to create.</param>
+    /// <exception cref="PackageException">A tool failed and has printed the cause.</exception>
     void Compile(string folder, IReadOnlyList<string> sources, string version, string package);
 
     /// <summary>Changes the tables of a package.</summary>
     /// <param name="package">The package.</param>
-    /// <param name="statements">In the SQL of Windows Installer.</param>
-    /// <exception cref="PackageException">A statement was refused.</exception>
+    /// <param name="statements">Windows Installer SQL statements.</param>
+    /// <exception cref="PackageException">A statement failed.</exception>
     void Execute(string package, IReadOnlyList<string> statements);
 
     /// <summary>Adds Authenticode signatures to files, in place.</summary>
     /// <param name="settings">The certificate and the timestamp server.</param>
     /// <param name="paths">Programs, libraries, PowerShell files or packages.</param>
-    /// <exception cref="PackageException">It failed; the tool has said why.</exception>
+    /// <exception cref="PackageException">The tool failed and has printed the cause.</exception>
     void Sign(SigningSettings settings, IReadOnlyList<string> paths);
 }

@@ -3,7 +3,7 @@ using System.IO;
 
 namespace ScoutFs.Installer;
 
-/// <summary>wixl and msibuild, of msitools, and osslsigncode.</summary>
+/// <summary>Builds with wixl and msibuild from msitools, and signs with osslsigncode.</summary>
 internal sealed class LinuxPackageTools : IPackageTools
 {
     private const string Remedy = "\"apt-get install wixl msitools\" installs it on Debian and Ubuntu.";

@@ -8,15 +8,15 @@ using System.Text;
 namespace ScoutFs.Installer;
 
 /// <summary>A file that is installed.</summary>
-/// <param name="Folder">Where it goes.</param>
-/// <param name="Name">Its name.</param>
-/// <param name="Version">Its version, as Windows Installer compares it; null: it has none.</param>
+/// <param name="Folder">The destination folder.</param>
+/// <param name="Name">The file name.</param>
+/// <param name="Version">The version that Windows Installer compares; null if the file has none.</param>
 internal sealed record ProductFile(ProductFolder Folder, string Name, string? Version)
 {
-    /// <summary>Its key in the tables.</summary>
+    /// <summary>The file's key in the MSI tables.</summary>
     public string Id => (Folder.Prefix + Name).Replace('-', '_');
 
-    /// <summary>Identity of its component: that of the same file in any other version.</summary>
+    /// <summary>The component GUID, which is the same for this file in every version.</summary>
     public Guid ComponentId
     {
         get
@@ -24,16 +24,16 @@ internal sealed record ProductFile(ProductFolder Folder, string Name, string? Ve
             string name = (Folder.Prefix + Name).ToLowerInvariant();
             byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes("ScoutFs/" + name));
 
-            // A random GUID by its form; readers of RFC 9562 would call it version 8, which older tools do not know.
+            // Formatted as a version 4 GUID. RFC 9562 would use version 8, which older tools do not recognize.
             hash[6] = (byte)((hash[6] & 0x0f) | 0x40);
             hash[8] = (byte)((hash[8] & 0x3f) | 0x80);
             return new Guid(hash.AsSpan(0, 16), bigEndian: true);
         }
     }
 
-    /// <summary>All files that are to be installed, by folder and name.</summary>
-    /// <param name="source">Holds a folder for each <see cref="ProductFolder"/>.</param>
-    /// <exception cref="PackageException">There is something that cannot be installed.</exception>
+    /// <summary>Lists all files to install, sorted by folder and name.</summary>
+    /// <param name="source">Contains a folder for each <see cref="ProductFolder"/>.</param>
+    /// <exception cref="PackageException">A folder is missing or contains a subfolder.</exception>
     public static IReadOnlyList<ProductFile> ReadAll(string source) =>
         [.. ProductFolder.All.SelectMany(folder => ReadAll(source, folder))];
 
@@ -41,9 +41,9 @@ internal sealed record ProductFile(ProductFolder Folder, string Name, string? Ve
     {
         string folder = Path.Combine(source, target.Source);
         if (!Directory.Exists(folder))
-            throw new PackageException($"There is no folder {folder}. \"dotnet run build.cs msi\" makes it.");
+            throw new PackageException($"Folder {folder} does not exist. Run \"dotnet run build.cs msi\".");
         if (Directory.EnumerateDirectories(folder).FirstOrDefault() is { } inner)
-            throw new PackageException($"{inner} is a folder; the installer takes the files of {target.Source} alone.");
+            throw new PackageException($"{inner} is a folder, but {target.Source} may contain only files.");
         return Directory.EnumerateFiles(folder)
             .Order(StringComparer.Ordinal)
             .Select(path => new ProductFile(target, Path.GetFileName(path), FileVersions.Read(path)));

@@ -7,16 +7,16 @@ using ScoutFs.Installer.Debian;
 
 namespace ScoutFs.Installer;
 
-/// <summary>Builds installers out of published programs, for <c>dotnet run build.cs msi</c> and <c>deb</c>.</summary>
+/// <summary>Builds installers from published programs, for <c>dotnet run build.cs msi</c> and <c>deb</c>.</summary>
 internal static class Program
 {
     private const string Usage = """
         ScoutFs.Installer FOLDER PACKAGE [VERSION]
 
-          FOLDER   holds everything that is to be installed: the folder `files` with the programs; for Windows also
-                   `module` with the module for PowerShell, and `module-help` with its help
-          PACKAGE  what to make: a name that ends in .msi or .deb
-          VERSION  three numbers, 1.2.3; this program's own version without it
+          FOLDER   contains everything to install: the folder `files` with the programs, and for Windows also
+                   `module` with the PowerShell module and `module-help` with its help
+          PACKAGE  the package to create: a name that ends in .msi or .deb
+          VERSION  three numbers, such as 1.2.3 (default: this program's version)
 
         An .msi and its programs are signed if SCOUTFS_SIGN_CERTIFICATE is set: see docs/how-to/install-windows.md.
         """;
@@ -38,7 +38,7 @@ internal static class Program
             else if (OperatingSystem.IsLinux())
                 DebianPackage.Build(folder, package, version);
             else
-                throw new PackageException("A package for Debian is made on Linux: its programs are asked for help.");
+                throw new PackageException("Build the Debian package on Linux: its programs generate the man pages.");
             return 0;
         }
         catch (Exception exception) when (exception is PackageException or IOException or UnauthorizedAccessException)

@@ -12,9 +12,9 @@ internal static class ProgramHeaders
     private const DebugDirectoryEntryType ExtendedCharacteristics = (DebugDirectoryEntryType)20;
     private const int CetCompatible = 1;
 
-    /// <summary>Refuses a .NET program that asks for hardware shadow stacks (CET): on processors that have them it
-    /// would not start on Windows builds without later updates. Other files pass.</summary>
-    /// <exception cref="PackageException">It asks for them, or is not a valid program.</exception>
+    /// <summary>Rejects a .NET program that enables hardware shadow stacks (CET). On CPUs that support them, it would
+    /// not start on unpatched Windows. Other files pass.</summary>
+    /// <exception cref="PackageException">The program enables them or is invalid.</exception>
     public static void RequireNoShadowStacks(string path)
     {
         if (Path.GetExtension(path) != ".exe" || !File.Exists(Path.ChangeExtension(path, ".runtimeconfig.json")))

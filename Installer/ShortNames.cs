@@ -8,7 +8,8 @@ namespace ScoutFs.Installer;
 /// <summary>Short (8.3) file names, which the File table requires and wixl does not generate.</summary>
 internal static partial class ShortNames
 {
-    /// <summary>Enters a short name for each file that needs one. It is the same in every version.</summary>
+    /// <summary>Returns SQL that sets a short name for each file that needs one. The name is the same in every
+    /// version.</summary>
     public static IEnumerable<string> Statements(IEnumerable<ProductFile> files) =>
         from file in files
         where !ShortName().IsMatch(file.Name)

@@ -6,8 +6,8 @@ using System.Text;
 
 namespace ScoutFs.Installer;
 
-/// <summary>Statements in the SQL of Windows Installer, each ended by a semicolon at the end of a line; lines that
-/// begin with -- are comments. A string that is broken over lines has neither spaces nor anything else there.</summary>
+/// <summary>Parses a script of Windows Installer SQL. A statement ends with a semicolon at the end of a line, and lines
+/// that begin with -- are comments. A string literal that spans lines is joined without whitespace.</summary>
 internal static class SqlScript
 {
     /// <summary>Reads a script.</summary>

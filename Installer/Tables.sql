@@ -1,7 +1,7 @@
--- What wixl has no elements for, or gets wrong, in the SQL of Windows Installer. It is run on both systems, after the
--- compiler, so that both make the same tables.
+-- Windows Installer SQL for what wixl has no elements for or gets wrong. It runs after the compiler on both Linux and
+-- Windows, so that both produce the same tables.
 
--- The folder of the programs in PATH, for everybody: "=" sets it, "-" takes it away again, "*" means all users.
+-- Adds the program folder to PATH: "=" sets the value, "-" removes it on uninstall, and "*" means all users.
 CREATE TABLE `Environment` (
   `Environment` CHAR(72) NOT NULL, `Name` CHAR(255) NOT NULL LOCALIZABLE, `Value` CHAR(255) LOCALIZABLE,
   `Component_` CHAR(72) NOT NULL PRIMARY KEY `Environment`);
@@ -11,9 +11,8 @@ UPDATE `Component` SET `Condition` = 'ADDPATH <> "0"' WHERE `Component` = 'Searc
 INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES ('RemoveEnvironmentStrings', 3300);
 INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES ('WriteEnvironmentStrings', 5200);
 
--- The service starts two minutes after the machine (3), when disks and networks are there; it has failed also when it
--- ends by itself and says so (4); and it has 120 s to leave its volumes when the machine ends (7). All of that at
--- installation and repair: 1 + 4.
+-- Service settings: delayed start, two minutes after boot, when disks and networks are up (3); exiting with an error
+-- counts as a failure (4); a preshutdown timeout of 120 s to unmount volumes (7). Applied on install and repair: 1 + 4.
 CREATE TABLE `MsiServiceConfig` (
   `MsiServiceConfig` CHAR(72) NOT NULL, `Name` CHAR(255) NOT NULL, `Event` SHORT NOT NULL, `ConfigType` LONG NOT NULL,
   `Argument` CHAR(255), `Component_` CHAR(72) NOT NULL PRIMARY KEY `MsiServiceConfig`);
@@ -25,8 +24,8 @@ INSERT INTO `MsiServiceConfig` (`MsiServiceConfig`, `Name`, `Event`, `ConfigType
   VALUES ('Preshutdown', 'ScoutFs', 5, 7, '120000', 'Service');
 INSERT INTO `InstallExecuteSequence` (`Action`, `Sequence`) VALUES ('MsiConfigureServices', 5850);
 
--- Configuration and logs are for administrators: whoever writes the one tells a service with all rights what to do,
--- and the other has names of files. The folder stays for ever: 0x10.
+-- Only administrators may access the configuration, which controls a SYSTEM service, and the logs, which contain file
+-- names. The folder is permanent: 0x10.
 CREATE TABLE `MsiLockPermissionsEx` (
   `MsiLockPermissionsEx` CHAR(72) NOT NULL, `LockObject` CHAR(72) NOT NULL, `Table` CHAR(32) NOT NULL,
   `SDDLText` CHAR(0) NOT NULL, `Condition` CHAR(255) PRIMARY KEY `MsiLockPermissionsEx`);
@@ -57,13 +56,13 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
 -- Every name needs a short (8.3) form, which wixl does not generate. The builder adds those of files.
 UPDATE `Directory` SET `DefaultDir` = 'WINDOWSP|WindowsPowerShell' WHERE `Directory` = 'POWERSHELLDIR';
 
--- Custom actions that undo: a program (18) with all rights (0x800) in the script (0x400) of rollbacks (0x100), whose
--- failure changes nothing (0x40).
+-- Rollback actions: a program (18) run as SYSTEM (0x800) in the script (0x400) for rollback (0x100), whose failure is
+-- ignored (0x40).
 UPDATE `CustomAction` SET `Type` = 3410 WHERE `Action` = 'AddFirewallRulesUndo';
 UPDATE `CustomAction` SET `Type` = 3410 WHERE `Action` = 'RemoveFirewallRulesUndo';
 
--- The service starts by a program of Windows (34), with the same bits: as a row of ServiceControl a mistake in the
--- configuration would undo an installation. Rollbacks start it again, too, since they do not know who stopped it.
+-- A Windows program (34) starts the service, with the same flags. With a ServiceControl row, a configuration error
+-- would roll back the installation. A rollback also restarts the service, since it cannot tell what stopped it.
 INSERT INTO `CustomAction` (`Action`, `Type`, `Source`, `Target`)
   VALUES ('StartService', 3170, 'INSTALLDIR', '[System64Folder]sc.exe start ScoutFs');
 INSERT INTO `CustomAction` (`Action`, `Type`, `Source`, `Target`)
@@ -77,13 +76,13 @@ INSERT INTO `InstallExecuteSequence` (`Action`, `Condition`, `Sequence`)
 UPDATE `InstallExecuteSequence` SET `Condition` = 'NOT Installed OR REMOVE OR REINSTALL'
   WHERE `Action` = 'StopServices';
 
--- What passes from the user's part of an installation to that of the system.
+-- Properties that are passed from the user's process to the elevated part of the installation.
 DELETE FROM `Property` WHERE `Property` = 'SecureCustomProperties';
 INSERT INTO `Property` (`Property`, `Value`) VALUES ('SecureCustomProperties',
   'ADDPATH;CONFIG;FIREWALL;INSTALLDIR;NEWERVERSION;OLDADDPATH;OLDFIREWALL;
   OLDINSTALLDIR;OLDWINFSP;OTHERVERSION;REQUIREWINFSP;STARTSERVICE;WINDOWSBUILD;WINFSP');
 
--- What the window of the installation says while these take their time.
+-- Progress messages for these actions.
 CREATE TABLE `ActionText` (
   `Action` CHAR(72) NOT NULL, `Description` CHAR(64) LOCALIZABLE, `Template` CHAR(128) LOCALIZABLE
   PRIMARY KEY `Action`);

@@ -6,24 +6,24 @@ using System.IO;
 
 namespace ScoutFs.Installer;
 
-/// <summary>Runs programs of others, which print what they have to say.</summary>
+/// <summary>Runs external tools, which print their own diagnostics.</summary>
 internal static class Tool
 {
-    /// <summary>Runs one.</summary>
-    /// <param name="folder">Its working directory.</param>
-    /// <param name="remedy">Where to get it.</param>
-    /// <param name="program">Its name or path.</param>
-    /// <param name="arguments">Its arguments.</param>
-    /// <exception cref="PackageException">It is missing, or has failed.</exception>
+    /// <summary>Runs a tool.</summary>
+    /// <param name="folder">The working directory.</param>
+    /// <param name="remedy">How to get the tool, shown if it is missing.</param>
+    /// <param name="program">The tool's name or path.</param>
+    /// <param name="arguments">The arguments.</param>
+    /// <exception cref="PackageException">The tool is missing or failed.</exception>
     public static void Run(string folder, string remedy, string program, IEnumerable<string> arguments) =>
         Run(new ProcessStartInfo(program, arguments) { WorkingDirectory = folder }, remedy, _ => { });
 
-    /// <summary>Runs one that every system has, or that was just built, and answers what it prints. It finds others of
-    /// its working directory by their names, as when it is installed.</summary>
-    /// <param name="folder">Its working directory.</param>
-    /// <param name="program">Its name or path.</param>
-    /// <param name="arguments">Its arguments.</param>
-    /// <exception cref="PackageException">It is missing, or has failed.</exception>
+    /// <summary>Runs a standard tool or a newly built program and returns its standard output. The working directory is
+    /// prepended to PATH, so that programs find each other as they do when installed.</summary>
+    /// <param name="folder">The working directory.</param>
+    /// <param name="program">The tool's name or path.</param>
+    /// <param name="arguments">The arguments.</param>
+    /// <exception cref="PackageException">The tool is missing or failed.</exception>
     public static string Read(string folder, string program, IEnumerable<string> arguments)
     {
         string output = "";
@@ -46,7 +46,7 @@ internal static class Tool
             use(process);
             process.WaitForExit();
             if (process.ExitCode != 0)
-                throw new PackageException($"{name} failed with exit code {process.ExitCode}; it has said why above.");
+                throw new PackageException($"{name} failed with exit code {process.ExitCode}; see its output above.");
         }
         catch (Win32Exception)
         {

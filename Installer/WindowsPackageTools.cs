@@ -6,13 +6,13 @@ using System.Runtime.InteropServices;
 
 namespace ScoutFs.Installer;
 
-/// <summary>The WiX Toolset 3, and Windows Installer itself for the tables.</summary>
+/// <summary>Builds with WiX Toolset 3, and edits the tables through the Windows Installer API.</summary>
 internal sealed class WindowsPackageTools : IPackageTools
 {
-    private const string Remedy = "It belongs to the WiX Toolset 3.14: https://github.com/wixtoolset/wix3/releases";
+    private const string Remedy = "It is part of WiX Toolset 3.14: https://github.com/wixtoolset/wix3/releases";
     private const string Library = "msi.dll";
 
-    // MSIDBOPEN_TRANSACT, which the call takes in the place of a string.
+    // MSIDBOPEN_TRANSACT, which MsiOpenDatabase takes in place of a string pointer.
     private const nint Transacted = 1;
 
     /// <inheritdoc/>
@@ -62,7 +62,7 @@ internal sealed class WindowsPackageTools : IPackageTools
         foreach (string path in paths)
         {
             Tool.Run(
-                ".", "It belongs to the Windows SDK; add its folder to PATH.", "signtool.exe",
+                ".", "It is part of the Windows SDK; add its folder to PATH.", "signtool.exe",
                 ["sign", "/q", "/fd", "sha256", "/sha1", settings.Certificate, .. timestamp, path]);
         }
     }
@@ -70,7 +70,7 @@ internal sealed class WindowsPackageTools : IPackageTools
     private static void Check(uint error, string subject)
     {
         if (error != 0)
-            throw new PackageException($"Windows Installer refuses this with error {error}: {subject}");
+            throw new PackageException($"Windows Installer failed with error {error}: {subject}");
     }
 
     [DllImport(Library, EntryPoint = "MsiOpenDatabaseW", CharSet = CharSet.Unicode)]

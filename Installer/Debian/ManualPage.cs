@@ -6,10 +6,10 @@ using System.Text.RegularExpressions;
 
 namespace ScoutFs.Installer.Debian;
 
-/// <summary>A page for man(1), made of what a program prints for <c>--help</c>.</summary>
+/// <summary>Generates a man page from a program's <c>--help</c> output.</summary>
 /// <remarks>
-/// That is sections, "Options:" and what is indented below it, and paragraphs that are not indented. In a section two
-/// blanks stand between a term and its text, which goes on in lines that are indented further.
+/// The input consists of sections (a title such as "Options:" followed by indented lines) and unindented paragraphs.
+/// Within a section, two spaces separate a term from its text, and continuation lines are indented further.
 /// </remarks>
 internal sealed partial class ManualPage
 {
@@ -26,7 +26,7 @@ internal sealed partial class ManualPage
         Line(".SH NAME");
         Line($"{name} \\- {Text(FirstSentence().Match(meaning).Value)}");
 
-        // Readers of such pages look for it first.
+        // By convention the synopsis comes first.
         Line(".SH SYNOPSIS");
         Line(Text(lines.SkipWhile(line => line != "Usage:").Skip(1).FirstOrDefault("").Trim()));
         string section = "";
@@ -59,15 +59,15 @@ internal sealed partial class ManualPage
         Line(string.Join(",\n", pages));
     }
 
-    /// <summary>Makes a page.</summary>
-    /// <param name="name">Its name: "scoutfs-mkfs".</param>
-    /// <param name="help">What the program prints.</param>
+    /// <summary>Generates a page.</summary>
+    /// <param name="name">The page name, such as "scoutfs-mkfs".</param>
+    /// <param name="help">The program's help output.</param>
     /// <param name="version">The program's version.</param>
     /// <param name="related">Names of other pages.</param>
     public static string Make(string name, string help, string version, IEnumerable<string> related) =>
         new ManualPage(name, help, version, related)._page.ToString();
 
-    /// <summary>Names of the commands that a help lists.</summary>
+    /// <summary>Returns the names of the commands that a help text lists.</summary>
     public static IReadOnlyList<string> CommandsOf(string help)
     {
         var commands = new List<string>();
@@ -108,7 +108,7 @@ internal sealed partial class ManualPage
     {
         foreach (string line in lines)
         {
-            // A list in it: "  name: meaning".
+            // A list item of the form "  name: meaning".
             if (line.StartsWith(Indent, StringComparison.Ordinal) && line.Split(": ", 2) is [var term, var meaning])
                 WriteTerm(term.Trim(), meaning);
             else
@@ -148,7 +148,7 @@ internal sealed partial class ManualPage
 
     private void Line(string line) => _page.Append(line).Append('\n');
 
-    /// <summary>Text that means nothing to the formatter.</summary>
+    /// <summary>Escapes text for troff.</summary>
     private static string Text(string text)
     {
         string plain = text.Replace("\\", "\\e").Replace("-", "\\-").Replace("'", "\\(aq").Replace("`", "\\(ga")

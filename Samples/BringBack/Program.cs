@@ -1,4 +1,4 @@
-// Brings contents back that programs wait for, from the copies of CopyChanges, the other sample, until it is ended:
+// Recalls the offline files that applications wait for, from the copies that CopyChanges made. Runs until stopped:
 //
 //     BringBack /mnt/archive /tape
 
@@ -25,7 +25,7 @@ await foreach (var waiting in volume.ListWaitingAsync(follows: true))
     catch (ScoutFsException exception) when (
         exception.Error is ScoutFsError.NotFound or ScoutFsError.ContentsChanged)
     {
-        // The file is gone, and nobody waits any more.
+        // The file was deleted or changed, so nothing waits for this version any more.
     }
 }
 
@@ -35,7 +35,7 @@ async Task StageAsync(WaitingReader waiting)
 {
     var file = await volume.GetFileAsync(waiting.Ino);
 
-    // Several may have waited for the same file.
+    // An earlier waiter for the same file may already have caused it to be staged.
     if (file.OfflineBytes == 0)
         return;
     try
@@ -46,7 +46,7 @@ async Task StageAsync(WaitingReader waiting)
     }
     catch (Exception exception) when (exception is IOException and not ScoutFsException)
     {
-        // Better an error than a wait without end.
+        // Fail the waiters so that they do not block forever.
         int count = await volume.FailWaitingAsync(waiting.Ino);
         await Console.Error.WriteLineAsync(
             $"{file.Version}: {exception.Message} Programs that got an error instead: {count}.");

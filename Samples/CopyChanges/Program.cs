@@ -1,8 +1,8 @@
-// Copies every file whose contents have changed since the last run, and frees its blocks on the volume:
+// Copies every file whose data has changed since the last run, and releases its blocks on the volume:
 //
 //     CopyChanges /mnt/archive /tape
 //
-// Whoever reads such a file waits until BringBack, the other sample, has brought its contents back.
+// A reader of a released file blocks until the BringBack sample has staged its data.
 
 using System;
 using System.IO;
@@ -21,7 +21,7 @@ string archive = args[1];
 string place = Path.Combine(archive, "place");
 string tag = XattrName.Tagged(XattrTags.Hidden | XattrTags.Searchable, "sample.copied");
 
-// No change is missed: a batch counts only when all of it has been copied.
+// The cursor is saved only after a whole batch has been copied, so no change is missed.
 var after = File.Exists(place) ? ChangeCursor.Parse(await File.ReadAllTextAsync(place)) : null;
 await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Contents, after))
 {
@@ -34,7 +34,7 @@ await foreach (var batch in volume.ReadChangesAsync(ChangeKind.Contents, after))
         catch (ScoutFsException exception) when (
             exception.Error is ScoutFsError.NotFound or ScoutFsError.ContentsChanged)
         {
-            // It is gone, or comes again with what it has now.
+            // The file was deleted, or it changed and will appear in a later batch.
         }
     }
 
@@ -48,7 +48,7 @@ async Task CopyAsync(ulong ino)
 {
     var file = await volume.GetFileAsync(ino);
 
-    // Nobody can change a file while a part of it is in the archive alone: that has its contents.
+    // A file cannot change while it has offline blocks, so the archive already has its data.
     if (file.Size == 0 || file.OfflineBytes > 0)
         return;
     await using (var contents = volume.OpenContents(file.Version))
@@ -58,7 +58,7 @@ async Task CopyAsync(ulong ino)
     Console.WriteLine($"{file.Version} {file.Size}");
 }
 
-// Returns when it would stay over a crash. Blocks are freed after that only.
+// Returns once the data is durable. Blocks must not be released before that.
 static async Task WriteAsync(string path, Stream contents)
 {
     await using var file = new FileStream(path, FileMode.Create);
