@@ -109,14 +109,16 @@ manual how-to/run-the-archiver "Set policies for directories"
 manual how-to/run-the-archiver "Run it as a service"
 
 enter "scoutfs-archiver archive /mnt/archive"
+manual how-to/restore-files "Undelete a directory"
+seq 500 | cmp - /mnt/archive/drafts/letter
+enter "scoutfs-archiver clean"
+
 enter "scoutfs-archiver explain /mnt/archive/report.odt /mnt/archive/projects/clear*"
 version=$(sed -En '/inode/ { s/.*inode +([0-9]+), data_version ([0-9]+).*/\1.\2/p; q }' output.log)
 seq 4000 >report.new
 mv report.new /mnt/archive/report.odt
 manual how-to/restore-files "Restore an earlier version"
 seq 1000 | cmp - /mnt/archive/report-old.odt
-manual how-to/restore-files "Undelete a directory"
-seq 500 | cmp - /mnt/archive/drafts/letter
 
 cp -a /mnt/archive expected
 enter "scoutfs-archiver release /mnt/archive/projects"
