@@ -21,14 +21,14 @@ using XattrTags = ScoutFs.Client.XattrTags;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>archive DIR [FILES]</c>: what an archive agent learns through the client library of a mounted volume of so many
-/// files. <c>archive DIR transfers</c>: how fast it moves contents, and how long readers wait for them.
+/// <c>archive DIR [FILES]</c>: measures an archive agent's queries through the client library on a volume with that
+/// many files. <c>archive DIR transfers</c>: measures data transfer rates and recall latency.
 /// </summary>
-/// <remarks>Every file has an attribute that is searched for and summed. The engine makes the files in this process, in
-/// image files in DIR; then a node of its own has them mounted.</remarks>
+/// <remarks>Every file has an xattr that is searched and totaled. The engine creates the files in this process, in
+/// image files in DIR; a separate daemon then mounts them.</remarks>
 internal static class ArchiveRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "archive";
 
     private const int FilesPerDirectory = 1000;
@@ -38,7 +38,7 @@ internal static class ArchiveRates
     private static readonly string Tag = XattrName.InTotal("rates", new TotalName(1, 2, 3), XattrTags.Searchable);
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length == 0 || !File.Exists(ScoutFsProgram.Path))
@@ -116,7 +116,7 @@ internal static class ArchiveRates
         await CountItemsAsync(volume, last!);
     }
 
-    // What an archiver does with each change: finds, describes, reads, tags and releases the file.
+    // Handles each change as an archiver would: finds, describes, reads, tags and releases the file.
     private static async Task CountItemsAsync(ScoutFsVolume volume, ChangeCursor after)
     {
         using var node = await NodeAdminClient.FindAsync(volume.MountPoint, None);
@@ -143,7 +143,7 @@ internal static class ArchiveRates
         double Each(string counter) => (double)(now[counter] - before[counter]) / count;
     }
 
-    // The same number of files, all over the volume.
+    // Changes a fixed number of files, spread over the volume.
     private static void Change(ScoutFsVolume volume, int files, int round)
     {
         for (int i = 0; i < ChangedFiles; i++)
@@ -158,7 +158,7 @@ internal static class ArchiveRates
         }
     }
 
-    // Changes are told when they are durable: what is measured is the pass that finds all of them.
+    // The feed reports changes once they are durable, so only the pass that finds all of them is timed.
     private static async Task<double> ReadChangesAsync(ScoutFsVolume volume, ChangeCursor after)
     {
         while (true)

@@ -16,7 +16,7 @@ using static ScoutFs.Benchmarks.Figures;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Contents to the archive and back, and how long readers wait for them beside thousands of others.</summary>
+/// <summary>Measures copy, release and stage rates, and recall latency with thousands of other waiters.</summary>
 internal static class ArchiveTransfers
 {
     private const int Files = 2000;
@@ -27,10 +27,10 @@ internal static class ArchiveTransfers
     private const int Workers = 8;
     private const int StackBytes = 128 << 10;
 
-    // In their order: the directories are made one after the other.
+    // The directories are created in this order.
     private static readonly string[] Offline = ["0", "1", "2"];
 
-    /// <summary>Makes files whose contents are in the archive alone.</summary>
+    /// <summary>Creates offline files.</summary>
     public static async Task FillAsync(FileSystem fs)
     {
         var offline = new ArchiveAttributes { DataVersion = 1, Size = SmallBytes, IsOffline = true };
@@ -46,7 +46,7 @@ internal static class ArchiveTransfers
         }
     }
 
-    /// <summary>Measures and prints all of it.</summary>
+    /// <summary>Runs all measurements and prints the results.</summary>
     public static async Task MeasureAsync(ScoutFsVolume volume)
     {
         byte[] small = Filled(SmallBytes);
@@ -66,7 +66,7 @@ internal static class ArchiveTransfers
         int threads = await CountThreadsAsync(volume);
         var readers = StartReaders(volume);
 
-        // Asking costs the node more than waiting.
+        // Poll rarely: listing the waiters costs the daemon more than the waiters do.
         FileVersion[] waited;
         do
         {
@@ -117,7 +117,7 @@ internal static class ArchiveTransfers
         double[] seconds = new double[2];
         for (int i = 0; i < seconds.Length; i++)
         {
-            // Half of them one after the other, half by several at a time.
+            // Process the first half sequentially and the second half concurrently.
             var half = files[(i * files.Length / 2)..((i + 1) * files.Length / 2)];
             var options = new ParallelOptions { MaxDegreeOfParallelism = i == 0 ? 1 : Workers };
             long start = Stopwatch.GetTimestamp();
@@ -135,7 +135,7 @@ internal static class ArchiveTransfers
         Print($"{what}: {LargeBytes / 1e6 / Stopwatch.GetElapsedTime(start).TotalSeconds:n0} MB/s");
     }
 
-    // A program reads one offline file after the other; an agent that follows the queue brings each.
+    // One thread reads offline files sequentially while an agent follows the wait queue and stages each.
     private static async Task RecallAsync(ScoutFsVolume volume, string name, byte[] contents, string beside)
     {
         string folder = Path.Combine(volume.MountPoint, name);

@@ -12,7 +12,7 @@ namespace ScoutFs.Benchmarks;
 /// processes, and prints the ratios of the medians.</summary>
 internal static class BuildComparison
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "windows-against";
 
     /// <summary>The line that precedes the results of a run: a name and a rate on each line.</summary>

@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Stores a commit's sorted items in a log tree, in memory, against one walk an item.</summary>
+/// <summary>Compares bulk insertion of a commit's sorted items into a log tree with one tree walk per item.</summary>
 public class BulkInsertBenchmarks : IDisposable
 {
     private const int Items = 100_000;

@@ -18,7 +18,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Nodes of this process that have one volume in memory, with real connections between them.</summary>
+/// <summary>Nodes in this process that share an in-memory volume and communicate over loopback.</summary>
 internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
 {
     private const uint Loopback = 0x7f000001;
@@ -28,14 +28,13 @@ internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
     private readonly List<ClusterNode> _nodes = [];
     private ClusterCredentials? _credentials;
 
-    /// <summary>The nodes; the first leads.</summary>
+    /// <summary>The nodes; the first is the leader.</summary>
     public IReadOnlyList<ClusterNode> Nodes => _nodes;
 
-    /// <summary>Makes a volume and mounts it on some nodes.</summary>
-    /// <param name="nodes">How many.</param>
-    /// <param name="isProtected">Connections are protected by TLS, with one certificate for all; else they are in plain
-    /// text.</param>
-    /// <param name="mount">Options of the mounts; null: the usual ones.</param>
+    /// <summary>Creates a volume and mounts it on several nodes.</summary>
+    /// <param name="nodes">The number of nodes.</param>
+    /// <param name="isProtected">Whether connections use TLS, with one certificate for all nodes.</param>
+    /// <param name="mount">The mount options, or null for the defaults.</param>
     public static async Task<ClusterInProcess> StartAsync(
         int nodes, bool isProtected = false, MountOptions? mount = null)
     {
@@ -63,7 +62,7 @@ internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
         return cluster;
     }
 
-    /// <summary>A port of this machine that nobody has.</summary>
+    /// <summary>Finds an unused local port.</summary>
     public static ushort FreePort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -98,6 +97,6 @@ internal sealed class ClusterInProcess : IFencing, IAsyncDisposable
         }
     }
 
-    // Nobody dies here.
+    // No node fails in a benchmark.
     ValueTask<bool> IFencing.FenceAsync(FenceRequest request, CancellationToken cancellationToken) => new(false);
 }

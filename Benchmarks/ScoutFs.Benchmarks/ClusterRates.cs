@@ -9,14 +9,14 @@ using static ScoutFs.Benchmarks.Figures;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>cluster MOUNT OTHER-MOUNT [ROUNDS]</c>: looking at and reading files of one node again and again, and two nodes
-/// that want the same file by turns.
+/// <c>cluster MOUNT OTHER-MOUNT [ROUNDS]</c>: measures repeated stats and reads on one node, and alternating access to
+/// one file from two nodes.
 /// </summary>
-/// <remarks>Both are mounts of one volume, by two nodes: <c>scoutfs up DIR --nodes 3</c> has them in DIR/1 and DIR/2.
-/// Leaves nothing behind.</remarks>
+/// <remarks>The mounts belong to two nodes of one volume, such as DIR/1 and DIR/2 of <c>scoutfs up DIR --nodes 3</c>.
+/// The files are deleted afterward.</remarks>
 internal static class ClusterRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "cluster";
 
     private const int Folders = 20;
@@ -26,7 +26,7 @@ internal static class ClusterRates
     private const int TurnsOfRound = 50;
     private const int DefaultRounds = 7;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length < 2)
@@ -61,7 +61,7 @@ internal static class ClusterRates
 
         void Measure(string what, int count, Action work)
         {
-            // The first round is for the compiler, and fills whatever caches there are.
+            // Warm up the JIT compiler and the caches.
             work();
             double[] times = new double[rounds];
             for (int round = 0; round < rounds; round++)
@@ -114,7 +114,7 @@ internal static class ClusterRates
             at += read;
     }
 
-    // Each finds what the other has written.
+    // Each node verifies what the other has written.
     private static void TakeTurns(string path, string otherPath)
     {
         using var one = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);

@@ -3,10 +3,10 @@ using ScoutFs.Volume.Format;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Hands out one block after the other and keeps no account.</summary>
+/// <summary>Allocates consecutive blocks and ignores frees.</summary>
 internal sealed class CountingAllocator : IBlockAllocator
 {
-    /// <summary>The next one.</summary>
+    /// <summary>The next block to allocate.</summary>
     public ulong Next { get; set; } = FormatConstants.FirstMetaBlkno;
 
     /// <inheritdoc/>

@@ -7,10 +7,10 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>The checksum of a block against the plain loop over the CRC instruction.</summary>
+/// <summary>Compares the block checksum with a plain loop over the CRC instruction.</summary>
 /// <remarks>
-/// The sizes are those that occur: a small and a large block without the four bytes of the checksum itself, at their
-/// real alignment, and a typical xattr name. The block is in the cache, so this is the greatest speed there can be.
+/// The sizes are realistic: a small and a large block without their four checksum bytes, at their real alignment, and a
+/// typical xattr name. The data is in the CPU cache, so the result is an upper bound.
 /// </remarks>
 public class Crc32CBenchmarks
 {
@@ -28,7 +28,7 @@ public class Crc32CBenchmarks
     [GlobalSetup]
     public void Fill()
     {
-        // As in the block pool: blocks are aligned to pages, and the checksum starts after its own four bytes.
+        // As in the block pool: blocks are page-aligned, and the checksummed range starts at byte 4.
         _block = GC.AllocateUninitializedArray<byte>(ByteCount + (2 * Page), pinned: true);
         new Prng(1).Fill(_block);
         nint address = Marshal.UnsafeAddrOfPinnedArrayElement(_block, 0);

@@ -6,7 +6,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Checksum variants that this CPU can run, over a large block: is the right one chosen?</summary>
+/// <summary>Compares the checksum variants that this CPU supports, to verify that the fastest is selected.</summary>
 public class Crc32CVariantBenchmarks
 {
     private const int ByteCount = 65536;

@@ -12,13 +12,13 @@ namespace ScoutFs.Benchmarks;
 /// threads on another filesystem. The files stay.</summary>
 internal static class CreateRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "creates";
 
     private const int FilesOfThread = 3000;
     private const int Rounds = 7;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args is not [var peer, .. { Length: > 0 } mounts])

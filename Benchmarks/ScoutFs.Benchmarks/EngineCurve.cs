@@ -18,7 +18,7 @@ namespace ScoutFs.Benchmarks;
 /// background work included. A fixed piece of work beside each row says how fast the machine was just then.</remarks>
 internal static class EngineCurve
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "curve";
 
     // Operations whose cost a row is about: cached ones go over the same names again and again.
@@ -29,7 +29,7 @@ internal static class EngineCurve
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length == 0)

@@ -20,7 +20,7 @@ namespace ScoutFs.Benchmarks;
 /// <remarks>The volume lies in image files in DIR, of which ROUNDS + 4 GiB are written.</remarks>
 internal static class EngineOnDisk
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "disk";
 
     private const int CommitsPerRound = 50;
@@ -35,7 +35,7 @@ internal static class EngineOnDisk
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length == 0)

@@ -20,7 +20,7 @@ namespace ScoutFs.Benchmarks;
 /// <remarks>The volume lies in image files in DIR.</remarks>
 internal static class EngineOverwrites
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "overwrites";
 
     private const int BlockBytes = FormatConstants.SmallBlockBytes;
@@ -30,7 +30,7 @@ internal static class EngineOverwrites
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length == 0)

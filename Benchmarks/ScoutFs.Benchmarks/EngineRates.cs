@@ -14,7 +14,7 @@ namespace ScoutFs.Benchmarks;
 /// <remarks>One caller, so that a figure is about one core, commits and the leader's work included.</remarks>
 internal static class EngineRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "engine";
 
     private static readonly CancellationToken None = CancellationToken.None;

@@ -20,7 +20,7 @@ namespace ScoutFs.Benchmarks;
 /// <remarks>The volume lies in image files in DIR, of which 4 GiB are written.</remarks>
 internal static class EngineTransfers
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "transfers";
 
     private const int CallBytes = 1 << 20;
@@ -31,7 +31,7 @@ internal static class EngineTransfers
     private static readonly CancellationToken None = CancellationToken.None;
     private static readonly SortedDictionary<string, List<double>> Results = new(StringComparer.Ordinal);
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         if (args.Length == 0)

@@ -15,7 +15,7 @@ namespace ScoutFs.Benchmarks;
 /// takes; and how many a mount gets over the network.</summary>
 internal static class LockRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "locks";
 
     private const int Operations = 200_000;
@@ -29,7 +29,7 @@ internal static class LockRates
     private const int OneByOne = 1000;
     private const int AtOnce = 1000;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync()
     {
         foreach (int locks in new[] { 1000, 10_000, 100_000, ManyLocks })

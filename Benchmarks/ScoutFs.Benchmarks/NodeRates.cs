@@ -18,7 +18,7 @@ namespace ScoutFs.Benchmarks;
 /// directory of its own and all in one; and two that hand a file to and fro.</summary>
 internal static class NodeRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "nodes";
 
     private const int DefaultFiles = 200_000;
@@ -28,7 +28,7 @@ internal static class NodeRates
     private static readonly int[] Counts = [1, 2, 4, 8];
     private static readonly CancellationToken None = CancellationToken.None;
 
-    /// <summary>Runs it.</summary>
+    /// <summary>Runs the benchmark.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         int files = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : DefaultFiles;

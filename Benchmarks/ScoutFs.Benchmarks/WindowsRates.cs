@@ -23,7 +23,7 @@ namespace ScoutFs.Benchmarks;
 /// <remarks>What WinFsp allocates for its strings and buffers is not counted: they are made before.</remarks>
 internal static class WindowsRates
 {
-    /// <summary>First argument that chooses this program.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "windows";
 
     // The first ones are the compiler's.

@@ -1,12 +1,12 @@
 #:property PublishAot=false
 #:property IncludeProjectNameInArtifactsPaths=true
 
-// Makes the report of a comparison from what `run` has left in a folder:
+// Builds the report of a comparison from the results that `run` saved in a folder:
 //
 //     dotnet run Benchmarks/compare/report.cs -- FOLDER
 //
-// FOLDER/figures/NAME.ROUND holds a line "figure value unit" for each measurement. The report is printed in Markdown
-// and left in FOLDER as report.md and report.json; FOLDER/worst names the figures that are worth a profile.
+// FOLDER/figures/NAME.ROUND has one line "figure value unit" per measurement. The report is printed as Markdown and
+// saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile.
 
 using System;
 using System.Collections.Generic;
@@ -71,7 +71,7 @@ File.WriteAllLines(
 Console.Write(report);
 return 0;
 
-// How many times as good as a peer scoutfs is, whether the figure counts seconds or something per second.
+// The speedup of scoutfs over a peer, for both durations and rates.
 double? Ratio(string figure, string peer) => measured.Median(
     figure, [Ours, peer], pair => Measurements.IsLowerBetter(figure) ? pair[1] / pair[0] : pair[0] / pair[1]);
 
@@ -89,14 +89,14 @@ IEnumerable<Target> Targets()
         yield return new(figure, "≥ 0.8 × the lower of device and prototype", $"{share:F2}", share / 0.8);
     }
 
-    // Not of writes: a filesystem may answer these before they are on the device.
+    // Not for writes: a filesystem may complete those before they reach the device.
     const string Read = "rand_read4k_p50_us";
     double? added = measured.Median(Read, [Ours, Device], pair => pair[0] - pair[1]);
     double? part = added is { } us ? 60 / Math.Max(us, 1) : null;
     yield return new(Read, "≤ 60 µs more than the device", $"{added:F0}", part);
 }
 
-// To be so many times as fast as the fastest of some peers, of which not all need to be here.
+// A target speedup over the fastest of the given peers, some of which may not have been measured.
 Target Speed(string figure, double wanted, string[] others)
 {
     string[] present = [.. others.Where(peer => Ratio(figure, peer) is not null)];
@@ -141,7 +141,7 @@ string[] Lines(string name)
 string Cell(string figure, string peer)
     => Number(measured.Median(figure, peer)) + (Ratio(figure, peer) is { } ratio ? $" ({ratio:F2})" : "");
 
-// Three digits say enough; thousands are set apart.
+// Three significant digits, with thousands separators.
 string Number(double? value) => value switch
 {
     null => "–",
@@ -179,11 +179,11 @@ JsonObject Json() => new()
     })]),
 };
 
-/// <summary>What scoutfs is to reach in one figure.</summary>
-/// <param name="Figure">Its name.</param>
-/// <param name="Wanted">What is asked for.</param>
-/// <param name="Reached">What was measured, in the same terms; empty when nothing was.</param>
-/// <param name="Share">Reached as a part of wanted: 1 and more is enough. Null when nothing was measured.</param>
+/// <summary>The target for one figure of scoutfs.</summary>
+/// <param name="Figure">The name of the figure.</param>
+/// <param name="Wanted">The target.</param>
+/// <param name="Reached">The result in the same terms, or empty if it was not measured.</param>
+/// <param name="Share">The result divided by the target, which is met at 1 or more. Null if not measured.</param>
 internal sealed record Target(string Figure, string Wanted, string Reached, double? Share)
 {
     public string Verdict => Share switch { null => "not measured", >= 1 => "met", _ => "missed" };
@@ -194,7 +194,7 @@ internal sealed class Measurements
 {
     private readonly Dictionary<(string Figure, string Peer), SortedDictionary<int, double>> _values = [];
 
-    /// <summary>Reads a folder of files NAME.ROUND; a line that is no "figure value unit" is a remark.</summary>
+    /// <summary>Reads a folder of files NAME.ROUND. Lines other than "figure value unit" are comments.</summary>
     public Measurements(string folder)
     {
         foreach (string path in Directory.EnumerateFiles(folder))
@@ -213,7 +213,7 @@ internal sealed class Measurements
         }
     }
 
-    /// <summary>Everything that was measured, in the order of the alphabet.</summary>
+    /// <summary>Everything that was measured, in alphabetical order.</summary>
     public IEnumerable<string> Names => _values.Keys.Select(key => key.Peer).Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Whether less is better: times and memory, in contrast to rates.</summary>
@@ -228,8 +228,8 @@ internal sealed class Measurements
 
     public double? Median(string figure, string peer) => Median(figure, [peer], values => values[0]);
 
-    /// <summary>Median of what is computed from several peers, round by round: noise that lasts longer than a round
-    /// hits all of them. Null when no round has them all.</summary>
+    /// <summary>The median of a value computed per round from several peers, so that slow noise affects all of them
+    /// equally. Null if no round has all of them.</summary>
     public double? Median(string figure, string[] peers, Func<double[], double> compute)
     {
         if (!peers.All(peer => Has(figure, peer)))

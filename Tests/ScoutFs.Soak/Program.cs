@@ -21,75 +21,73 @@ using ScoutFs.Testing.Simulation;
 
 namespace ScoutFs.Soak;
 
-/// <summary>Runs simulations, or crashes of a real mount, for as long as one likes.</summary>
+/// <summary>Runs long simulations, and crash tests on real mounts.</summary>
 internal static class Program
 {
     private const string Help = """
         soak [MACHINE] [--seeds FIRST[-LAST]] [--ops N] [--rounds N] [--crashes N] [--threads N]
 
-          MACHINE      crash    cut the power at every write (the default)
-                       slow     the same on slow disks whose operations fail now and then
-                       merge    the same while log merges, srch compactions and orphan scans run;
-                                every other seed on slow disks
-                       flush    the same on disks so slow that what one part of a node has written is often lost
-                                by the failed flush of another; few power cuts
-                       recover  the same at every write of recoveries
-                       versions the same on few files that are overwritten while an archive agent copies them
-                       discard  the same on few files that are replaced all the time while free blocks are discarded;
-                                every other seed on slow disks
-                       full     the same on volumes that are full again and again: even seeds of data,
-                                odd ones of metadata
-                       errors   let each device operation fail in turn: once, for a while, for good;
-                                every other seed on slow disks
-                       model    compare every answer with the model, four callers, no crashes
-                       cluster  the same on 2 to 5 nodes that share a volume; every other seed while nodes die and
-                                networks fail
-                       mixed    the same, and some of the nodes speak as those with the Linux module do
-                       threads  the same as model with callers on threads, twenty mounts: does not repeat
-                       room     fill and empty volumes ten times, with contents, files or xattrs: 15 seeds are all,
-                                from the least that mkfs takes to 64 GiB
-                       damage   mount damaged volumes, use, empty and unmount them: each is one of the golden ones with
-                                bits, items or blocks changed behind right checksums
-                       windows  compare calls of Windows programs with what they do on NTFS;
-                                with --crashes cut the power under such programs instead
-          Flushes fail now and then in all machines but the last seven.
+          MACHINE      crash    cut the power at every write (default)
+                       slow     like crash, on slow disks with intermittent I/O errors
+                       merge    like crash, during log merges, srch compactions and orphan scans;
+                                every other seed uses slow disks
+                       flush    like crash, on disks so slow that one component's failed flush often loses another's
+                                writes; few power cuts
+                       recover  cut the power at every write of a recovery
+                       versions like crash, overwriting a few files while an archive agent copies them
+                       discard  like crash, replacing a few files continuously while free blocks are discarded;
+                                every other seed uses slow disks
+                       full     like crash, on volumes that repeatedly run out of data space (even seeds) or
+                                metadata space (odd seeds)
+                       errors   fail each device operation in turn: once, temporarily or permanently;
+                                every other seed uses slow disks
+                       model    compare every result with the model; four callers, no crashes
+                       cluster  like model, on 2 to 5 nodes; every other seed adds node and network failures
+                       mixed    like cluster, with some simulated kernel-module nodes
+                       threads  like model, on real threads with twenty mounts; not reproducible
+                       room     fill a volume with data, files or xattrs and empty it, ten times; seeds 1-15 cover
+                                all sizes from the mkfs minimum to 64 GiB
+                       damage   mount, use, empty and unmount golden volumes with corrupted bits, items or blocks
+                                and valid checksums
+                       windows  compare Windows calls with a model of NTFS; with --crashes, cut the power instead
+          Flushes fail occasionally in all machines except the last seven.
 
-          --seeds      seeds to run; one repeats a single run; default 1-
-          --ops        operations of a run; of each caller for `model`, and a round for `cluster`
-          --rounds     of a run of `cluster` and `mixed`; after each the volume is checked and compared
+          --seeds      seeds to run; a single seed repeats one run; default 1-
+          --ops        operations per run; per caller for `model`, per round for `cluster`
+          --rounds     rounds per run of `cluster` and `mixed`; the volume is checked and compared after each
           --crashes    stop after this many crashes
-          --threads    runs at a time; default: processors
+          --threads    concurrent runs; default: the number of CPUs
 
-        Ends with 1 as soon as a seed fails, and prints how to repeat it.
+        Exits with status 1 at the first failing seed, and prints the command that repeats it.
 
         soak mount [--load NAME,...] [--rounds N] [--minutes N] [--work S] [--scale N] [--seeds FIRST] [--dir DIR]
 
-          Kills the node, or the whole machine, under programs that use a mounted volume, and looks for what they
-          lost. Linux with FUSE; as root, or with fusermount3.
+          Kills the node or simulates a host crash while applications use a mounted volume, and checks for lost
+          data. Linux with FUSE; as root, or with fusermount3.
 
           --load       files, sqlite, git, compile, rsync, tar, stream, sparse; default: all
-          --rounds     crashes of each load; default: no end
-          --minutes    begin no crash later than this
-          --work       longest time in seconds that a load works before a crash; default 6
-          --scale      how much the loads do; default 1
-          --seeds      seed of the first crash: when it comes, and what the loads do
-          --dir        where everything is kept; needs 20 GB for a scale of 1; default: the temporary directory
+          --rounds     crashes per load; default: no limit
+          --minutes    start no crash after this time
+          --work       maximum seconds that a load runs before a crash; default 6
+          --scale      size of the loads; default 1
+          --seeds      seed of the first crash; determines its timing and the workload
+          --dir        working directory; needs 20 GB at scale 1; default: the temporary directory
 
         soak archive [--minutes N] [--kills N] [--seeds FIRST] [--dir DIR] [--nodes 1|2] [--without PART,...]
                      [--on DIR]
 
-          Programs write and read files of a mounted volume in every way there is, while an archive agent copies,
-          releases and recalls them, and the node is killed. Linux with FUSE, as root.
+          Applications read and write files through every I/O path while an archive agent copies, releases and
+          recalls them and the node is killed. Linux with FUSE, as root.
 
-          --minutes    begin no round later than this; default: no end
-          --kills      end after so many kills
-          --seeds      seed of the first round: what the programs do, and when the node is killed
-          --dir        where everything is kept; default: the temporary directory
-          --nodes      2: a cluster; programs work and the agent recalls on both nodes, and kills hit both
-          --without    leave out what shows a known fault, to look for others: direct, mapped, stores, holes, append,
+          --minutes    start no round after this time; default: no limit
+          --kills      stop after this many kills
+          --seeds      seed of the first round; determines the workload and the time of the kill
+          --dir        working directory; default: the temporary directory
+          --nodes      2 runs applications, recalls and kills on two nodes; default 1
+          --without    omit parts of the workload, to get past a known bug: direct, mapped, stores, holes, append,
                        extend, truncate, replace, ranges, allocate, release, behind (releases go beyond the
                        end of the file), unasked (mappings are used without stat), refuse, move, audit, kills
-          --on         use a directory of another filesystem, without agent and kills, which must find nothing
+          --on         validate the test on another filesystem, without agent or kills
 
         soak archiver [--files N] [--nodes N] [--kill-every S] [--seeds SEED] [--dir DIR]
 
@@ -98,14 +96,14 @@ internal static class Program
 
           --files      default 100000
           --nodes      default 3
-          --kill-every time in seconds between two kills; default 20
-          --seeds      what the files have, and who is killed
-          --dir        where volume and archive lie; default: the temporary directory
+          --kill-every seconds between kills; default 20
+          --seeds      determines the file data and the processes to kill
+          --dir        directory for the volume and the archive; default: the temporary directory
 
         soak archiver-property [--seed S] [--seconds N] [--timeout S] [--without PART,...] [--dir DIR]
                                [--program SCOUTFS] [--archiver PROGRAM]
 
-          Users and an administrator work on awkward files, most of them offline, through store faults and kills.
+          Users and an administrator work on unusual files, most of them offline, through store faults and kills.
           Every read and every rebuilt volume is compared with a model. Linux with FUSE, as root.
 
           --seed       of the first scenario; default 1
@@ -130,16 +128,16 @@ internal static class Program
 
         soak live [--minutes N] [--faults NAME,...] [--load 0|1] [--before PROGRAM] [--seeds SEED] [--dir DIR]
 
-          Three nodes, each with a network of its own, unpack, rename, read and remove trees in one directory while
-          they fail. Tells how long the others waited for a new leader. Linux with FUSE, as root.
+          Three nodes in separate network namespaces unpack, rename, read and remove trees in one directory while
+          faults are injected. Reports the failover times. Linux with FUSE, as root.
 
-          --minutes    begin no fault later than this, once each has happened; default 10
-          --faults     in turn: kill, cut (its network), pause, force (unmount), move and restart of the node that
-                       leads; killother, cutother, pauseother, restartother; default: all
-          --load       0: no programs work, so that the times are those of the nodes alone
-          --before     scoutfsd of an earlier release: nodes begin with it, and are upgraded one by one
-          --seeds      what the programs do, and how long faults last
-          --dir        where volume and logs lie; default: the temporary directory
+          --minutes    stop injecting faults after this time, once each has occurred; default 10
+          --faults     applied in turn. To the leader: kill, cut (network), pause, force (unmount), move, restart.
+                       To another node: killother, cutother, pauseother, restartother; default: all
+          --load       0 runs no workload, to measure failover on idle nodes
+          --before     scoutfsd of an earlier release: nodes start with it and are upgraded one by one
+          --seeds      determines the workload and the duration of faults
+          --dir        directory for the volume and the logs; default: the temporary directory
 
         soak upgrade RELEASE [--seeds SEED] [--dir DIR]
 
@@ -164,8 +162,8 @@ internal static class Program
 
         soak faults [H-1 ...]
 
-          Plants faults that such systems had in a copy of the sources, builds it, and looks whether the tests find
-          each of them; all, or those that are named.
+          Plants known bugs in a copy of the sources, builds it, and checks that the tests detect each one.
+          Default: all faults.
         """;
 
     private static int Main(string[] args)
