@@ -44,7 +44,7 @@ internal static class ArchiveRates
         if (args.Length == 0 || !File.Exists(ScoutFsProgram.Path))
         {
             await Console.Error.WriteLineAsync(
-                $"usage: {Verb} DIR [FILES|transfers]\nafter building the solution in Release (there must be "
+                $"Usage: {Verb} DIR [FILES|transfers]\nBuild the solution in Release first (this needs "
                 + $"{ScoutFsProgram.Path})");
             return 64;
         }

@@ -31,7 +31,7 @@ internal static class ClusterRates
     {
         if (args.Length < 2)
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} MOUNT OTHER-MOUNT [ROUNDS]");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} MOUNT OTHER-MOUNT [ROUNDS]");
             return 64;
         }
 

@@ -8,8 +8,8 @@ using static ScoutFs.Benchmarks.Figures;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary><c>creates PEER MOUNT...</c>: a thread on each mount of a volume makes empty files, by turns with as many
-/// threads on another filesystem. The files stay.</summary>
+/// <summary><c>creates PEER MOUNT...</c>: one thread per mount creates empty files, alternating with as many threads on
+/// another filesystem. The files are not deleted.</summary>
 internal static class CreateRates
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -23,7 +23,7 @@ internal static class CreateRates
     {
         if (args is not [var peer, .. { Length: > 0 } mounts])
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} PEER MOUNT...");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} PEER MOUNT...");
             return 64;
         }
 

@@ -15,19 +15,17 @@ namespace ScoutFs.Benchmarks;
 
 /// <summary>
 /// <c>end-to-end DIR</c>: generates volumes as image files in a directory and measures <c>scoutfs check</c> and
-/// <c>scoutfs volume export</c> on them as a user runs them, in processes of their own.
+/// <c>scoutfs volume export</c> on them as separate processes.
 /// </summary>
 /// <remarks>
-/// <para>An export is compared with what it cannot beat, all in turn in every round: reading the same bytes of the data
-/// device front to back, and writing as many bytes into new files of the destination. Medians and the whole spread are
-/// printed. <c>--destination</c> puts the copies on another file system, so that reading and writing do not share a
-/// disk.</para>
-/// <para>Needs about 5 GiB in the directory, 2 GiB of them in the destination if that is given; what it makes there it
-/// removes.</para>
+/// <para>Each round compares an export with its lower bounds: reading the same bytes sequentially from the data device,
+/// and writing as many to new files in the destination. Prints medians and ranges. <c>--destination</c> puts the copies
+/// on another filesystem, so that reads and writes do not share a disk.</para>
+/// <para>Needs about 5 GiB, 2 GiB of it in the destination if one is given. The files are deleted afterward.</para>
 /// </remarks>
 internal static class EndToEnd
 {
-    /// <summary>First argument that chooses this instead of BenchmarkDotNet.</summary>
+    /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "end-to-end";
 
     private const string Usage = "DIR [--destination DIR2] [--rounds N] [--only check|export]";
@@ -48,7 +46,7 @@ internal static class EndToEnd
         if (options is null || !File.Exists(program))
         {
             await Console.Error.WriteLineAsync(
-                $"usage: {Verb} {Usage}\nafter building the solution in Release (there must be {program})");
+                $"Usage: {Verb} {Usage}\nBuild the solution in Release first (this needs {program})");
             return 64;
         }
 
@@ -173,7 +171,7 @@ internal static class EndToEnd
         pool.Return(block);
     }
 
-    // The bytes an export reads, with the same device code, front to back. Several reads under way go round robin.
+    // Reads the same bytes as an export, sequentially and with the same device code. Concurrent reads go round robin.
     private static async Task<double> ReadDeviceAsync(string path, int readsUnderWay)
     {
         var opened = BlockDevices.Open(path, DeviceOpenOptions.ForReading);
@@ -194,7 +192,7 @@ internal static class EndToEnd
         return watch.Elapsed.TotalSeconds;
     }
 
-    // As an export writes: new files of the same sizes in pieces of the same size, left to the system to keep.
+    // Writes like an export: new files with the same sizes and chunk size, without fsync.
     private static double WriteFiles(string directory)
     {
         var buffer = AlignedBuffer.Create(PieceBytes);
@@ -228,7 +226,7 @@ internal static class EndToEnd
         return (seconds, user);
     }
 
-    // Linux forgets what a process has used when it has ended, but adds it up for the parent.
+    // Linux adds the CPU time of an exited process to its parent's totals.
     private static double UserSecondsOfChildren()
     {
         const int FieldAfterName = 13;

@@ -11,17 +11,17 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>curve DIR [FILES [FILES-PER-DIRECTORY]]</c>: what an operation costs, and what memory the engine takes, in a
-/// volume of 10³ files, 10⁴, and so on.
+/// <c>curve DIR [FILES [FILES-PER-DIRECTORY]]</c>: measures the cost of operations and the engine's memory use on a
+/// volume with 10³ files, 10⁴, and so on.
 /// </summary>
-/// <remarks>The volume lies in image files in DIR. Costs are processor time of the whole process, commits, leader and
-/// background work included. A fixed piece of work beside each row says how fast the machine was just then.</remarks>
+/// <remarks>The image files are in DIR. Costs are CPU time of the whole process, including commits, the leader and
+/// background work. Each row also times a fixed piece of work, to show the host's current speed.</remarks>
 internal static class EngineCurve
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "curve";
 
-    // Operations whose cost a row is about: cached ones go over the same names again and again.
+    // The operations measured per row. Cached ones revisit the same names.
     private const int MaxSample = 100_000;
     private const int CachedNames = 500;
     private const int CachedPasses = 200;
@@ -34,7 +34,7 @@ internal static class EngineCurve
     {
         if (args.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} DIR [FILES [FILES-PER-DIRECTORY]]");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} DIR [FILES [FILES-PER-DIRECTORY]]");
             return 64;
         }
 

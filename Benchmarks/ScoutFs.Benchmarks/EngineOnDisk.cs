@@ -14,10 +14,10 @@ using static ScoutFs.Benchmarks.Figures;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>disk DIR [ROUNDS]</c>: commits against the device's own flushes, and writing files against writing the data
-/// device, all in turn in every round.
+/// <c>disk DIR [ROUNDS]</c>: compares commits with device flushes, and file writes with writes to the data device,
+/// alternating in each round.
 /// </summary>
-/// <remarks>The volume lies in image files in DIR, of which ROUNDS + 4 GiB are written.</remarks>
+/// <remarks>The image files are in DIR; ROUNDS + 4 GiB are written.</remarks>
 internal static class EngineOnDisk
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -29,7 +29,7 @@ internal static class EngineOnDisk
     private const long DataBytes = 16L << 30;
     private const int DeepWrites = 4;
 
-    // As much as the engine's buffers: one buffer over and over would be written from the processor's cache.
+    // As large as the engine's buffers: a single reused buffer would stay in the CPU cache.
     private const int BufferBytes = 64 << 20;
     private static readonly Memory<byte> Source = Filled(BufferBytes);
 
@@ -40,7 +40,7 @@ internal static class EngineOnDisk
     {
         if (args.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} DIR [ROUNDS]");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} DIR [ROUNDS]");
             return 64;
         }
 
@@ -54,7 +54,7 @@ internal static class EngineOnDisk
         var deep = new double[rounds];
         var files = new double[rounds];
 
-        // Neither side is to be the one that makes the image file grow.
+        // Neither side should pay for allocating the image file's blocks.
         for (long offset = CallBytes; offset < (rounds + 2) * FileBytes; offset += FileBytes)
             _ = await WriteDeviceAsync(volume.Data, offset, 1);
         _ = await WriteDeviceAsync(volume.Data, DataBytes / 2, 1);
@@ -82,7 +82,7 @@ internal static class EngineOnDisk
         return 0;
     }
 
-    // What a commit cannot beat: one block and one flush.
+    // The lower bound for a commit: one block write and one flush.
     private static async Task<double> FlushAsync(RawBlockDevice device)
     {
         var buffer = AlignedBuffer.Create(FormatConstants.LargeBlockBytes);
@@ -104,7 +104,7 @@ internal static class EngineOnDisk
         return watch.Elapsed.TotalSeconds;
     }
 
-    // Measured in the upper half of the device, which the volume's files do not reach here.
+    // Uses the upper half of the device, which the volume's files do not reach.
     private static async Task<double> WriteDeviceAsync(RawBlockDevice device, long start, int writesUnderWay)
     {
         var writes = Enumerable.Repeat(Task.FromResult(FsError.None), writesUnderWay).ToArray();

@@ -14,10 +14,10 @@ using static ScoutFs.Benchmarks.Figures;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>overwrites DIR [ROUNDS]</c>: what a database does, one block of a file and then an fdatasync, against the
-/// same and a commit, and against the device alone, by turns.
+/// <c>overwrites DIR [ROUNDS]</c>: compares a database-style one-block overwrite plus fdatasync with the same plus a
+/// commit, and with the raw device.
 /// </summary>
-/// <remarks>The volume lies in image files in DIR.</remarks>
+/// <remarks>The image files are in DIR.</remarks>
 internal static class EngineOverwrites
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -35,7 +35,7 @@ internal static class EngineOverwrites
     {
         if (args.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} DIR [ROUNDS]");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} DIR [ROUNDS]");
             return 64;
         }
 
@@ -56,7 +56,7 @@ internal static class EngineOverwrites
         var data = new double[device.Length];
         var commit = new double[device.Length];
 
-        // The first round is for the compiler.
+        // The first round warms up the JIT compiler.
         for (int round = -1; round < rounds; round++)
         {
             int at = Math.Max(round, 0) * RunOfEach;
@@ -83,7 +83,7 @@ internal static class EngineOverwrites
         }
     }
 
-    // Once more than counted: the first waits for what the others before it have left to do.
+    // The first iteration is not counted: it waits for work left by earlier measurements.
     private static async Task MeasureAsync(double[] seconds, int at, Func<Task<FsError>> work)
     {
         Invariant.Require(await work() == FsError.None);

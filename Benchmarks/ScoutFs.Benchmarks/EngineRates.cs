@@ -10,8 +10,8 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>How many operations the engine does in a second, over a leader and devices in memory.</summary>
-/// <remarks>One caller, so that a figure is about one core, commits and the leader's work included.</remarks>
+/// <summary>Measures the engine's operations per second, with an in-process leader and memory devices.</summary>
+/// <remarks>Uses one caller, so figures are for about one core and include commits and the leader's work.</remarks>
 internal static class EngineRates
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -38,7 +38,7 @@ internal static class EngineRates
         }
 
         var inos = new ulong[files];
-        // The JIT's work is not the engine's.
+        // Exclude JIT compilation from the measurement.
         await WarmUpAsync(fs);
         await MeasureAsync("create", files, async i =>
         {

@@ -14,10 +14,10 @@ using static ScoutFs.Benchmarks.Figures;
 namespace ScoutFs.Benchmarks;
 
 /// <summary>
-/// <c>transfers DIR [ROUNDS]</c>: reads, writes and syncs of one file as a front end makes them, from threads of its
-/// own with aligned memory, against the same transfers of the device, by turns in every round.
+/// <c>transfers DIR [ROUNDS]</c>: compares reads, writes and syncs of one file with the same I/O on the device. Like a
+/// front end, it uses dedicated threads and aligned buffers.
 /// </summary>
-/// <remarks>The volume lies in image files in DIR, of which 4 GiB are written.</remarks>
+/// <remarks>The image files are in DIR; 4 GiB are written.</remarks>
 internal static class EngineTransfers
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -36,7 +36,7 @@ internal static class EngineTransfers
     {
         if (args.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"usage: {Verb} DIR [ROUNDS]");
+            await Console.Error.WriteLineAsync($"Usage: {Verb} DIR [ROUNDS]");
             return 64;
         }
 
@@ -91,7 +91,7 @@ internal static class EngineTransfers
         return ino;
     }
 
-    // Threads take the next megabyte in turn, as readers of /dev/fuse do.
+    // Each thread takes the next megabyte, as readers of /dev/fuse do.
     private static void Stream(
         string name,
         int threadCount,

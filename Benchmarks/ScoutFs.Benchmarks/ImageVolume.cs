@@ -7,7 +7,7 @@ using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>A fresh volume in image files of a directory, mounted; both are removed at the end.</summary>
+/// <summary>A new mounted volume in image files. Disposing it unmounts it and deletes the files.</summary>
 internal sealed class ImageVolume : IAsyncDisposable
 {
     private readonly string _directory;
@@ -26,10 +26,10 @@ internal sealed class ImageVolume : IAsyncDisposable
     /// <summary>Data device.</summary>
     public RawBlockDevice Data { get; }
 
-    /// <summary>The node that has it mounted.</summary>
+    /// <summary>The node that mounts the volume.</summary>
     public TestNode Node { get; }
 
-    /// <summary>Makes and mounts one.</summary>
+    /// <summary>Creates and mounts a volume.</summary>
     public static async Task<ImageVolume> CreateAsync(string parent, long metaBytes, long dataBytes)
     {
         string directory = Directory.CreateDirectory(Path.Combine(parent, "scoutfs-benchmark")).FullName;

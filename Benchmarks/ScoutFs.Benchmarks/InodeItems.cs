@@ -5,10 +5,10 @@ namespace ScoutFs.Benchmarks;
 
 /// <summary>Items of one size with ascending keys.</summary>
 /// <param name="first">Inode number of the first key.</param>
-/// <param name="step">Distance to the next.</param>
-/// <param name="count">Items.</param>
-/// <param name="seq">Version of each.</param>
-/// <param name="value">Value of each.</param>
+/// <param name="step">The distance between inode numbers.</param>
+/// <param name="count">The number of items.</param>
+/// <param name="seq">The seq of every item.</param>
+/// <param name="value">The value of every item.</param>
 internal sealed class InodeItems(ulong first, ulong step, int count, ulong seq, byte[] value) : IItemSource
 {
     private ulong _ino = first;

@@ -4,17 +4,17 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>FNV-1a of item keys, as btree leaves and bloom filters ask for it, against the byte loop.</summary>
+/// <summary>Compares the FNV-1a key hash of btree leaves and bloom filters with a byte loop.</summary>
 public class KeyHashBenchmarks
 {
     private const int Keys = 1024;
 
     private readonly ItemKey[] _keys = new ItemKey[Keys];
 
-    /// <summary>Zero, unknown to the compiler: makes each hash wait for the one before, as a lookup waits.</summary>
+    /// <summary>A zero that the compiler cannot see. It makes each hash depend on the last, as in a lookup.</summary>
     private uint _nothing;
 
-    /// <summary>What the keys look like.</summary>
+    /// <summary>The distribution of the keys.</summary>
     public enum KeyKind
     {
         /// <summary>Inodes 1..2^24: mostly zero bytes.</summary>
@@ -23,7 +23,7 @@ public class KeyHashBenchmarks
         /// <summary>Directory entries: eight bytes of name hash.</summary>
         Dirent,
 
-        /// <summary>All parts random: the worst there can be.</summary>
+        /// <summary>All fields random: the worst case.</summary>
         Random,
     }
 

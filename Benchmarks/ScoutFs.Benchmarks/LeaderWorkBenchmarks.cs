@@ -12,8 +12,8 @@ using ScoutFs.Volume.Srch;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>What a mount does for the leader, on a device in memory: log merges and srch compactions.</summary>
-/// <remarks>The baseline writes the same log items into an empty tree: the least that a merge has to do.</remarks>
+/// <summary>Measures log merges and srch compactions on a memory device.</summary>
+/// <remarks>The baseline writes the same log items into an empty tree, the lower bound for a merge.</remarks>
 public class LeaderWorkBenchmarks : IDisposable
 {
     private const int Logs = 4;
@@ -35,7 +35,7 @@ public class LeaderWorkBenchmarks : IDisposable
     private SrchCompact _request;
     private ulong _firstFree;
 
-    /// <summary>Builds a tree, four logs whose keys are among its own, and four srch files.</summary>
+    /// <summary>Builds a tree, four logs whose keys interleave with it, and four srch files.</summary>
     [GlobalSetup]
     public async Task OpenAsync()
     {
@@ -64,7 +64,7 @@ public class LeaderWorkBenchmarks : IDisposable
         _firstFree = _blocks.Next;
     }
 
-    /// <summary>The items of the logs into an empty tree, in key order.</summary>
+    /// <summary>Writes the logs' items into an empty tree, in key order.</summary>
     [Benchmark(Baseline = true, OperationsPerInvoke = Items)]
     public async Task<BtreeRoot> WriteItems()
     {
@@ -75,7 +75,7 @@ public class LeaderWorkBenchmarks : IDisposable
         return root;
     }
 
-    /// <summary>The four logs into the tree of 800 000 items, of which they touch most leaves.</summary>
+    /// <summary>Merges the four logs into the tree of 800,000 items, touching most leaves.</summary>
     [Benchmark(OperationsPerInvoke = Items)]
     public async Task<BtreeRoot> MergeLogs()
     {
@@ -90,7 +90,7 @@ public class LeaderWorkBenchmarks : IDisposable
         return result.Root;
     }
 
-    /// <summary>Four unsorted srch files into a sorted one.</summary>
+    /// <summary>Compacts four unsorted srch files into a sorted one.</summary>
     [Benchmark(OperationsPerInvoke = Entries)]
     public async Task<ulong> CompactSrchLogs()
     {
@@ -101,7 +101,7 @@ public class LeaderWorkBenchmarks : IDisposable
         return compact.Out.Entries;
     }
 
-    /// <summary>Gives everything back.</summary>
+    /// <summary>Releases all resources.</summary>
     [GlobalCleanup]
     public void Dispose()
     {

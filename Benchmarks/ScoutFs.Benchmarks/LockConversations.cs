@@ -7,7 +7,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>A lock server whose mounts give up at once whatever they are asked for.</summary>
+/// <summary>A lock server whose mounts respond to every invalidation immediately.</summary>
 internal sealed class LockConversations : ILockServerPort
 {
     private readonly LockServer _server;
@@ -19,10 +19,10 @@ internal sealed class LockConversations : ILockServerPort
     /// <summary>Creates a server without locks.</summary>
     public LockConversations() => _server = new LockServer(this);
 
-    /// <summary>A mount asks for a lock, and gets it.</summary>
+    /// <summary>Requests a lock for a mount and completes the grant.</summary>
     /// <param name="mount">Number of the mount, from 0.</param>
     /// <param name="index">Number of the lock, from 0.</param>
-    /// <param name="mode">What it wants.</param>
+    /// <param name="mode">The requested mode.</param>
     public void Ask(int mount, int index, LockMode mode)
     {
         long before = _grants;

@@ -9,7 +9,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Mounts with many locks, who tell them to one new leader after the other.</summary>
+/// <summary>Mounts that hold many locks and report them to successive new leaders.</summary>
 internal sealed class LockHolders : ILockServerPort
 {
     private readonly Dictionary<ulong, Holder> _mounts = [];
@@ -17,7 +17,7 @@ internal sealed class LockHolders : ILockServerPort
     private LockServer? _server;
     private ulong _seq;
 
-    /// <summary>Creates mounts that hold so many locks each.</summary>
+    /// <summary>Creates mounts that each hold the given number of locks.</summary>
     public static async Task<LockHolders> CreateAsync(int mounts, int locks)
     {
         var all = new LockHolders();
@@ -31,8 +31,8 @@ internal sealed class LockHolders : ILockServerPort
         return all;
     }
 
-    /// <summary>Has a new leader learn all locks.</summary>
-    /// <returns>Locks that it knows then.</returns>
+    /// <summary>Runs lock recovery on a new leader.</summary>
+    /// <returns>The number of locks that it recovered.</returns>
     public int Recover()
     {
         _server = new LockServer(this);
@@ -58,7 +58,7 @@ internal sealed class LockHolders : ILockServerPort
 
     void ILockServerPort.RecoveryEnded(ulong rid, bool isLast)
     {
-        // Nobody waits for it here.
+        // Nothing waits for it in this benchmark.
     }
 
     private sealed class Holder : ILockTransport, ILockInvalidation
@@ -90,7 +90,7 @@ internal sealed class LockHolders : ILockServerPort
 
         public void Request(in WireLock request)
         {
-            // It is granted at once.
+            // The lock is granted immediately.
         }
 
         public void AnswerInvalidation(ulong requestId, in WireLock answer) => throw new NotSupportedException();

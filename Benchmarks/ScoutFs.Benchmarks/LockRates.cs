@@ -11,8 +11,8 @@ using static ScoutFs.Benchmarks.Figures;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary><c>locks</c>: what locks cost the leader alone, with few and many of them; how long recovering a million
-/// takes; and how many a mount gets over the network.</summary>
+/// <summary><c>locks</c>: measures the lock server with few and many locks, the recovery of a million locks, and the
+/// rate of grants over the network.</summary>
 internal static class LockRates
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -23,7 +23,7 @@ internal static class LockRates
     private const int ManyLocks = 1_000_000;
     private const int ManyMounts = 10;
 
-    // Over the network: no more than a mount keeps.
+    // The number of locks requested over the network must fit in a mount's lock cache.
     private const int KeptLocks = 100_000;
     private const int NetworkRounds = 5;
     private const int OneByOne = 1000;
@@ -49,7 +49,7 @@ internal static class LockRates
             leader.Ask(i % mounts, i, LockMode.Read);
         var prng = new Prng(1);
 
-        // What a mount has already goes out again without a word to others.
+        // A lock that the mount already holds is granted again without invalidating other mounts.
         double granted = Time(() =>
         {
             int index = prng.NextInt32(locks);
@@ -59,8 +59,8 @@ internal static class LockRates
         Print($"{mounts} mounts, {locks:n0} locks: {1e9 / granted:n0} grants/s, {1e9 / handed:n0} hand-overs/s");
     }
 
-    // Nanoseconds of a processor each, whoever else uses it. The first round is for the compiler, and has locks change
-    // their modes.
+    // CPU nanoseconds per lock, independent of other load. The first round warms up the JIT compiler and changes the
+    // locks' modes.
     private static double Time(Action operation)
     {
         double[] times = new double[Rounds];
@@ -92,7 +92,7 @@ internal static class LockRates
         Print($"{ManyMounts} mounts tell a new leader of {ManyLocks:n0} locks: {Median(times):n0} ms of a processor");
     }
 
-    // The first round is for the compiler.
+    // The first round warms up the JIT compiler.
     private static async Task MeasureNetworkAsync(bool isProtected)
     {
         var rounds = new List<NetworkRound>();
@@ -107,7 +107,7 @@ internal static class LockRates
 
     private static async Task<NetworkRound> RunNetworkAsync(bool isProtected)
     {
-        // What earlier measurements have left is not this one's to collect.
+        // Do not charge this measurement for the garbage of earlier ones.
         GC.Collect();
         await using var cluster = await ClusterInProcess.StartAsync(
             2, isProtected, new MountOptions { LockIdleCount = KeptLocks });
@@ -138,12 +138,12 @@ internal static class LockRates
 
     private static async ValueTask TakeAsync(LockClient locks, int index)
     {
-        // Far from those of files.
+        // These keys do not overlap the locks of files.
         var (error, _) = await locks.WaitAsync(
             LockRange.InodeGroup(((ulong)index + (1 << 30)) * 1024), LockMode.Read, CancellationToken.None);
         Invariant.Require(error == FsError.None);
     }
 
-    // Microseconds of one lock; locks a second, and a second of one processor.
+    // Returns microseconds per lock, locks per second, and locks per CPU second.
     private readonly record struct NetworkRound(double P50, double P99, double Rate, double RateOfOne);
 }

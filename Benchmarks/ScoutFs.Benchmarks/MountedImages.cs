@@ -12,7 +12,7 @@ using FileMode = ScoutFs.Volume.Format.FileMode;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>A volume in image files that a node program has mounted; both are removed at the end.</summary>
+/// <summary>A volume in image files, mounted by a daemon. Disposing it unmounts it and deletes the files.</summary>
 internal sealed class MountedImages : IAsyncDisposable
 {
     private const string MetaName = "meta.img";
@@ -26,10 +26,10 @@ internal sealed class MountedImages : IAsyncDisposable
         Volume = volume;
     }
 
-    /// <summary>The volume, as archive agents have it.</summary>
+    /// <summary>The volume, as the client library presents it.</summary>
     public ScoutFsVolume Volume { get; }
 
-    /// <summary>Makes a file or directory whose name is a number.</summary>
+    /// <summary>Creates a file or directory whose name is a number.</summary>
     public static async Task<ulong> MakeAsync(FileSystem fs, ulong directory, int name, bool isFile)
     {
         byte[] bytes = Encoding.ASCII.GetBytes(name.ToString(CultureInfo.InvariantCulture));
@@ -39,7 +39,7 @@ internal sealed class MountedImages : IAsyncDisposable
         return ino;
     }
 
-    /// <summary>Makes a volume, fills it in this process and has it mounted.</summary>
+    /// <summary>Creates a volume, fills it in this process, and mounts it.</summary>
     public static async Task<MountedImages> CreateAsync(string parent, Func<FileSystem, Task> fill)
     {
         string directory = Directory.CreateDirectory(Path.Combine(parent, "volume")).FullName;
@@ -59,7 +59,7 @@ internal sealed class MountedImages : IAsyncDisposable
         return new MountedImages(directory, await ScoutFsVolume.OpenAsync(mountPoint));
     }
 
-    /// <summary>Has it mounted by a new node, which has nothing cached.</summary>
+    /// <summary>Remounts the volume on a new node with cold caches.</summary>
     public async Task MountAnewAsync()
     {
         await ScoutFsProgram.RunAsync("umount", Volume.MountPoint);

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Hash of directory names against its definition taken literally.</summary>
+/// <summary>Compares the directory name hash with a literal implementation of its definition.</summary>
 public class NameHashBenchmarks
 {
     private byte[] _name = [];

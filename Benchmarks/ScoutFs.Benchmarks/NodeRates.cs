@@ -14,8 +14,8 @@ using static ScoutFs.Benchmarks.Figures;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary><c>nodes [FILES [TURNS]]</c>: engines of one process that make files on one volume in memory, each in a
-/// directory of its own and all in one; and two that hand a file to and fro.</summary>
+/// <summary><c>nodes [FILES [TURNS]]</c>: measures in-process engines that create files on one in-memory volume, in
+/// separate directories and in a shared one, and two engines that access one file alternately.</summary>
 internal static class NodeRates
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
@@ -45,7 +45,7 @@ internal static class NodeRates
         return 0;
     }
 
-    // By turns, so that noise hits all alike. The first round is for the compiler.
+    // Alternate, so that noise affects all cases equally. The first round warms up the JIT compiler.
     private static async Task CompareAsync(int files, bool isShared)
     {
         var runs = new List<(int Nodes, double Rate, double Each)>();
@@ -68,12 +68,12 @@ internal static class NodeRates
         }
     }
 
-    // Files a second, and microseconds of processors for each.
+    // Returns files per second and CPU microseconds per file.
     private static async Task<(double Rate, double Each)> CreateAsync(int nodes, int files, bool isShared)
     {
         await using var cluster = await ClusterInProcess.StartAsync(nodes);
 
-        // Directories are equally large, however many nodes share the work.
+        // Directories have the same size regardless of the number of nodes.
         ulong[] directories = new ulong[isShared ? 1 : Counts[^1]];
         for (int i = 0; i < directories.Length; i++)
         {
@@ -91,7 +91,7 @@ internal static class NodeRates
                 _ = await MakeAsync(cluster.Nodes[node], directory, $"{node}-{i}", FileMode.Regular | 0x1a4);
             }
 
-            // Or many nodes, with few files each, would be spared the commits that one node has.
+            // Include the final commit; otherwise many nodes with few files each would never commit.
             var error = await cluster.Nodes[node].Fs.SyncAsync(None);
             Invariant.Require(error == FsError.None);
         })));
@@ -100,7 +100,7 @@ internal static class NodeRates
         return (files / seconds, used.TotalMicroseconds / files);
     }
 
-    // Each finds what the other has written.
+    // Each node verifies what the other has written.
     private static async Task HandOverAsync(int turns)
     {
         await using var cluster = await ClusterInProcess.StartAsync(3);

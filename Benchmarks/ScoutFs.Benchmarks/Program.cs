@@ -10,7 +10,7 @@ using Perfolizer.Horology;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>Runs the benchmarks named on the command line; Benchmarks/README.md says how.</summary>
+/// <summary>Runs the benchmarks named on the command line; see Benchmarks/README.md.</summary>
 internal static class Program
 {
     private static async Task<int> Main(string[] args)
@@ -38,8 +38,8 @@ internal static class Program
         return allRan ? 0 : 1;
     }
 
-    /// <summary>Short iterations, allocations shown: what every benchmark here needs.</summary>
-    /// <remarks>Each benchmark runs in a process of its own; Benchmarks/README.md says why it stays so.</remarks>
+    /// <summary>The default configuration: short iterations and allocation counts.</summary>
+    /// <remarks>Each benchmark runs in its own process; Benchmarks/README.md explains why.</remarks>
     private static ManualConfig MakeConfig() => ManualConfig.Create(DefaultConfig.Instance)
         .AddJob(Job.Default
             .WithIterationTime(TimeInterval.FromMilliseconds(250))

@@ -5,15 +5,15 @@ using System.Threading.Tasks;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>The program <c>scoutfs</c> as it was built last in Release, for what is measured as users run it.</summary>
+/// <summary>The latest Release build of <c>scoutfs</c>, for end-to-end measurements.</summary>
 internal static class ScoutFsProgram
 {
-    /// <summary>Where it is, or would be.</summary>
+    /// <summary>The program's path; the file may not exist.</summary>
     public static string Path { get; } =
         System.IO.Path.Combine(FindRoot(), "artifacts", "bin", "ScoutFs.Cli", "release", "scoutfs");
 
-    /// <summary>Runs it to its end.</summary>
-    /// <exception cref="InvalidOperationException">It failed.</exception>
+    /// <summary>Runs the program and waits for it to exit.</summary>
+    /// <exception cref="InvalidOperationException">The program failed.</exception>
     public static async Task RunAsync(params string[] arguments)
     {
         using var process = Process.Start(new ProcessStartInfo(Path, arguments) { RedirectStandardOutput = true })!;

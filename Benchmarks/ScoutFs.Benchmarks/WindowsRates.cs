@@ -18,15 +18,15 @@ using ScoutFs.WinFsp.Host.Security;
 
 namespace ScoutFs.Benchmarks;
 
-/// <summary>How much the Windows front end does in a second: the callbacks that WinFsp makes for what programs do, one
-/// thread, over devices in memory.</summary>
-/// <remarks>What WinFsp allocates for its strings and buffers is not counted: they are made before.</remarks>
+/// <summary>Measures the Windows front end with WinFsp's callback sequences for common operations, on one thread and
+/// memory devices.</summary>
+/// <remarks>WinFsp's own strings and buffers are allocated in advance and not counted.</remarks>
 internal static class WindowsRates
 {
     /// <summary>The command-line verb that selects this benchmark.</summary>
     public const string Verb = "windows";
 
-    // The first ones are the compiler's.
+    // The first rounds warm up the JIT compiler.
     private const int DefaultRounds = 8;
     private const int Files = 50_000;
     private const int FilesPerDirectory = 10_000;
@@ -42,20 +42,20 @@ internal static class WindowsRates
     private const uint ArchiveFlag = 0x20;
     private const uint AccessTimeFlag = 0x20;
 
-    // As files of a user's folder have it: all of it inherited.
+    // Typical for files in a user's folder: every entry is inherited.
     private static readonly byte[] Descriptor = Sddl.Parse(
         "O:S-1-5-21-1-2-3-1001G:S-1-5-21-1-2-3-513D:AI(A;ID;FA;;;SY)(A;ID;FA;;;BA)(A;ID;FA;;;S-1-5-21-1-2-3-1001)")
         .ToBytes();
 
     private static readonly CancellationToken None = CancellationToken.None;
 
-    // Of each round, for a second of processor time.
+    // The rates of each round, per second of CPU time.
     private static readonly Dictionary<string, List<double>> Rates = [];
 
     private static NtCalls _calls = null!;
     private static string _part = "";
 
-    /// <summary>Runs: <c>windows [ROUNDS [PART]]</c>; a part is how its lines begin.</summary>
+    /// <summary>Runs <c>windows [ROUNDS [PART]]</c>. PART selects lines by prefix.</summary>
     public static async Task<int> RunAsync(string[] args)
     {
         int rounds = args.Length > 0 ? int.Parse(args[0], CultureInfo.InvariantCulture) : DefaultRounds;
@@ -144,7 +144,7 @@ internal static class WindowsRates
         Print($"write {what}", count, 1, i => ExpectLater(i, write), mustWrite);
         Print($"read {what}", count, 1, i => ExpectLater(i, read));
 
-        // As far apart in memory as the contents of the file are.
+        // Spread over as much memory as the file's data.
         Print($"copy {what} in memory", count, 1, i => copy.AsSpan(i % places * bytes, bytes).CopyTo(
             new Span<byte>((void*)buffer, bytes)));
         NativeMemory.AlignedFree((void*)buffer);
@@ -214,7 +214,7 @@ internal static class WindowsRates
         {
             while (true)
             {
-                // Where items had to be read the answer comes later; then they are there.
+                // The call completes asynchronously if items must be read; after that they are cached.
                 int before = _calls.StrayAnswers;
                 int status = files.ReadDirectory(
                     null, directory, null, marker, (IntPtr)start, (uint)buffer.Length, out uint used);
@@ -232,7 +232,7 @@ internal static class WindowsRates
         }
     }
 
-    // Null: the end of the listing is there.
+    // Null means that the listing is complete.
     private static string? LastName(ReadOnlySpan<byte> entries)
     {
         const int header = 104;
@@ -256,7 +256,7 @@ internal static class WindowsRates
             throw new InvalidOperationException($"A callback answered 0x{status:x8}.");
     }
 
-    // A late answer meets no request here; the host counts those.
+    // An asynchronous completion has no matching request here; the host counts these.
     private static void ExpectLater(int number, Func<int, int> callback)
     {
         int before = _calls.StrayAnswers;
@@ -267,7 +267,7 @@ internal static class WindowsRates
             Expect(status);
     }
 
-    // By itself, since the lambda costs an object.
+    // A separate method, because the lambda allocates a closure.
     private static void WaitForAnswer(int before) => SpinWait.SpinUntil(() => _calls.StrayAnswers != before);
 
     private static void Print(string what, int count, int callbacks, Action<int> work, bool isNeeded = false)
