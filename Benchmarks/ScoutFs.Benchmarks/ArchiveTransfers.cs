@@ -51,7 +51,7 @@ internal static class ArchiveTransfers
     {
         byte[] small = Filled(SmallBytes);
         var files = await MakeAsync(volume, "small", Files, small);
-        await RateAsync("look at a file", files, file => volume.GetFileAsync(file.Ino));
+        await RateAsync("describe a file", files, file => volume.GetFileAsync(file.Ino));
         await RateAsync("read 4 KiB", files, async file => await ReadAsync(volume, file));
         await RateAsync("release 4 KiB", files, file => volume.ReleaseAsync(file));
         await RateAsync("stage 4 KiB", files, file => volume.StageAsync(file, new MemoryStream(small)));
@@ -76,8 +76,8 @@ internal static class ArchiveTransfers
         while (waited.Length < OtherReaders);
 
         int moreThreads = await CountThreadsAsync(volume) - threads;
-        await RecallAsync(volume, Offline[2], small, $"beside {OtherReaders} others");
-        Print($"threads of the node that these take: {moreThreads}");
+        await RecallAsync(volume, Offline[2], small, $"with {OtherReaders} other waiters");
+        Print($"additional daemon threads: {moreThreads}");
         await Parallel.ForEachAsync(
             waited,
             async (file, token) => await volume.StageAsync(file, new MemoryStream(small), cancellationToken: token));

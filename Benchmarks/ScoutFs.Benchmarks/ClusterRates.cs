@@ -51,10 +51,10 @@ internal static class ClusterRates
         }
 
         await File.WriteAllBytesAsync(hot, bytes[..SmallBytes]);
-        Measure("stat of a file three folders deep", files.Length, () => LookAt(files));
+        Measure("stat of a file three directories deep", files.Length, () => LookAt(files));
         Measure("read of a file of 4 KiB, opened and closed", files.Length, () => ReadAll(files, bytes));
-        Measure("read of 4 KiB, one after another", LargeBytes / SmallBytes, () => Read(large, bytes, SmallBytes));
-        Measure("read of 1 MiB, one after another", LargeBytes >> 20, () => Read(large, bytes, 1 << 20));
+        Measure("read of 4 KiB, sequential", LargeBytes / SmallBytes, () => Read(large, bytes, SmallBytes));
+        Measure("read of 1 MiB, sequential", LargeBytes >> 20, () => Read(large, bytes, 1 << 20));
         Measure("write by one node, then read by the other", TurnsOfRound, () => TakeTurns(hot, otherHot));
         Directory.Delete(folder, recursive: true);
         return 0;

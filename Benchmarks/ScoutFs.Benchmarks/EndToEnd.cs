@@ -138,7 +138,7 @@ internal static class EndToEnd
             $"export: {LargeBytes / 1e6:F0} MB in {LargeFiles} files, medians of {rounds} rounds, lowest and highest");
         PrintRates("  export", "MB/s", LargeBytes / 1e6, exports);
         PrintRates("  reading the device, one read at a time", "MB/s", LargeBytes / 1e6, single);
-        PrintRates($"  reading the device, {DeepReads} reads under way", "MB/s", LargeBytes / 1e6, deep);
+        PrintRates($"  reading the device, {DeepReads} reads in flight", "MB/s", LargeBytes / 1e6, deep);
         PrintRates("  writing to the destination", "MB/s", LargeBytes / 1e6, writes);
         Print($"  processor time of an export: {Median(users):F2} s in user mode of {Median(exports):F2} s");
         double reading = Math.Min(Median(single), Median(deep));

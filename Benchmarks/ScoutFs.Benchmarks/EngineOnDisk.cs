@@ -77,7 +77,7 @@ internal static class EngineOnDisk
         Print($"write of 64 KiB and flush of the device: {Median(flushes) * 1e3:f2} ms");
         Print($"ratio {Median(commits) / Median(flushes):f2}");
         Print($"write of {FileBytes >> 20} MiB in calls of 1 MiB, with the commit: {Rate(files)}");
-        Print($"write of the device, one at a time: {Rate(raw)}, {DeepWrites} under way: {Rate(deep)}");
+        Print($"write of the device, one at a time: {Rate(raw)}, {DeepWrites} in flight: {Rate(deep)}");
         Print($"ratio to the faster: {Math.Min(Median(raw), Median(deep)) / Median(files):f2}");
         return 0;
     }

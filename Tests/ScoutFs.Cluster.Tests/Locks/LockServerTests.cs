@@ -86,7 +86,7 @@ internal sealed class LockServerTests
     [Test]
     public void Request_NullForShrink_MessagesNobodyElse()
     {
-        // H-13, L6.
+        // H-13.
         Request(1, 1, LockMode.Read);
         Request(2, 1, LockMode.Read);
         _port.Take();
@@ -135,7 +135,6 @@ internal sealed class LockServerTests
     [Test]
     public void Request_WhileOwnLockIsInvalidated_IsGrantedAfterwards()
     {
-        // L5.
         Request(1, 1, LockMode.Read);
         Request(2, 1, LockMode.Write);
         Request(1, 2, LockMode.Write);
@@ -189,7 +188,6 @@ internal sealed class LockServerTests
     [Test]
     public void Reclaim_HolderThatOwesAnAnswer_LetsTheOthersIn()
     {
-        // L13.
         Request(1, 1, LockMode.Write);
         Request(2, 1, LockMode.Write);
         Request(3, 1, LockMode.Write);
@@ -241,7 +239,7 @@ internal sealed class LockServerTests
         _server.StartRecovery(3);
         Assert.That(_port.Take(), Is.EqualTo(new[] { "recover 1 from 0.0.0.0.0.0" }));
 
-        // L8, H-16: an invalidation under way is reported at its old mode.
+        // H-16: an invalidation under way is reported at its old mode.
         Recover(1, (0, LockMode.Read, 0), (1024, LockMode.Write, 700));
         Assert.That(_port.Take(), Is.EqualTo(new[] { "recover 1 from 16.1024.0.0.0.1" }));
         Recover(1);
@@ -268,7 +266,6 @@ internal sealed class LockServerTests
     [Test]
     public void Recovery_NullEntry_IsInvalidatedBeforeTheGrant()
     {
-        // L9.
         _server.ExpectRecovery(1);
         _server.StartRecovery(1);
         Recover(1, (0, LockMode.Null, 0));
@@ -296,7 +293,7 @@ internal sealed class LockServerTests
             "recovered 1 last True",
         }));
 
-        // L12: what a dead mount still says resurrects nothing.
+        // What a dead mount still says resurrects nothing.
         Recover(1, (0, LockMode.Write, 9));
         Assert.That(_server.IsRecovering, Is.False);
         Assert.That(_port.Take(), Is.Empty);

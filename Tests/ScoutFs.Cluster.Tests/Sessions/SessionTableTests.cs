@@ -136,7 +136,7 @@ internal sealed class SessionTableTests
         _table.DropOpenMap(1);
         Assert.That(await second.NextAsync(), Is.EqualTo("grant 0 Null>Write"));
 
-        // L15, H-20: nothing that is still said to it matters.
+        // H-20: nothing that is still said to it matters.
         _table.SendSyncLogTrees(1);
         Assert.That((await second.Channel.StatFsAsync(default)).Error, Is.EqualTo(FsError.None));
     }
@@ -219,7 +219,7 @@ internal sealed class SessionTableTests
         _table.Stop();
         await link.Completion.WaitAsync(WaitTimeout);
 
-        // L10: an answer to the old leader must not count for the new one, which asks the mount again.
+        // An answer to the old leader must not count for the new one, which asks the mount again.
         StartLeader(term: 4);
         _table.ExpectMount(1);
         _table.ExpectMount(2);
