@@ -35,9 +35,9 @@ string[] fusePeers = ["ntfs3g", "bindfs", "gluster", "moosefs"];
     ("tree_read_cold_s", "read these, caches dropped, s"),
     ("rmtree_s", "remove these, s"),
     ("seq_write_MBps", "write a large file and sync, MB/s"),
-    ("seq_write_4deep_MBps", "write, 4 MiB under way, MB/s"),
+    ("seq_write_4deep_MBps", "write, 4 MiB in flight, MB/s"),
     ("seq_read_cold_MBps", "read it, caches dropped, MB/s"),
-    ("seq_read_4deep_MBps", "read, 4 MiB under way, MB/s"),
+    ("seq_read_4deep_MBps", "read, 4 MiB in flight, MB/s"),
     ("seq_read_warm_MBps", "read it again, MB/s"),
     ("rand_read4k_iops", "random reads of 4 KiB/s"),
     ("rand_write4k_iops", "random writes of 4 KiB/s, fsync after 100"),
@@ -115,7 +115,7 @@ IEnumerable<string> Markdown()
     foreach (string line in Lines("faults"))
         yield return $"- **{line}**";
     yield return "";
-    yield return "Medians of all rounds; in brackets how many times as good scoutfs is: above 1 it is better.";
+    yield return "Medians of all rounds; parentheses give the speedup of scoutfs: above 1, it is faster.";
     yield return "";
     yield return $"| | {Ours} | {string.Join(" | ", peers)} |";
     yield return $"|---|{string.Concat(Enumerable.Repeat("---|", peers.Length + 1))}";
