@@ -5,7 +5,6 @@ using System.Threading.Tasks;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
 using ScoutFs.Service.Supervision;
 
 namespace ScoutFs.Service.Tests;

@@ -10,7 +10,6 @@ using ScoutFs.AdminApi;
 using ScoutFs.AdminApi.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
-using ScoutFs.Service.Observability;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Inodes;
 using FileMode = ScoutFs.Volume.Format.FileMode;

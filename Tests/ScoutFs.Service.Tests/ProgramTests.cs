@@ -10,7 +10,6 @@ using ScoutFs.AdminApi.Admin;
 using ScoutFs.Devices;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Processes;
-using ScoutFs.Service.Observability;
 using ScoutFs.Testing.Nodes;
 
 namespace ScoutFs.Service.Tests;

@@ -9,7 +9,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
-using ScoutFs.Service.Observability;
 using ScoutFs.Service.Supervision;
 using ScoutFs.Service.Windows;
 

@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cluster.Grpc.Security;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Grpc.Core;
 using ScoutFs.Driver;
-using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;

@@ -7,7 +7,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using ScoutFs.AdminApi.Archive;
 using ScoutFs.Service.Lifecycle;
-using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;

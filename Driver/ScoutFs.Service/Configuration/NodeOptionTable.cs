@@ -7,7 +7,6 @@ using System.Linq;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 using ScoutFs.Service.Windows;
-using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Transactions;
 

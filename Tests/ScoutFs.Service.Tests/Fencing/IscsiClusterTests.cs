@@ -6,7 +6,6 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Service.Observability;
 using ScoutFs.Service.Tests.Network;
 using ScoutFs.Testing.Nodes;
 using ScoutFs.Volume.Format;

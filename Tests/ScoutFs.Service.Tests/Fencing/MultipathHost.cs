@@ -2,7 +2,6 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Fencing;

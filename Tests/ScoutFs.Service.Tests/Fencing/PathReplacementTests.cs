@@ -5,7 +5,6 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Devices.Reservations;
-using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Fencing;

@@ -2,7 +2,6 @@ using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Service.Clusters;
-using ScoutFs.Service.Observability;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Tests.Network;

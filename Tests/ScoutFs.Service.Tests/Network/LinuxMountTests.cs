@@ -1,7 +1,6 @@
 using System.Linq;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.Service.Observability;
 using ScoutFs.Testing.Linux;
 using ScoutFs.Volume.Format;
 

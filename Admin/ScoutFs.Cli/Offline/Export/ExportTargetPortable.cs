@@ -4,7 +4,6 @@ using System.IO;
 using System.Linq;
 using Microsoft.Win32.SafeHandles;
 using ScoutFs.Cli.Shared;
-using ScoutFs.Platform.Linux;
 using ScoutFs.Platform.Text;
 using ScoutFs.Platform.Windows;
 using ScoutFs.Volume.Format;
