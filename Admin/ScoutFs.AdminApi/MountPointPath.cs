@@ -38,7 +38,7 @@ public static class MountPointPath
         string full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
         if (OperatingSystem.IsWindows())
             return full;
-        int countLinks = 0;
+        int linkCount = 0;
         string resolved = "/";
         string rest = full[1..];
         while (rest.Length > 0)
@@ -54,7 +54,7 @@ public static class MountPointPath
                 continue;
             }
 
-            if (++countLinks > MaxSymlinks)
+            if (++linkCount > MaxSymlinks)
                 throw new IOException($"{path} has too many symbolic links.");
             // Start over: the target may contain links or "..".
             full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(Path.Combine(resolved, target, rest)));

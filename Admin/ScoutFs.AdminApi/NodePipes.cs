@@ -45,11 +45,11 @@ public static class NodePipes
         : path[(path.LastIndexOf('\\') + 1)..];
 
     /// <summary>Lists the pipes of the running nodes on this host that this user can access.</summary>
-    public static string[] List() => List([StateDirectory.Path, StateDirectory.OfMachine("state")]);
+    public static string[] List() => List([StateDirectory.Path, StateDirectory.ForHost("state")]);
 
     /// <summary>Whether the folder of privileged nodes exists, but this process may not list it.</summary>
     public static bool IsElevationNeeded() =>
-        !Environment.IsPrivilegedProcess && NamesIn(StateDirectory.OfMachine("state"), NodesFolder) is null;
+        !Environment.IsPrivilegedProcess && NamesIn(StateDirectory.ForHost("state"), NodesFolder) is null;
 
     /// <summary>Makes a listening node discoverable until the result is disposed of or the process exits.</summary>
     /// <param name="path">Its pipe.</param>

@@ -72,20 +72,20 @@ public static class ServicePipe
         where T : class
     {
         byte[] line = new byte[MaxLineBytes];
-        int countBytes = 0;
-        while (countBytes == 0 || line[countBytes - 1] != '\n')
+        int byteCount = 0;
+        while (byteCount == 0 || line[byteCount - 1] != '\n')
         {
-            if (countBytes == line.Length)
+            if (byteCount == line.Length)
                 return null;
-            int read = await pipe.ReadAsync(line.AsMemory(countBytes), cancellationToken);
+            int read = await pipe.ReadAsync(line.AsMemory(byteCount), cancellationToken);
             if (read == 0)
                 return null;
-            countBytes += read;
+            byteCount += read;
         }
 
         try
         {
-            return JsonSerializer.Deserialize<T>(line.AsSpan(0, countBytes));
+            return JsonSerializer.Deserialize<T>(line.AsSpan(0, byteCount));
         }
         catch (JsonException)
         {

@@ -24,7 +24,7 @@ internal static class Program
     private static async Task<int> Main(string[] args)
     {
         using var encoding = Utf8Console.Enter();
-        using var signals = new EndSignals();
+        using var signals = new StopSignals();
         var parse = CreateRoot().Parse(args);
         if (parse.Errors.Count > 0)
         {

@@ -127,7 +127,7 @@ internal static class Program
         string[] args, CliConsole console, CancellationToken cancellationToken)
     {
         var root = CreateRoot();
-        args = CliHabits.Translate(args);
+        args = CliSuggestions.Translate(args);
         if (args.Length > 0 && root.Subcommands.FirstOrDefault(command => command.Name == args[0])
             is CliCommand { IsOfLinux: true } ofLinux)
         {
@@ -148,12 +148,12 @@ internal static class Program
         if (CliErrors.FindUnknownOption(parse, args) == "-h")
             parse = root.Parse(args = [.. args.Select(arg => arg == "-h" ? "--help" : arg)], configuration);
         int exitCode;
-        bool isGood = parse.Action is CliHelpAction
+        bool isValid = parse.Action is CliHelpAction
             ? parse.CommandResult.Command != root || args[0].StartsWith('-')
             : parse.Action is not null && parse.Errors.Count == 0 && CliErrors.FindUnknownOption(parse, args) is null;
 
         // For "UNKNOWN --help" the parser would print the root help. Report the unknown command instead.
-        if (!isGood)
+        if (!isValid)
             exitCode = CliErrors.ReportUsage(root, parse, args, console);
         else
             exitCode = await parse.InvokeAsync(console, cancellationToken);

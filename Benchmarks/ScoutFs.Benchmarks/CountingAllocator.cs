@@ -13,7 +13,7 @@ internal sealed class CountingAllocator : IBlockAllocator
     public int AvailableBlocks => int.MaxValue;
 
     /// <inheritdoc/>
-    public int FreeRoomBlocks => int.MaxValue;
+    public int FreedListSlots => int.MaxValue;
 
     /// <inheritdoc/>
     public ulong Allocate() => Next++;

@@ -30,7 +30,7 @@ internal sealed class LockConversations : ILockServerPort
         var request = new WireLock { Key = range.Start, NewMode = (byte)mode };
         var error = _server.OnRequest((ulong)mount + 1, ++_requests, request);
         while (_asked.TryDequeue(out var asked))
-            error = error == FsError.None ? _server.OnInvalidationAnswer(asked.Rid, asked.Message) : error;
+            error = error == FsError.None ? _server.OnInvalidationAck(asked.Rid, asked.Message) : error;
         Invariant.Require(error == FsError.None && _grants == before + 1);
     }
 

@@ -93,10 +93,10 @@ internal sealed class LockHolders : ILockServerPort
             // The lock is granted immediately.
         }
 
-        public void AnswerInvalidation(ulong requestId, in WireLock answer) => throw new NotSupportedException();
+        public void AckInvalidation(ulong requestId, in WireLock answer) => throw new NotSupportedException();
 
-        public void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks) =>
-            Invariant.Require(_all._server!.OnRecoverAnswer(_rid, locks) == FsError.None);
+        public void ReplyToRecovery(ulong requestId, ReadOnlySpan<WireLock> locks) =>
+            Invariant.Require(_all._server!.OnRecoverReply(_rid, locks) == FsError.None);
 
         public ValueTask InvalidateAsync(ClusterLock clusterLock, LockMode from, LockMode to) => default;
     }

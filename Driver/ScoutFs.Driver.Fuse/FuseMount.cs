@@ -155,7 +155,7 @@ public sealed partial class FuseMount : IAsyncDisposable
         _device.Start(workers, isBusy: _ring is null);
         _ = WatchAsync(options.UnseenReadsInterval);
         if (options.IsShared)
-            _ = UnmountWatch.RunAsync(_notifier, _point, _connection);
+            _ = UnmountMonitor.RunAsync(_notifier, _point, _connection);
         _connection.Leave();
     }
 

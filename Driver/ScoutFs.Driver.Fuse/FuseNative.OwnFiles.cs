@@ -129,11 +129,11 @@ internal static unsafe partial class FuseNative
     public static void WriteOut(int handle) => _ = Libc.SyncRange(handle, 0, 0, WriteAndWait);
 
     /// <summary>Calls lseek(SEEK_DATA), whose request the kernel sends with the inode lock held.</summary>
-    public static void AskForData(int handle) => _ = Libc.Seek(handle, 0, SeekData);
+    public static void SeekToData(int handle) => _ = Libc.Seek(handle, 0, SeekData);
 
     /// <summary>Punches a hole. The kernel sends the request with the inode lock held, and drops the range from the
     /// page cache and all mappings after the reply.</summary>
-    public static void AskForHole(int handle, long offset, long length)
+    public static void PunchHole(int handle, long offset, long length)
     {
         const int keepSizeAndPunchHole = 3;
         _ = Libc.Allocate(handle, keepSizeAndPunchHole, offset, length);

@@ -122,13 +122,13 @@ internal sealed class OpenFile
 
     /// <summary>Last write time that was set through this open and that later writes must preserve; 0 if
     /// none.</summary>
-    public ulong KeptWriteTime
+    public ulong PinnedWriteTime
     {
-        get => _rare?.KeptWriteTime ?? 0;
-        set => Rare.KeptWriteTime = value;
+        get => _rare?.PinnedWriteTime ?? 0;
+        set => Rare.PinnedWriteTime = value;
     }
 
-    /// <summary>Data was written after <c>KeptWriteTime</c> was set.</summary>
+    /// <summary>Data was written after <c>PinnedWriteTime</c> was set.</summary>
     public bool HasWrittenSince { get; set; }
 
     /// <summary>The Linux errno of the last archive agent call through this open. Several errnos map to one
@@ -136,7 +136,7 @@ internal sealed class OpenFile
     public int LastError { get; set; }
 
     /// <summary>A write has replaced the explicitly set last write time, which must be restored.</summary>
-    public bool MustKeepWriteTime => HasWrittenSince && KeptWriteTime != 0;
+    public bool MustKeepWriteTime => HasWrittenSince && PinnedWriteTime != 0;
 
     /// <summary>The last handle is closed (cleanup). Windows closes the file object later.</summary>
     public bool HasNoHandle { get; set; }
@@ -157,7 +157,7 @@ internal sealed class OpenFile
     {
         public ulong TakenBytes { get; set; }
 
-        public ulong KeptWriteTime { get; set; }
+        public ulong PinnedWriteTime { get; set; }
 
         public ulong ShownWriteTime { get; set; }
 

@@ -10,7 +10,7 @@ namespace ScoutFs.Driver.WinFsp;
 /// <remarks>Thread-safe.</remarks>
 internal sealed class OpenFiles
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
     // Head of each inode's linked list of opens, newest first.
     private readonly Dictionary<ulong, OpenFile> _byInode = [];
@@ -33,7 +33,7 @@ internal sealed class OpenFiles
     public bool TryAdd(OpenFile file, long stamp, out OpenFile? holder)
     {
         holder = null;
-        lock (_latch)
+        lock (_mutex)
         {
             if (file.Key != default && ForgottenAt(file.Ino) > stamp)
                 return false;
@@ -57,7 +57,7 @@ internal sealed class OpenFiles
     /// <summary>Adds a file only if its inode is open under its name already.</summary>
     public bool TryJoin(OpenFile file)
     {
-        lock (_latch)
+        lock (_mutex)
             return _byName.ContainsKey(file.Key) && TryAdd(file, _stamp, out _);
     }
 
@@ -66,7 +66,7 @@ internal sealed class OpenFiles
     {
         if (file.TakenBytes == bytes)
             return;
-        lock (_latch)
+        lock (_mutex)
         {
             for (var other = _byInode.GetValueOrDefault(file.Ino); other is not null; other = other.Next)
             {
@@ -79,7 +79,7 @@ internal sealed class OpenFiles
     /// <summary>Whether any stream of an inode is open.</summary>
     public bool HasStreams(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var file = _byInode.GetValueOrDefault(ino);
             while (file is not null && file.Stream is null)
@@ -92,7 +92,7 @@ internal sealed class OpenFiles
     public List<OpenFile> ListOf(ulong ino)
     {
         var files = new List<OpenFile>();
-        lock (_latch)
+        lock (_mutex)
         {
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
                 files.Add(file);
@@ -104,7 +104,7 @@ internal sealed class OpenFiles
     /// <summary>Removes a file; false if <c>Clear</c> has already removed it.</summary>
     public bool Remove(OpenFile file)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!TryTakeOut(file))
                 return false;
@@ -117,7 +117,7 @@ internal sealed class OpenFiles
     /// files.</summary>
     public void ForgetName(ulong ino, NameKey key)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             ForgottenAt(ino) = Interlocked.Increment(ref _stamp);
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
@@ -134,7 +134,7 @@ internal sealed class OpenFiles
     /// <summary>Records the rename of an open file.</summary>
     public void Rename(OpenFile file, NameKey key, string path, VolumeEntry entry)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             // The rename has detached whatever was open under the new name, even if another node had replaced it.
             if (_byName.TryGetValue(key, out var use) && use.Ino != file.Ino)
@@ -157,7 +157,7 @@ internal sealed class OpenFiles
     /// <returns>How many of them were still open.</returns>
     public int Replace(List<OpenFile> files, ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var moved = files.FindAll(Remove);
             foreach (var file in moved)
@@ -178,7 +178,7 @@ internal sealed class OpenFiles
     public bool IsOpenForWriting(ulong ino, OpenFile? except)
     {
         const AccessRights write = AccessRights.WriteData | AccessRights.AppendData;
-        lock (_latch)
+        lock (_mutex)
         {
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
             {
@@ -193,10 +193,10 @@ internal sealed class OpenFiles
     /// <summary>Whether the last write time was set through any open of an inode.</summary>
     public bool HasSetTime(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var file = _byInode.GetValueOrDefault(ino);
-            while (file is not null && file.KeptWriteTime == 0)
+            while (file is not null && file.PinnedWriteTime == 0)
                 file = file.Next;
             return file is not null;
         }
@@ -205,7 +205,7 @@ internal sealed class OpenFiles
     /// <summary>Whether a non-administrator has a handle to the inode with any of the given rights.</summary>
     public bool IsOpenOfUser(ulong ino, AccessRights granted)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var file = _byInode.GetValueOrDefault(ino);
             while (file is not null
@@ -221,7 +221,7 @@ internal sealed class OpenFiles
     /// <summary>Finds a process's open of an inode that has all the given rights; null if there is none.</summary>
     public OpenFile? Find(ulong ino, int processId, AccessRights granted)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var file = _byInode.GetValueOrDefault(ino);
             while (file is not null
@@ -238,7 +238,7 @@ internal sealed class OpenFiles
     public string[] PathsOf(ulong ino)
     {
         var paths = new List<string>();
-        lock (_latch)
+        lock (_mutex)
         {
             for (var file = _byInode.GetValueOrDefault(ino); file is not null; file = file.Next)
                 paths.Add(file.Path);
@@ -251,7 +251,7 @@ internal sealed class OpenFiles
     /// them constantly, and lose no data at unmount.</summary>
     public List<(string Path, int ProcessId)> ListUsed()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var used = new List<(string Path, int ProcessId)>();
             foreach (var file in ListAll())
@@ -267,7 +267,7 @@ internal sealed class OpenFiles
     /// <summary>Removes and returns all files that Windows did not close.</summary>
     public List<OpenFile> Clear()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var all = ListAll();
             _byInode.Clear();

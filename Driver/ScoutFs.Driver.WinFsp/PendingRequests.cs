@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.WinFsp;
 /// Thread-safe.</remarks>
 internal sealed class PendingRequests(TimeProvider time)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, (int Count, long Since)> _files = [];
     private TaskCompletionSource? _none;
     private bool _isClosed;
@@ -22,7 +22,7 @@ internal sealed class PendingRequests(TimeProvider time)
     /// <summary>Registers a request; false after <c>CloseAsync</c>.</summary>
     public bool TryBegin(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed)
                 return false;
@@ -37,7 +37,7 @@ internal sealed class PendingRequests(TimeProvider time)
     /// <summary>Unregisters a completed request.</summary>
     public void End(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var waiting = _files[ino];
             if (waiting.Count == 1)
@@ -54,14 +54,14 @@ internal sealed class PendingRequests(TimeProvider time)
     {
         if (_count == 0)
             return false;
-        lock (_latch)
+        lock (_mutex)
             return _files.TryGetValue(ino, out var waiting) && time.GetElapsedTime(waiting.Since) > timeout;
     }
 
     /// <summary>Rejects new requests, and completes when the pending ones have completed.</summary>
     public Task CloseAsync()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isClosed = true;
             if (_count == 0)

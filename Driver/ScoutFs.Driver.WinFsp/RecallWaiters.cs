@@ -33,8 +33,8 @@ internal sealed class RecallWaiters : IDisposable
     private readonly CancellationToken _end;
     private readonly ITimer _processCheck;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly HashSet<Request> _requests = [];
     private readonly Dictionary<int, int> _countByProcess = [];
     private readonly HashSet<ulong> _asked = [];
@@ -103,7 +103,7 @@ internal sealed class RecallWaiters : IDisposable
     /// <summary>Lists the waiting requests, without process names.</summary>
     public List<ProgramRequest> List()
     {
-        lock (_latch)
+        lock (_mutex)
             return [.. _requests.Select(static request => request.Description)];
     }
 
@@ -113,7 +113,7 @@ internal sealed class RecallWaiters : IDisposable
     /// <param name="needsAll">Whether to also recall all data after that offset.</param>
     public void Ask(ulong ino, ulong offset, bool needsAll)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_end.IsCancellationRequested || _asked.Count == MaxRequests || !_asked.Add(ino))
                 return;
@@ -161,13 +161,13 @@ internal sealed class RecallWaiters : IDisposable
                 offset = extents[^1].End * FormatConstants.SmallBlockBytes;
         }
 
-        lock (_latch)
+        lock (_mutex)
             _ = _asked.Remove(ino);
     }
 
     private bool TryAdd(Request request)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             int ofProcess = _countByProcess.GetValueOrDefault(request.ProcessId);
             if (_requests.Count == MaxRequests || (request.ProcessId != 0 && ofProcess == MaxOfAProcess))
@@ -179,7 +179,7 @@ internal sealed class RecallWaiters : IDisposable
 
     private void Remove(Request request)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _requests.Remove(request);
             if (--_countByProcess[request.ProcessId] is var left && left == 0)
@@ -190,13 +190,13 @@ internal sealed class RecallWaiters : IDisposable
     private void EndThoseOfDeadProcesses()
     {
         int[] processes;
-        lock (_latch)
+        lock (_mutex)
             processes = [.. _countByProcess.Keys];
         foreach (int process in processes)
         {
             if (process == 0 || IsRunning(process))
                 continue;
-            lock (_latch)
+            lock (_mutex)
             {
                 foreach (var request in _requests)
                 {

@@ -39,8 +39,8 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     private readonly Channel<bool> _ready = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private HashSet<ulong> _waiting = [];
 
     private Task _task = Task.CompletedTask;
@@ -67,7 +67,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     /// <summary>Starts watching a file or directory that an application has opened.</summary>
     public void Watch(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _waiting.Add(ino);
         _ = _ready.Writer.TryWrite(true);
     }
@@ -75,7 +75,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     /// <inheritdoc/>
     public Task InvalidateAsync(ulong[] inos)
     {
-        lock (_latch)
+        lock (_mutex)
             _waiting.UnionWith(inos);
         _ = _ready.Writer.TryWrite(true);
         return Task.CompletedTask;
@@ -102,7 +102,7 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
                 _ = await _ready.Reader.ReadAsync(_end.Token);
                 await Task.Delay(Pause, _time, _end.Token);
                 HashSet<ulong> inos;
-                lock (_latch)
+                lock (_mutex)
                     (inos, _waiting) = (_waiting, []);
                 foreach (ulong ino in inos)
                     await PollAsync(ino);

@@ -15,20 +15,20 @@ internal sealed partial class WinFspFileSystem
     private Action<ulong, NtResult<int>> _sendReadDirectory = null!;
     private Action<ulong, NtResult<WrittenBytes>> _sendWrite = null!;
 
-    private long _countTransfers;
+    private long _transferCount;
 
     /// <summary>Number of requests since the mount.</summary>
-    public ulong RequestCount => (ulong)(_waits.BegunCount + Volatile.Read(ref _countTransfers));
+    public ulong RequestCount => (ulong)(_waits.BegunCount + Volatile.Read(ref _transferCount));
 
     private PendingRequests Unanswered => _operations.Unanswered;
 
-    private void PrepareAnswers()
+    private void PrepareReplies()
     {
         _sendRead = (hint, read) => _host.SendReadResponse(hint, (int)read.Status, (uint)read.Value);
         _sendReadDirectory = (hint, read) => _host.SendReadDirectoryResponse(hint, (int)read.Status, (uint)read.Value);
         _sendWrite = (hint, written) =>
         {
-            var info = InfoOf(written.Value.Facts);
+            var info = InfoOf(written.Value.Stat);
             _host.SendWriteResponse(hint, (int)written.Status, (uint)written.Value.Bytes, ref info);
         };
     }
@@ -37,7 +37,7 @@ internal sealed partial class WinFspFileSystem
     public override int Read(
         object? FileNode, object? FileDesc, IntPtr Buffer, ulong Offset, uint Length, out uint BytesTransferred)
     {
-        _ = Interlocked.Increment(ref _countTransfers);
+        _ = Interlocked.Increment(ref _transferCount);
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
             FileOf(FileDesc).Ino,
@@ -61,7 +61,7 @@ internal sealed partial class WinFspFileSystem
         out uint BytesTransferred,
         out FileInfo FileInfo)
     {
-        _ = Interlocked.Increment(ref _countTransfers);
+        _ = Interlocked.Increment(ref _transferCount);
         var source = RequestMemory.Take(Buffer, Length);
         var forms = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
         int status = Complete(
@@ -71,7 +71,7 @@ internal sealed partial class WinFspFileSystem
             _sendWrite,
             out var written);
         BytesTransferred = (uint)written.Bytes;
-        FileInfo = InfoOf(written.Facts);
+        FileInfo = InfoOf(written.Stat);
         return status;
     }
 
@@ -85,7 +85,7 @@ internal sealed partial class WinFspFileSystem
         uint Length,
         out uint BytesTransferred)
     {
-        _ = Interlocked.Increment(ref _countTransfers);
+        _ = Interlocked.Increment(ref _transferCount);
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
             FileOf(FileDesc).Ino,
@@ -116,7 +116,7 @@ internal sealed partial class WinFspFileSystem
             done = WaitAtTheEnd(answer);
         }
 
-        memory.GiveBack();
+        memory.Relinquish();
         value = done.Value;
         return (int)done.Status;
     }
@@ -133,7 +133,7 @@ internal sealed partial class WinFspFileSystem
         ulong ino, ValueTask<NtResult<T>> answer, RequestMemory memory, ulong hint, Action<ulong, NtResult<T>> send)
     {
         var result = await ResultAsync(answer);
-        memory.GiveBack();
+        memory.Relinquish();
         send(hint, result);
         Unanswered.End(ino);
     }

@@ -64,7 +64,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int Init(object Host)
     {
         _host = (FileSystemHost)Host;
-        PrepareAnswers();
+        PrepareReplies();
         _properties.ApplyTo(_host);
         return STATUS_SUCCESS;
     }
@@ -83,14 +83,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetVolumeInfo(out VolumeInfo VolumeInfo)
     {
         using var call = _waits.Begin();
-        return Tell(call.Finish(_operations.GetVolumeAsync(call.Token)), out VolumeInfo);
+        return ToStatus(call.Finish(_operations.GetVolumeAsync(call.Token)), out VolumeInfo);
     }
 
     /// <inheritdoc/>
     public override int SetVolumeLabel(string VolumeLabel, out VolumeInfo VolumeInfo)
     {
         using var call = _waits.Begin();
-        return Tell(call.Finish(_operations.SetLabelAsync(VolumeLabel, call.Token)), out VolumeInfo);
+        return ToStatus(call.Finish(_operations.SetLabelAsync(VolumeLabel, call.Token)), out VolumeInfo);
     }
 
     /// <inheritdoc/>
@@ -98,11 +98,11 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         string FileName, out uint FileAttributes, ref byte[]? SecurityDescriptor)
     {
         using var call = _waits.Begin();
-        var (status, facts) = call.Finish(
+        var (status, stat) = call.Finish(
             _operations.GetSecurityByNameAsync(FileName, SecurityDescriptor is not null, call.Token));
-        FileAttributes = (uint)facts.Attributes;
+        FileAttributes = (uint)stat.Attributes;
         if (SecurityDescriptor is not null && status == NtStatus.Success)
-            SecurityDescriptor = facts.Descriptor;
+            SecurityDescriptor = stat.Descriptor;
         return (int)status;
     }
 
@@ -140,8 +140,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         };
         using var call = _waits.Begin();
         var opened = call.Finish(_operations.CreateAsync(creation, call.Token));
-        extra.GiveBack();
-        return Tell(opened, out FileDesc, out FileInfo, out NormalizedName);
+        extra.Relinquish();
+        return ToStatus(opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -159,7 +159,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         var opened = call.Finish(_operations.OpenAsync(
             FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
             GetShareMode()));
-        return Tell(opened, out FileDesc, out FileInfo, out NormalizedName);
+        return ToStatus(opened, out FileDesc, out FileInfo, out NormalizedName);
     }
 
     /// <inheritdoc/>
@@ -175,15 +175,15 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         var extra = RequestMemory.Take(Ea, EaLength);
         using var call = _waits.Begin(FileDesc as OpenFile);
-        var facts = call.Finish(_operations.OverwriteAsync(
+        var stat = call.Finish(_operations.OverwriteAsync(
             FileOf(FileDesc), (WindowsAttributes)FileAttributes, ReplaceFileAttributes, extra.Memory, call.Token,
             AllocationSize));
-        extra.GiveBack();
+        extra.Relinquish();
 
         // A failed overwrite fails the open. No cleanup follows, and the close may be delayed.
-        if (facts.Status != NtStatus.Success)
+        if (stat.Status != NtStatus.Success)
             _operations.ReleaseClaim(FileOf(FileDesc));
-        return Tell(facts, out FileInfo);
+        return ToStatus(stat, out FileInfo);
     }
 
     /// <inheritdoc/>
@@ -221,14 +221,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int Flush(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(call.Finish(_operations.FlushAsync(FileDesc as OpenFile, call.Token)), out FileInfo);
+        return ToStatus(call.Finish(_operations.FlushAsync(FileDesc as OpenFile, call.Token)), out FileInfo);
     }
 
     /// <inheritdoc/>
     public override int GetFileInfo(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(call.Finish(_operations.GetFactsAsync(FileOf(FileDesc), call.Token)), out FileInfo);
+        return ToStatus(call.Finish(_operations.GetStatAsync(FileOf(FileDesc), call.Token)), out FileInfo);
     }
 
     /// <inheritdoc/>
@@ -244,7 +244,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         var times = new NewTimes(CreationTime, LastAccessTime, LastWriteTime, ChangeTime);
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(
+        return ToStatus(
             call.Finish(_operations.SetBasicAsync(
                 FileOf(FileDesc), (WindowsAttributes)FileAttributes, times, call.Token)),
             out FileInfo);
@@ -256,7 +256,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         var file = FileOf(FileDesc);
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(
+        return ToStatus(
             call.Finish(SetAllocationSize
                 ? _operations.SetAllocationAsync(file, NewSize, call.Token)
                 : _operations.SetSizeAsync(file, NewSize, call.Token)),
@@ -285,7 +285,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetSecurity(object? FileNode, object? FileDesc, ref byte[]? SecurityDescriptor)
     {
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(call.Finish(_operations.GetSecurityAsync(FileOf(FileDesc), call.Token)), ref SecurityDescriptor);
+        return ToStatus(call.Finish(_operations.GetSecurityAsync(FileOf(FileDesc), call.Token)), ref SecurityDescriptor);
     }
 
     /// <inheritdoc/>
@@ -304,14 +304,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         using var call = _waits.Begin(FileDesc as OpenFile);
         var (status, found) = call.Finish(_operations.FindEntryAsync(FileOf(FileDesc), FileName, call.Token));
         NormalizedName = found.Name;
-        return Tell(new NtResult<FileStat>(status, found.Facts), out FileInfo);
+        return ToStatus(new NtResult<FileStat>(status, found.Stat), out FileInfo);
     }
 
     /// <inheritdoc/>
     public override int GetReparsePointByName(string FileName, bool IsDirectory, ref byte[]? ReparseData)
     {
         using var call = _waits.Begin();
-        return Tell(call.Finish(_operations.GetReparsePointAsync(FileName, call.Token)), ref ReparseData);
+        return ToStatus(call.Finish(_operations.GetReparsePointAsync(FileName, call.Token)), ref ReparseData);
     }
 
     /// <inheritdoc/>
@@ -319,7 +319,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         object? FileNode, object? FileDesc, string FileName, ref byte[]? ReparseData)
     {
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return Tell(call.Finish(_operations.GetReparsePointAsync(FileOf(FileDesc), call.Token)), ref ReparseData);
+        return ToStatus(call.Finish(_operations.GetReparsePointAsync(FileOf(FileDesc), call.Token)), ref ReparseData);
     }
 
     /// <inheritdoc/>
@@ -366,7 +366,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         using var call = _waits.Begin(FileDesc as OpenFile);
         var (status, bytes) = call.Finish(
             _operations.GetExtendedAttributesAsync(FileOf(FileDesc), target.Memory, call.Token));
-        target.GiveBack();
+        target.Relinquish();
         BytesTransferred = (uint)bytes;
         return (int)status;
     }
@@ -376,10 +376,10 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         var list = RequestMemory.Take(Ea, EaLength);
         using var call = _waits.Begin(FileDesc as OpenFile);
-        var facts = call.Finish(
+        var stat = call.Finish(
             _operations.SetExtendedAttributesAsync(FileOf(FileDesc), list.Memory, call.Token));
-        list.GiveBack();
-        return Tell(facts, out FileInfo);
+        list.Relinquish();
+        return ToStatus(stat, out FileInfo);
     }
 
     /// <inheritdoc/>
@@ -398,13 +398,13 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         using var call = _waits.Begin(FileDesc as OpenFile);
         var (status, answer) = call.Finish(_operations.ControlAsync(
             FileOf(FileDesc), ControlCode, input.Memory, checked((int)OutputBufferLength), call.Token));
-        input.GiveBack();
+        input.Relinquish();
         BytesTransferred = 0;
         if (status == NtStatus.Success)
         {
             var output = RequestMemory.Take(OutputBuffer, OutputBufferLength);
             answer.CopyTo(output.Memory);
-            output.GiveBack();
+            output.Relinquish();
             BytesTransferred = (uint)answer.Length;
         }
 
@@ -442,7 +442,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         _operations.Close(file);
     }
 
-    private static int Tell(NtResult<VolumeSizeAndLabel> answer, out VolumeInfo info)
+    private static int ToStatus(NtResult<VolumeSizeAndLabel> answer, out VolumeInfo info)
     {
         const int maxLabelUnits = 32;
         info = new VolumeInfo { TotalSize = answer.Value.TotalBytes, FreeSize = answer.Value.FreeBytes };
@@ -455,7 +455,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         return (int)answer.Status;
     }
 
-    private int Tell(
+    private int ToStatus(
         NtResult<OpenedFile> opened, out object? fileDesc, out FileInfo info, out string? normalizedName)
     {
         if (opened.Status == NtStatus.Success && opened.Value.File.MayBeForAdministration)
@@ -464,7 +464,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             DisableCache();
         fileDesc = opened.Value.File;
         normalizedName = opened.Value.Path;
-        return Tell(new NtResult<FileStat>(Final(opened.Status), opened.Value.Facts), out info);
+        return ToStatus(new NtResult<FileStat>(Final(opened.Status), opened.Value.Stat), out info);
     }
 
     // WinFsp treats every non-error status as success, and normally resolves links during its own lookup. But
@@ -472,31 +472,31 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     private static NtStatus Final(NtStatus status) =>
         status == NtStatus.Reparse ? NtStatus.ReparsePointNotResolved : status;
 
-    private static int Tell(NtResult<byte[]> answer, ref byte[]? target)
+    private static int ToStatus(NtResult<byte[]> answer, ref byte[]? target)
     {
         if (answer.Status == NtStatus.Success)
             target = answer.Value;
         return (int)Final(answer.Status);
     }
 
-    private static int Tell(NtResult<FileStat> answer, out FileInfo info)
+    private static int ToStatus(NtResult<FileStat> answer, out FileInfo info)
     {
         info = InfoOf(answer.Value);
         return (int)answer.Status;
     }
 
-    private static FileInfo InfoOf(in FileStat facts) => new()
+    private static FileInfo InfoOf(in FileStat stat) => new()
     {
-        FileAttributes = (uint)facts.Attributes,
-        ReparseTag = facts.ReparseTag,
-        AllocationSize = facts.AllocatedBytes,
-        FileSize = facts.SizeBytes,
-        CreationTime = facts.CreationTime,
-        LastAccessTime = facts.AccessTime,
-        LastWriteTime = facts.WriteTime,
-        ChangeTime = facts.ChangeTime,
-        IndexNumber = facts.Ino,
-        HardLinks = facts.Links,
-        EaSize = facts.EaBytes,
+        FileAttributes = (uint)stat.Attributes,
+        ReparseTag = stat.ReparseTag,
+        AllocationSize = stat.AllocatedBytes,
+        FileSize = stat.SizeBytes,
+        CreationTime = stat.CreationTime,
+        LastAccessTime = stat.AccessTime,
+        LastWriteTime = stat.WriteTime,
+        ChangeTime = stat.ChangeTime,
+        IndexNumber = stat.Ino,
+        HardLinks = stat.Links,
+        EaSize = stat.EaBytes,
     };
 }

@@ -40,7 +40,7 @@ public sealed class WinFspMount : IAsyncDisposable
     private readonly WinFspOperations _operations;
     private readonly WinFspFileSystem _files;
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private Task? _unmounting;
     private ChangeNotifier? _notifier;
     private readonly CancellationTokenSource _end = new();
@@ -218,7 +218,7 @@ public sealed class WinFspMount : IAsyncDisposable
             mount._reading = mount.ReadDirectoryAgainAsync(options.ReadDirectory, time);
         if (options.SendsNotifications)
             mount.StartNotifications();
-        mount._operations.Elsewhere?.Begin();
+        mount._operations.RemoteChanges?.Begin();
         return mount;
     }
 
@@ -271,7 +271,7 @@ public sealed class WinFspMount : IAsyncDisposable
     /// WinFsp waits for every pending request.</summary>
     public ValueTask DisposeAsync()
     {
-        lock (_latch)
+        lock (_mutex)
             return new ValueTask(_unmounting ??= Task.Run(UnmountAsync));
     }
 
@@ -280,7 +280,7 @@ public sealed class WinFspMount : IAsyncDisposable
         var notifier = _notifier = new ChangeNotifier(_host);
         _operations.Changed = notifier.Add;
         _operations.Linked = path => notifier.AddName(path, isDirectory: false);
-        if (_operations.Elsewhere is not { } elsewhere)
+        if (_operations.RemoteChanges is not { } elsewhere)
             return;
         elsewhere.Changed = notifier.Add;
         elsewhere.Added = notifier.AddName;
@@ -333,8 +333,8 @@ public sealed class WinFspMount : IAsyncDisposable
         _end.Dispose();
         _operations.EndRecalls();
         await _operations.Unanswered.CloseAsync();
-        if (_operations.Elsewhere is not null)
-            await _operations.Elsewhere.DisposeAsync();
+        if (_operations.RemoteChanges is not null)
+            await _operations.RemoteChanges.DisposeAsync();
         if (_notifier is not null)
             await _notifier.DisposeAsync();
         _host.Unmount();

@@ -28,17 +28,17 @@ internal sealed partial class WinFspOperations
     {
         bool resumes = times.Write == ResumesUpdates;
         if (resumes && file.MustKeepWriteTime)
-            times = times with { Write = file.KeptWriteTime };
+            times = times with { Write = file.PinnedWriteTime };
         FsError error;
         do
         {
-            (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+            (error, var item, var metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
             if (error != FsError.None)
                 return StatusMap.Of(error);
-            ulong creation = TimeOfCreation(times, item, traits);
+            ulong creation = TimeOfCreation(times, item, metadata);
             bool isSame = attributes == WindowsAttributes.Unchanged;
             var wanted = isSame
-                ? KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName)
+                ? StoredAttributes(item, metadata, file.AppearsAsDirectory, file.IsDotName)
                 : attributes & WindowsAttributes.Stored;
             var changes = new AttributeChanges
             {
@@ -46,7 +46,7 @@ internal sealed partial class WinFspOperations
                 Atime = FileTimes.ToStore(times.Access, item.Atime),
                 Mtime = FileTimes.ToStore(times.Write, item.Mtime),
                 Ctime = FileTimes.ToStore(times.Change, item.Ctime),
-                Xattrs = isSame && creation == 0 ? null : ToXattrs(file, item, traits, wanted, creation),
+                Xattrs = isSame && creation == 0 ? null : ToXattrs(file, item, metadata, wanted, creation),
             };
             if (changes != default)
             {
@@ -60,47 +60,47 @@ internal sealed partial class WinFspOperations
             return StatusMap.Of(error);
         if (resumes || IsTime(times.Write))
         {
-            file.KeptWriteTime = file.ShownWriteTime = resumes ? 0 : times.Write;
+            file.PinnedWriteTime = file.ShownWriteTime = resumes ? 0 : times.Write;
             file.HasWrittenSince = false;
         }
 
         // WinFsp passes a time of -1 as 0, so a request that changes nothing is all that shows it. It may be about
         // another time, so the handle only reports the old write time; the inode gets the new one.
-        var facts = await GetFactsAsync(file, cancellationToken);
+        var stat = await GetStatAsync(file, cancellationToken);
         if (attributes == WindowsAttributes.Unchanged && times == default)
-            file.ShownWriteTime = facts.Value.WriteTime;
-        return facts;
+            file.ShownWriteTime = stat.Value.WriteTime;
+        return stat;
     }
 
     private static bool IsTime(ulong time) => time is > 0 and <= long.MaxValue;
 
     // The creation time to store in user.DOSATTRIB; 0 keeps the current one. Samba reads it only from that xattr, and
     // otherwise uses the earliest of the other times, which applications can set freely.
-    private static ulong TimeOfCreation(NewTimes times, in InodeItem item, WindowsMetadata traits)
+    private static ulong TimeOfCreation(NewTimes times, in InodeItem item, WindowsMetadata metadata)
     {
         if (IsTime(times.Creation))
             return times.Creation;
-        return IsTime(times.Write) && traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;
+        return IsTime(times.Write) && metadata.Dos is null ? FileTimes.Of(item.Crtime) : 0;
     }
 
     // Returns the change to the DOSATTRIB xattr; null if there is none. A value equal to the defaults is not stored.
     private XattrChange[]? ToXattrs(
-        OpenFile file, in InodeItem item, WindowsMetadata traits, WindowsAttributes wanted, ulong creationTime)
+        OpenFile file, in InodeItem item, WindowsMetadata metadata, WindowsAttributes wanted, ulong creationTime)
     {
         bool hasUserXattrs = InodeAccess.IsDirectory(item) || InodeAccess.IsRegular(item);
         bool isDirectory = InodeAccess.IsDirectory(item) || (file.IsLink && file.AppearsAsDirectory);
 
         // Only Samba needs the creation time in the xattr, and it reads user xattrs only.
-        if (!hasUserXattrs && traits.Dos is null)
+        if (!hasUserXattrs && metadata.Dos is null)
             creationTime = 0;
-        var now = traits.Dos ?? new DosAttributes(KeptAttributes(item, traits, isDirectory, file.IsDotName));
+        var now = metadata.Dos ?? new DosAttributes(StoredAttributes(item, metadata, isDirectory, file.IsDotName));
         var next = now with
         {
             Attributes = wanted,
             CreationTime = creationTime != 0 ? creationTime
                 : now.CreationTime != 0 ? now.CreationTime : FileTimes.Of(item.Crtime),
         };
-        bool isSame = traits.Dos is null ? creationTime == 0 && next.Attributes == now.Attributes : next == now;
+        bool isSame = metadata.Dos is null ? creationTime == 0 && next.Attributes == now.Attributes : next == now;
         return isSame ? null : [new XattrChange(hasUserXattrs ? DosXattr : TrustedDosXattr, next.ToValue(isDirectory))];
     }
 }

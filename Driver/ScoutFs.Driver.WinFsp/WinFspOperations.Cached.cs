@@ -10,17 +10,17 @@ namespace ScoutFs.Driver.WinFsp;
 /// any effect if the request needs a wait, fails or is unusual; the asynchronous path then handles it.</content>
 internal sealed partial class WinFspOperations
 {
-    private bool TryGetSecurity(string path, bool wantsDescriptor, out FileSecurityView facts)
+    private bool TryGetSecurity(string path, bool wantsDescriptor, out FileSecurityView stat)
     {
-        facts = default;
+        stat = default;
         if (path.Contains(':', StringComparison.Ordinal) || _paths.TryFollow(path, isOpening: false) is not { } last)
             return false;
         ref readonly var item = ref last.Found.ItemRef;
-        if (FindPlainTraits(last.Found.Ino, item) is not { } traits || CheckWaiting(last.Found.Ino) != NtStatus.Success)
+        if (FindMetadata(last.Found.Ino, item) is not { } metadata || CheckWaiting(last.Found.Ino) != NtStatus.Success)
             return false;
-        facts = new FileSecurityView(
-            AttributesOf(item, traits, InodeAccess.IsDirectory(item), last.Name[0] == '.', TagOf(item, traits) != 0),
-            wantsDescriptor ? DescriptorOf(item, traits) : []);
+        stat = new FileSecurityView(
+            AttributesOf(item, metadata, InodeAccess.IsDirectory(item), last.Name[0] == '.', TagOf(item, metadata) != 0),
+            wantsDescriptor ? DescriptorOf(item, metadata) : []);
         return true;
     }
 
@@ -35,15 +35,15 @@ internal sealed partial class WinFspOperations
         }
 
         ref readonly var found = ref last.Found;
-        if (FindPlainTraits(found.Ino, found.ItemRef) is { } traits && CheckWaiting(found.Ino) == NtStatus.Success
-            && CheckOptions(found.ItemRef, traits, isStream: false, options) == NtStatus.Success)
+        if (FindMetadata(found.Ino, found.ItemRef) is { } metadata && CheckWaiting(found.Ino) == NtStatus.Success
+            && CheckOptions(found.ItemRef, metadata, isStream: false, options) == NtStatus.Success)
         {
             var file = NewOpenFile(found, EntryOf(found, last.Buffer), null, found.Path, options, granted, processId);
             file.AppearsAsDirectory = file.IsDirectory;
-            var facts = FactsOf(found.Ino, found.ItemRef, traits, file.IsDotName);
+            var stat = ToFileStat(found.Ino, found.ItemRef, metadata, file.IsDotName);
             if (_open.TryAdd(file, stamp, out _))
             {
-                opened = Opened(file, found.Path, facts, isUncached: false);
+                opened = Opened(file, found.Path, stat, isUncached: false);
                 return true;
             }
         }
@@ -52,20 +52,20 @@ internal sealed partial class WinFspOperations
         return false;
     }
 
-    private bool TryGetFacts(OpenFile file, out FileStat facts)
+    private bool TryGetStat(OpenFile file, out FileStat stat)
     {
-        facts = default;
+        stat = default;
         if (!file.IsPlain || !_fs.TryGetAttributes(file.Ino, out var item)
-            || FindPlainTraits(file.Ino, item) is not { } traits || !_fs.IsKnownToLackPreallocation(file.Ino, item))
+            || FindMetadata(file.Ino, item) is not { } metadata || !_fs.IsKnownToLackPreallocation(file.Ino, item))
         {
             return false;
         }
 
-        facts = FactsOf(file.Ino, item, traits, file.IsDotName);
+        stat = ToFileStat(file.Ino, item, metadata, file.IsDotName);
         return true;
     }
 
     // Null for a symlink, whose description needs its target.
-    private WindowsMetadata? FindPlainTraits(ulong ino, in InodeItem item) =>
-        InodeAccess.IsSymlink(item) ? null : _traits.Find(ino, item);
+    private WindowsMetadata? FindMetadata(ulong ino, in InodeItem item) =>
+        InodeAccess.IsSymlink(item) ? null : _metadata.Find(ino, item);
 }

@@ -27,7 +27,7 @@ internal enum WriteMode
 }
 
 /// <summary>The result of a write.</summary>
-internal readonly record struct WrittenBytes(int Bytes, FileStat Facts);
+internal readonly record struct WrittenBytes(int Bytes, FileStat Stat);
 
 /// <content>File data.</content>
 internal sealed partial class WinFspOperations
@@ -83,9 +83,9 @@ internal sealed partial class WinFspOperations
         }
 
         // Writeback of modified pages bypasses quotas, and must preserve an mtime that was set explicitly since.
-        var traits = WriteFlags.NeverWaits;
+        var metadata = WriteFlags.NeverWaits;
         if (keepsSize)
-            traits |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
+            metadata |= WriteFlags.IsWriteBack | (_open.HasSetTime(file.Ino) ? WriteFlags.KeepsTime : 0);
 
         // Applications expect a complete write or an error, but the engine can stop between chunks.
         bool isAppend = (forms & WriteMode.Appends) != 0;
@@ -98,9 +98,9 @@ internal sealed partial class WinFspOperations
             ulong at = offset + (ulong)written;
             var left = source[written..];
             (error, int more, after) = await _fs.WritePieceAsync(
-                file.Ino, at, left, isAppend, true, traits, cancellationToken);
+                file.Ino, at, left, isAppend, true, metadata, cancellationToken);
             if (error == FsError.None)
-                _traits.KeepAfterChange(file.Ino, after.Version, after.Mode);
+                _metadata.KeepAfterChange(file.Ino, after.Version, after.Mode);
             if (error == FsError.Offline && MayRecall(file))
                 (error, more) = await WriteFromArchiveOnAsync(file, at, left, isAppend);
             written += more;
@@ -115,10 +115,10 @@ internal sealed partial class WinFspOperations
             error = await _fs.SyncDataAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        var (status, facts) = after.Version != 0UL
+        var (status, stat) = after.Version != 0UL
             ? await DescribeAsync(file, after, cancellationToken)
-            : await GetFactsAsync(file, cancellationToken);
-        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
+            : await GetStatAsync(file, cancellationToken);
+        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, stat));
     }
 
     /// <summary>Sets a file's size.</summary>
@@ -179,10 +179,10 @@ internal sealed partial class WinFspOperations
         {
             // Streams have no blocks of their own, and Windows requests whole blocks.
             _open.SetAllocation(file, bytes);
-            var facts = await GetFactsAsync(file, cancellationToken);
-            return facts.Status == NtStatus.Success && bytes < facts.Value.SizeBytes
+            var stat = await GetStatAsync(file, cancellationToken);
+            return stat.Status == NtStatus.Success && bytes < stat.Value.SizeBytes
                 ? await SetSizeAsync(file, bytes, cancellationToken)
-                : facts;
+                : stat;
         }
 
         if (bytes < item.Size)
@@ -198,7 +198,7 @@ internal sealed partial class WinFspOperations
         if (error != FsError.None)
             return StatusMap.Of(error);
         _open.SetAllocation(file, bytes);
-        return await GetFactsAsync(file, cancellationToken);
+        return await GetStatAsync(file, cancellationToken);
     }
 
     /// <summary>Makes a file durable, or the whole volume if the file is null.</summary>
@@ -209,7 +209,7 @@ internal sealed partial class WinFspOperations
             : await _fs.SyncFileAsync(cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        return file is null ? default(FileStat) : await GetFactsAsync(file, cancellationToken);
+        return file is null ? default(FileStat) : await GetStatAsync(file, cancellationToken);
     }
 
     // A multi-chunk write allocates its blocks first, so that it cannot run out of space halfway. A null offset means
@@ -317,18 +317,18 @@ internal sealed partial class WinFspOperations
         var error = FsError.Stale;
         while (error == FsError.Stale && (freesSpace || setsArchive || keepsTime))
         {
-            (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+            (error, var item, var metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
             if (error != FsError.None)
                 return error;
             bool hasMore = false;
             if (freesSpace && InodeAccess.IsRegular(item) && item.OfflineBlocks == 0UL)
                 (error, hasMore) = await HasSpaceBehindAsync(file.Ino, item.Size, cancellationToken);
-            var xattrs = setsArchive ? SetArchive(file, item, traits) : null;
+            var xattrs = setsArchive ? SetArchive(file, item, metadata) : null;
             if (error != FsError.None || !(hasMore || keepsTime || xattrs is not null))
                 return error;
             var changes = new AttributeChanges
             {
-                Mtime = keepsTime ? FileTimes.ToTimespec(file.KeptWriteTime) : item.Mtime,
+                Mtime = keepsTime ? FileTimes.ToTimespec(file.PinnedWriteTime) : item.Mtime,
                 Ctime = xattrs is null ? item.Ctime : null,
                 Xattrs = xattrs,
                 Version = item.Version,

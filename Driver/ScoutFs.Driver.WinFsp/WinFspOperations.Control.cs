@@ -112,8 +112,8 @@ internal sealed partial class WinFspOperations
             return NtStatus.BufferTooSmall;
         if (input.Length > MaxControlBytes)
             return NtStatus.InvalidParameter;
-        int answerBytes = Math.Min(outputBytes, MaxControlBytes);
-        byte[] answer = new byte[Math.Max(answerBytes, ByteCount + input.Length)];
+        int replyBytes = Math.Min(outputBytes, MaxControlBytes);
+        byte[] answer = new byte[Math.Max(replyBytes, ByteCount + input.Length)];
         var memory = answer.AsMemory(ByteCount);
         input.CopyTo(memory);
         ArchiveRequest request;
@@ -126,7 +126,7 @@ internal sealed partial class WinFspOperations
                 BinaryPrimitives.WriteInt64LittleEndian(answer, file.LastError);
                 return answer[..ByteCount];
             case ControlFunction.ListRanges:
-                return await ListRangesAsync(file, answer, answerBytes, cancellationToken);
+                return await ListRangesAsync(file, answer, replyBytes, cancellationToken);
             case ControlFunction.AddLink:
                 return Done(await AddLinkAsync(file, input, cancellationToken));
             case ControlFunction.SetPin:
@@ -160,10 +160,10 @@ internal sealed partial class WinFspOperations
 
         var archive = new ArchiveInterface(_fs, new WinFspFileCaches(_open, Changed, file));
         var (error, count) = await archive.HandleAsync(
-            (uint)request, file.Ino, 0, new ControlCaller(file, memory, answerBytes - ByteCount), cancellationToken);
+            (uint)request, file.Ino, 0, new ControlCaller(file, memory, replyBytes - ByteCount), cancellationToken);
         file.LastError = ErrnoMap.Of(error);
         BinaryPrimitives.WriteInt64LittleEndian(answer, count);
-        return new NtResult<byte[]>(StatusMap.Of(error), answer[..answerBytes]);
+        return new NtResult<byte[]>(StatusMap.Of(error), answer[..replyBytes]);
     }
 
     // The output of calls that return only a status.
@@ -217,16 +217,16 @@ internal sealed partial class WinFspOperations
 
     // Each output record holds a byte offset, a length and flags.
     private async ValueTask<NtResult<byte[]>> ListRangesAsync(
-        OpenFile file, byte[] answer, int answerBytes, CancellationToken cancellationToken)
+        OpenFile file, byte[] answer, int replyBytes, CancellationToken cancellationToken)
     {
-        if (answerBytes < ByteCount + RangeBytes)
+        if (replyBytes < ByteCount + RangeBytes)
             return NtStatus.BufferTooSmall;
         if ((file.Granted & AccessRights.ReadData) == 0)
             return NtStatus.AccessDenied;
         ulong offset = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount));
         ulong length = BinaryPrimitives.ReadUInt64LittleEndian(answer.AsSpan(ByteCount + sizeof(ulong)));
         var extents = new List<DataExtent>();
-        int limit = (answerBytes - ByteCount) / RangeBytes;
+        int limit = (replyBytes - ByteCount) / RangeBytes;
         var (error, _) = await _fs.ListExtentsAsync(file.Ino, offset, length, extents, limit, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);

@@ -55,7 +55,7 @@ internal sealed partial class WinFspOperations
     private static readonly byte[] NtAclXattr = NtAcl.XattrName.ToArray();
     private static readonly byte[] DosXattr = DosAttributes.XattrName.ToArray();
 
-    private readonly NewRights?[] _newRights = new NewRights?[64];
+    private readonly NewPermissions?[] _newRights = new NewPermissions?[64];
 
     /// <summary>Creates a file, a directory or a stream, and opens it.</summary>
     /// <returns>The file; ObjectNameCollision if the name exists in any case; ObjectNameInvalid if the name cannot be
@@ -137,7 +137,7 @@ internal sealed partial class WinFspOperations
         var emptied = default(InodeItem);
         do
         {
-            (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+            (error, var item, var metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
             if (error == FsError.None && allocatedBytes != 0)
             {
                 // Before the old data is destroyed.
@@ -153,23 +153,23 @@ internal sealed partial class WinFspOperations
                     file, item, new StoredReparse(FileMode.Regular, [], null), cancellationToken);
                 if (status != NtStatus.Success)
                     return status;
-                (error, item, traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+                (error, item, metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
             }
 
             if (error != FsError.None)
                 return StatusMap.Of(error);
             var wanted = (attributes & WindowsAttributes.Stored) | WindowsAttributes.Archive;
             if (!replacesAttributes)
-                wanted |= KeptAttributes(item, traits, isDirectory: false, file.IsDotName);
-            (error, var xattrs) = await ReplaceExtrasAsync(file.Ino, traits, list, cancellationToken);
-            xattrs.AddRange(ToXattrs(file, item, traits, wanted, 0) ?? []);
+                wanted |= StoredAttributes(item, metadata, isDirectory: false, file.IsDotName);
+            (error, var xattrs) = await ReplaceExtrasAsync(file.Ino, metadata, list, cancellationToken);
+            xattrs.AddRange(ToXattrs(file, item, metadata, wanted, 0) ?? []);
             var changes = new AttributeChanges { Xattrs = xattrs, Version = item.Version };
             if (error == FsError.None && _open.HasStreams(file.Ino))
                 error = await TruncateWithOpenStreamsAsync(file.Ino, changes, cancellationToken);
             else if (error == FsError.None)
                 (error, emptied) = await _fs.TruncateAsync(file.Ino, 0, changes, cancellationToken);
             if (error == FsError.None && xattrs.Count == 0)
-                _traits.KeepAfterTruncation(file.Ino, item, emptied);
+                _metadata.KeepAfterTruncation(file.Ino, item, emptied);
         }
         while (error == FsError.Stale);
 
@@ -244,13 +244,13 @@ internal sealed partial class WinFspOperations
             var now = _fs.Now;
             var status = Plan(
                 creation, list, linux, found.Item, type, now, out var creator, out uint mode, out var xattrs,
-                out var traits);
+                out var metadata);
             if (status != NtStatus.Success)
                 return status;
             if (reparse.Xattr is { } xattr)
             {
                 xattrs.Add(xattr);
-                traits = traits with { ReparseData = xattr.Value };
+                metadata = metadata with { ReparseData = xattr.Value };
             }
 
             // The case-insensitive lookup stays valid as long as the directory's next position has not changed.
@@ -264,11 +264,11 @@ internal sealed partial class WinFspOperations
                 return StatusMap.Of(error);
 
             _names.Add(found.Directory, pos, name.AsSpan(0, bytes));
-            _traits.KeepAfterChange(found.Directory, directoryVersion);
+            _metadata.KeepAfterChange(found.Directory, directoryVersion);
 
             // The inode has only the planned xattrs, so its metadata can be cached without reading them.
             if (item.NextXattrId == (ulong)xattrs.Count)
-                _traits.Keep(traits with { Ino = ino, Mode = item.Mode, Version = item.Version });
+                _metadata.Keep(metadata with { Ino = ino, Mode = item.Mode, Version = item.Version });
 
             string path = ReferenceEquals(found.Path, creation.Path)
                 ? creation.Path
@@ -299,7 +299,7 @@ internal sealed partial class WinFspOperations
             if (allocatedBytes == 0)
                 return opened;
             _open.SetAllocation(opened.Value.File, allocatedBytes);
-            return opened.Value with { Facts = opened.Value.Facts with { AllocatedBytes = allocatedBytes } };
+            return opened.Value with { Stat = opened.Value.Stat with { AllocatedBytes = allocatedBytes } };
         }
     }
 
@@ -314,12 +314,12 @@ internal sealed partial class WinFspOperations
         out Creator creator,
         out uint mode,
         out List<NewXattr> xattrs,
-        out WindowsMetadata traits)
+        out WindowsMetadata metadata)
     {
         creator = default;
         mode = 0;
         xattrs = [];
-        traits = WindowsMetadata.None;
+        metadata = WindowsMetadata.None;
         if (PlanRights(creation.Descriptor.Span, type, parent, linux) is not { } rights)
             return NtStatus.InvalidSecurityDescriptor;
         bool isDirectory = type == FileMode.Directory;
@@ -362,7 +362,7 @@ internal sealed partial class WinFspOperations
             }
         }
 
-        traits = new WindowsMetadata(0, 0)
+        metadata = new WindowsMetadata(0, 0)
         {
             Dos = kept,
             IsDirectoryLink = isDirectoryLink,
@@ -377,7 +377,7 @@ internal sealed partial class WinFspOperations
     }
 
     // Returns null if the descriptor is invalid.
-    private NewRights? PlanRights(
+    private NewPermissions? PlanRights(
         ReadOnlySpan<byte> descriptor, uint type, in InodeItem parent, in LinuxAttributes linux)
     {
         uint? groupId = InheritedRights.GroupOf(parent);
@@ -408,7 +408,7 @@ internal sealed partial class WinFspOperations
         byte[] accessAcl = isSymlink || linux.Mode is not null ? [] : rights.AccessAcl ?? [];
         byte[] defaultAcl = rights.DefaultAcl ?? [];
         bool saysMore = !descriptor.SequenceEqual(Synthesize(item, accessAcl, defaultAcl));
-        known = new NewRights(descriptor.ToArray(), type, groupId, linux, directory)
+        known = new NewPermissions(descriptor.ToArray(), type, groupId, linux, directory)
         {
             Uid = wanted.Uid,
             Gid = wanted.Gid,
@@ -424,7 +424,7 @@ internal sealed partial class WinFspOperations
 
     // Returns the xattr changes that remove all streams and extended attributes and set the given ones.
     private async ValueTask<(FsError Error, List<XattrChange> Xattrs)> ReplaceExtrasAsync(
-        ulong ino, WindowsMetadata traits, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
+        ulong ino, WindowsMetadata metadata, List<ExtendedAttribute> attributes, CancellationToken cancellationToken)
     {
         var xattrs = new List<XattrChange>();
         foreach (var attribute in attributes)
@@ -435,7 +435,7 @@ internal sealed partial class WinFspOperations
 
         if (attributes.Count > 0)
             xattrs.Add(new XattrChange(NeededXattr, NeededEas.Update([], attributes)));
-        if (!traits.HasExtras)
+        if (!metadata.HasExtras)
             return (FsError.None, xattrs);
         var (error, names) = await _fs.ListXattrsAsync(ino, cancellationToken);
         foreach (var listed in names)

@@ -25,13 +25,13 @@ internal sealed partial class WinFspOperations
     {
         int last = 0;
         int used = 0;
-        var (error, item, traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+        var (error, item, metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
         byte[] needed = [];
         if (error == FsError.None)
-            (error, needed) = await GetNeededAsync(file.Ino, traits, cancellationToken);
+            (error, needed) = await GetNeededAsync(file.Ino, metadata, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
 
@@ -39,7 +39,7 @@ internal sealed partial class WinFspOperations
         names.Sort(static (left, right) => left.Id.CompareTo(right.Id));
         foreach (var xattr in names)
         {
-            if (!ExtendedAttributes.IsOne(xattr.Name) || LinuxAttributes.IsOne(xattr.Name))
+            if (!ExtendedAttributes.Matches(xattr.Name) || LinuxAttributes.Matches(xattr.Name))
                 continue;
             (error, byte[] value) = await _fs.GetXattrAsync(file.Ino, xattr.Name, cancellationToken);
             if (error == FsError.NoXattr)
@@ -52,7 +52,7 @@ internal sealed partial class WinFspOperations
         }
 
         // The WSL attributes are optional: omit those that do not fit.
-        foreach (var (name, value) in SaysMoreThanWindows(item, traits) ? LinuxAttributes.Of(item) : [])
+        foreach (var (name, value) in SaysMoreThanWindows(item, metadata) ? LinuxAttributes.Of(item) : [])
         {
             if (!ExtendedAttributes.TryAdd(target.Span, ref last, ref used, name, value))
                 break;
@@ -62,9 +62,9 @@ internal sealed partial class WinFspOperations
     }
 
     private async ValueTask<(FsError Error, byte[] List)> GetNeededAsync(
-        ulong ino, WindowsMetadata traits, CancellationToken cancellationToken)
+        ulong ino, WindowsMetadata metadata, CancellationToken cancellationToken)
     {
-        if (!traits.HasNeededEas)
+        if (!metadata.HasNeededEas)
             return (FsError.None, []);
         var (error, list) = await _fs.GetXattrAsync(ino, NeededXattr, cancellationToken);
         return (error == FsError.NoXattr ? FsError.None : error, list);
@@ -72,12 +72,12 @@ internal sealed partial class WinFspOperations
 
     // Whether the owner, group and mode were set from Linux. For a file created on Windows they derive from its
     // descriptor. WSL shows such a file as the user's own, and applications that list EAs expect none.
-    private bool SaysMoreThanWindows(in InodeItem item, WindowsMetadata traits)
+    private bool SaysMoreThanWindows(in InodeItem item, WindowsMetadata metadata)
     {
         bool isDirectory = InodeAccess.IsDirectory(item);
-        if (traits.NtDescriptor is null || !(isDirectory || InodeAccess.IsRegular(item)))
+        if (metadata.NtDescriptor is null || !(isDirectory || InodeAccess.IsRegular(item)))
             return true;
-        _ = SecurityParts.TryRead(traits.NtDescriptor, out var parts);
+        _ = SecurityParts.TryRead(metadata.NtDescriptor, out var parts);
         var rights = PosixRights.Of(parts, _ids, isDirectory, item.Gid);
         return rights.Uid != item.Uid || rights.Permissions != (item.Mode & FileMode.PermissionMask);
     }
@@ -111,7 +111,7 @@ internal sealed partial class WinFspOperations
         FsError error;
         do
         {
-            (error, var item, var traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+            (error, var item, var metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
             if (error != FsError.None)
                 return StatusMap.Of(error);
             bool mayHaveAny = InodeAccess.IsRegular(item) || InodeAccess.IsDirectory(item);
@@ -120,11 +120,11 @@ internal sealed partial class WinFspOperations
             (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
             byte[] neededEas = [];
             if (error == FsError.None)
-                (error, neededEas) = await GetNeededAsync(file.Ino, traits, cancellationToken);
+                (error, neededEas) = await GetNeededAsync(file.Ino, metadata, cancellationToken);
             var xattrs = ToXattrs(attributes, names);
             if (xattrs.Count > 0)
                 xattrs.Add(new XattrChange(NeededXattr, NeededEas.Update(neededEas, attributes)));
-            var changes = Own(item, traits, linux, xattrs);
+            var changes = Own(item, metadata, linux, xattrs);
             if (error == FsError.None && (xattrs.Count > 0 || changes != default))
             {
                 changes = changes with { Xattrs = xattrs, Version = item.Version };
@@ -137,25 +137,25 @@ internal sealed partial class WinFspOperations
             return NtStatus.InvalidEaName;
         if (error == FsError.FileTooLarge)
             return NtStatus.EaTooLarge;
-        return error != FsError.None ? StatusMap.Of(error) : await GetFactsAsync(file, cancellationToken);
+        return error != FsError.None ? StatusMap.Of(error) : await GetStatAsync(file, cancellationToken);
     }
 
     // Applies the owner, group and mode that WSL sets. They do not affect Windows, so the descriptor is preserved.
     private AttributeChanges Own(
-        InodeItem item, WindowsMetadata traits, in LinuxAttributes linux, List<XattrChange> xattrs)
+        InodeItem item, WindowsMetadata metadata, in LinuxAttributes linux, List<XattrChange> xattrs)
     {
         var before = (item.Uid, item.Gid, item.Mode);
-        byte[] descriptor = DescriptorOf(item, traits);
+        byte[] descriptor = DescriptorOf(item, metadata);
         (item.Uid, item.Gid) = (linux.Uid ?? item.Uid, linux.Gid ?? item.Gid);
         bool isSymlink = InodeAccess.IsSymlink(item);
         if (!isSymlink)
             item.Mode = linux.ModeOf(item, (item.Uid, item.Gid) != (before.Uid, before.Gid));
         if ((item.Uid, item.Gid, item.Mode) == before)
             return default;
-        byte[] acl = [.. traits.AccessAcl];
+        byte[] acl = [.. metadata.AccessAcl];
         if (acl.Length > 0)
             PosixAcl.Chmod(acl, item.Mode);
-        xattrs.Add(new XattrChange(NtAclXattr, DescribeNew(item, acl, traits.DefaultAcl, descriptor)));
+        xattrs.Add(new XattrChange(NtAclXattr, DescribeNew(item, acl, metadata.DefaultAcl, descriptor)));
         return new AttributeChanges
         {
             Uid = item.Uid,

@@ -130,7 +130,7 @@ internal sealed partial class WinFspOperations
         var status = PlanReparse(data, file.Path, out var reparse);
         if (status != NtStatus.Success)
             return status;
-        var (error, item, traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+        var (error, item, metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         if (InodeAccess.IsDirectory(item) && item.Size != 0UL)
@@ -149,7 +149,7 @@ internal sealed partial class WinFspOperations
             return NtStatus.Success;
         }
 
-        bool keepsInode = reparse.Type == 0 || (traits.EaBytes > 0 && !isLinkAgain)
+        bool keepsInode = reparse.Type == 0 || (metadata.EaBytes > 0 && !isLinkAgain)
             || (InodeAccess.IsRegular(item) && (item.Size != 0UL || item.Nlink > 1U));
         return keepsInode
             ? StatusMap.Of(await StoreXattrAsync(file.Ino, ReparseXattr, data.ToArray(), cancellationToken))
@@ -202,11 +202,11 @@ internal sealed partial class WinFspOperations
     private async ValueTask<NtResult<byte[]>> GetReparsePointAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
-        var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
+        var (error, metadata) = await _metadata.GetAsync(ino, item, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        if (!traits.ReparseData.IsEmpty)
-            return traits.ReparseData.ToArray();
+        if (!metadata.ReparseData.IsEmpty)
+            return metadata.ReparseData.ToArray();
         if (InodeAccess.IsSymlink(item))
         {
             var (linkError, target) = await _fs.ReadSymlinkAsync(ino, cancellationToken);
@@ -224,26 +224,26 @@ internal sealed partial class WinFspOperations
     private async ValueTask<NtStatus> BecomeAsync(
         OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
     {
-        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _streamLock.EnterAsync(cancellationToken) != FsError.None)
             return NtStatus.Cancelled;
         try
         {
-            return await BecomeInTurnAsync(file, item, reparse, cancellationToken);
+            return await BecomeLockedAsync(file, item, reparse, cancellationToken);
         }
         finally
         {
-            _streamTurn.Leave();
+            _streamLock.Leave();
         }
     }
 
     // A new inode takes over the file's name, descriptor, streams and handles. It is created under a temporary name and
     // renamed, so that the name always exists.
-    private async ValueTask<NtStatus> BecomeInTurnAsync(
+    private async ValueTask<NtStatus> BecomeLockedAsync(
         OpenFile file, InodeItem item, StoredReparse reparse, CancellationToken cancellationToken)
     {
         if (file.Entry is not { } entry)
             return file.Ino == FormatConstants.RootIno ? NtStatus.AccessDenied : NtStatus.ObjectNameNotFound;
-        var (error, traits) = await _traits.GetAsync(file.Ino, item, cancellationToken);
+        var (error, metadata) = await _metadata.GetAsync(file.Ino, item, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         (error, var parent) = await _fs.GetAttributesAsync(entry.Directory, cancellationToken);
@@ -253,8 +253,8 @@ internal sealed partial class WinFspOperations
         {
             Path = file.Path,
             Options = file.AppearsAsDirectory ? OpenOptions.IsDirectory : OpenOptions.None,
-            Attributes = KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName),
-            Descriptor = DescriptorOf(item, traits),
+            Attributes = StoredAttributes(item, metadata, file.AppearsAsDirectory, file.IsDotName),
+            Descriptor = DescriptorOf(item, metadata),
         };
         var status = Plan(
             creation, [], default, parent, reparse.Type, _fs.Now, out var creator, out uint mode, out var xattrs,
@@ -298,7 +298,7 @@ internal sealed partial class WinFspOperations
         var (error, xattrs) = await _fs.ListXattrsAsync(from, cancellationToken);
         foreach (var xattr in xattrs)
         {
-            bool isStream = StreamNames.IsOne(xattr.Name);
+            bool isStream = StreamNames.Matches(xattr.Name);
             if (error != FsError.None || !(isStream || ReparsePoint.LinkDataXattrName.SequenceEqual(xattr.Name)))
                 continue;
             (error, byte[] value) = await _fs.GetXattrAsync(from, xattr.Name, cancellationToken);

@@ -64,7 +64,7 @@ internal sealed partial class WinFspOperations
 
     /// <summary>Finds one entry of an open directory.</summary>
     /// <returns>Its actual name and metadata; ObjectNameNotFound.</returns>
-    public async ValueTask<NtResult<(string Name, FileStat Facts)>> FindEntryAsync(
+    public async ValueTask<NtResult<(string Name, FileStat Stat)>> FindEntryAsync(
         OpenFile file, string name, CancellationToken cancellationToken)
     {
         byte[] buffer = RentName();
@@ -73,8 +73,8 @@ internal sealed partial class WinFspOperations
         ReturnName(buffer);
         if (found.Error != FsError.None)
             return StatusMap.Of(found.Error);
-        var (status, facts) = await DescribeAsync(found.Ino, found.Item, file.Ino, isDotName, cancellationToken);
-        return new NtResult<(string, FileStat)>(status, (found.Spelling ?? name, facts));
+        var (status, stat) = await DescribeAsync(found.Ino, found.Item, file.Ino, isDotName, cancellationToken);
+        return new NtResult<(string, FileStat)>(status, (found.Spelling ?? name, stat));
     }
 
     // A directory link that is opened itself is an empty directory.
@@ -100,8 +100,8 @@ internal sealed partial class WinFspOperations
         bool isFull = false;
         while (!isFull && status == NtStatus.Success)
         {
-            var room = new ReaddirBudget(EntryBytes, reply.RoomBytes) { LastPos = file.LastListedPos };
-            var (error, _) = await _fs.ListInUseAsync(file.Ino, pos, entries, room, cancellationToken);
+            var budget = new ReaddirBudget(EntryBytes, reply.RoomBytes) { LastPos = file.LastListedPos };
+            var (error, _) = await _fs.ListInUseAsync(file.Ino, pos, entries, budget, cancellationToken);
             status = StatusMap.Of(error);
             if (entries.Count == 0)
                 break;
@@ -140,12 +140,12 @@ internal sealed partial class WinFspOperations
         CancellationToken cancellationToken)
     {
         var entries = new List<ListedEntry>();
-        var room = ReaddirBudget.Unlimited with { LastPos = file.LastListedPos };
+        var budget = ReaddirBudget.Unlimited with { LastPos = file.LastListedPos };
         bool isEnd = false;
         while (!isEnd)
         {
             (var error, isEnd) = await _fs.ListAsync(
-                file.Ino, pos, entries, NamesAtATime, cancellationToken, room);
+                file.Ino, pos, entries, NamesAtATime, cancellationToken, budget);
             if (error != FsError.None)
                 return StatusMap.Of(error);
             foreach (var entry in entries)
@@ -182,10 +182,10 @@ internal sealed partial class WinFspOperations
         DirectoryReply reply,
         CancellationToken cancellationToken)
     {
-        var (status, facts) = await DescribeAsync(ino, item, file.Ino, ownName[0] == '.', cancellationToken);
+        var (status, stat) = await DescribeAsync(ino, item, file.Ino, ownName[0] == '.', cancellationToken);
         if (status != NtStatus.Success)
             return (status, false);
-        bool isFull = !reply.TryAdd(name, facts);
+        bool isFull = !reply.TryAdd(name, stat);
         if (!isFull)
             file.Listed.Add((_names.Upcase.Hash(name), pos));
         return (status, isFull);
@@ -201,10 +201,10 @@ internal sealed partial class WinFspOperations
     {
         if (marker is null && MayMatch(pattern, "."))
         {
-            var (status, facts) = await DescribeAsync(file.Ino, item, file.Directory, false, cancellationToken);
+            var (status, stat) = await DescribeAsync(file.Ino, item, file.Directory, false, cancellationToken);
             if (status != NtStatus.Success)
                 return status;
-            _ = reply.TryAdd(".", facts);
+            _ = reply.TryAdd(".", stat);
         }
 
         if (marker is null or "." && MayMatch(pattern, ".."))
@@ -215,10 +215,10 @@ internal sealed partial class WinFspOperations
             (error, var parentItem) = await _fs.GetAttributesAsync(ino, cancellationToken);
             if (error != FsError.None)
                 return StatusMap.Of(error);
-            var (status, facts) = await DescribeAsync(ino, parentItem, 0, false, cancellationToken);
+            var (status, stat) = await DescribeAsync(ino, parentItem, 0, false, cancellationToken);
             if (status != NtStatus.Success)
                 return status;
-            _ = reply.TryAdd("..", facts);
+            _ = reply.TryAdd("..", stat);
         }
 
         return NtStatus.Success;

@@ -18,10 +18,10 @@ internal readonly record struct FileSecurityView(WindowsAttributes Attributes, b
 
 /// <summary>The result of an open.</summary>
 /// <param name="File">The file.</param>
-/// <param name="Facts">Its metadata.</param>
+/// <param name="Stat">Its metadata.</param>
 /// <param name="Path">Its normalized path.</param>
 /// <param name="IsUncached">Whether Windows must not cache its data.</param>
-internal readonly record struct OpenedFile(OpenFile File, FileStat Facts, string Path, bool IsUncached);
+internal readonly record struct OpenedFile(OpenFile File, FileStat Stat, string Path, bool IsUncached);
 
 /// <summary>The CreateOptions flags of NtCreateFile.</summary>
 [Flags]
@@ -56,8 +56,8 @@ internal sealed partial class WinFspOperations
     {
         if (Evictions.Find(path) is { } eviction)
             return new(SecurityOf(eviction));
-        return TryGetSecurity(path, wantsDescriptor, out var facts)
-            ? new(facts)
+        return TryGetSecurity(path, wantsDescriptor, out var stat)
+            ? new(stat)
             : GetSecuritySlowAsync(path, wantsDescriptor, cancellationToken);
     }
 
@@ -81,14 +81,14 @@ internal sealed partial class WinFspOperations
                 return status;
         }
 
-        (status, var facts) = await DescribeAsync(
+        (status, var stat) = await DescribeAsync(
             found.Ino, found.Item, found.Directory, isDotName, cancellationToken);
         if (status != NtStatus.Success)
             return status;
         byte[] descriptor = [];
         if (wantsDescriptor)
             (status, descriptor) = await GetDescriptorAsync(found.Ino, found.Item, cancellationToken);
-        var attributes = stream.IsEmpty ? facts.Attributes : AttributesOfStream(facts.Attributes);
+        var attributes = stream.IsEmpty ? stat.Attributes : AttributesOfStream(stat.Attributes);
         return new NtResult<FileSecurityView>(status, new FileSecurityView(attributes, descriptor));
     }
 
@@ -204,27 +204,27 @@ internal sealed partial class WinFspOperations
             spelled = string.Concat(spelled.AsSpan(0, spelled.Length - stream.Length), StreamNames.NameOf(xattr));
         }
 
-        var (error, traits) = await _traits.GetAsync(found.Ino, found.Item, cancellationToken);
+        var (error, metadata) = await _metadata.GetAsync(found.Ino, found.Item, cancellationToken);
         var refusal = error != FsError.None
             ? StatusMap.Of(error)
-            : CheckOptions(found.Item, traits, isStream: xattr is not null, options);
+            : CheckOptions(found.Item, metadata, isStream: xattr is not null, options);
         if (refusal != NtStatus.Success)
             return refusal;
         var file = NewOpenFile(found, entry, xattr, spelled, options, granted, processId);
 
         // With its cache on, Windows does not query an open file again, so this answer must include preallocation.
-        var (status, facts) = _options.IsCached
-            ? await GetFactsAsync(file, cancellationToken)
+        var (status, stat) = _options.IsCached
+            ? await GetStatAsync(file, cancellationToken)
             : await DescribeAsync(file, found.Item, cancellationToken);
-        file.AppearsAsDirectory = (facts.Attributes & WindowsAttributes.Directory) != 0;
+        file.AppearsAsDirectory = (stat.Attributes & WindowsAttributes.Directory) != 0;
         if (status == NtStatus.Success && !_open.TryAdd(file, stamp, out _))
             status = await TakeNameAsync(file, cancellationToken);
         if (status != NtStatus.Success)
             return status;
-        return Opened(file, spelled, facts, _options.IsCached && !MayCache(found.Item, spelled));
+        return Opened(file, spelled, stat, _options.IsCached && !MayCache(found.Item, spelled));
     }
 
-    private static NtStatus CheckOptions(in InodeItem item, WindowsMetadata traits, bool isStream, OpenOptions options)
+    private static NtStatus CheckOptions(in InodeItem item, WindowsMetadata metadata, bool isStream, OpenOptions options)
     {
         if (!isStream && !InodeAccess.IsSymlink(item))
         {
@@ -233,7 +233,7 @@ internal sealed partial class WinFspOperations
                 return NtStatus.FileIsADirectory;
             if (!isDirectory && Has(options, OpenOptions.IsDirectory))
                 return NtStatus.NotADirectory;
-            if (!isDirectory && Has(options, OpenOptions.HasNoEaKnowledge) && traits.HasNeededEas)
+            if (!isDirectory && Has(options, OpenOptions.HasNoEaKnowledge) && metadata.HasNeededEas)
                 return NtStatus.AccessDenied;
         }
 
@@ -267,12 +267,12 @@ internal sealed partial class WinFspOperations
         };
 
     // After the file was registered.
-    private OpenedFile Opened(OpenFile file, string path, FileStat facts, bool isUncached)
+    private OpenedFile Opened(OpenFile file, string path, FileStat stat, bool isUncached)
     {
-        if (file.TakenBytes > facts.AllocatedBytes)
-            facts = facts with { AllocatedBytes = file.TakenBytes };
-        Elsewhere?.Watch(file.Ino);
-        return new OpenedFile(file, facts, path, isUncached);
+        if (file.TakenBytes > stat.AllocatedBytes)
+            stat = stat with { AllocatedBytes = file.TakenBytes };
+        RemoteChanges?.Watch(file.Ino);
+        return new OpenedFile(file, stat, path, isUncached);
     }
 
     // Windows caches data by path and writes it back later. So the file must have a single link, and all of its blocks

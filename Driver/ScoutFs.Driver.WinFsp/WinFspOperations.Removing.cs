@@ -224,11 +224,11 @@ internal sealed partial class WinFspOperations
         _ => StatusMap.Of(error),
     };
 
-    private XattrChange[]? SetArchive(OpenFile file, in InodeItem item, WindowsMetadata traits)
+    private XattrChange[]? SetArchive(OpenFile file, in InodeItem item, WindowsMetadata metadata)
     {
         // Samba reports the archive attribute for a file without DOSATTRIB.
-        ulong creation = traits.Dos is null ? FileTimes.Of(item.Crtime) : 0;
-        var attributes = KeptAttributes(item, traits, file.AppearsAsDirectory, file.IsDotName);
-        return ToXattrs(file, item, traits, attributes | WindowsAttributes.Archive, creation);
+        ulong creation = metadata.Dos is null ? FileTimes.Of(item.Crtime) : 0;
+        var attributes = StoredAttributes(item, metadata, file.AppearsAsDirectory, file.IsDotName);
+        return ToXattrs(file, item, metadata, attributes | WindowsAttributes.Archive, creation);
     }
 }

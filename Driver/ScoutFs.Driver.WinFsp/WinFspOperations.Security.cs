@@ -50,10 +50,10 @@ internal sealed partial class WinFspOperations
         {
             while (true)
             {
-                var (error, item, traits) = await GetTraitsAsync(file.Ino, cancellationToken);
+                var (error, item, metadata) = await GetMetadataAsync(file.Ino, cancellationToken);
                 if (error != FsError.None)
                     return StatusMap.Of(error);
-                var status = Merge(item, traits, sections, descriptor, out byte[] merged, out var rights);
+                var status = Merge(item, metadata, sections, descriptor, out byte[] merged, out var rights);
                 if (status != NtStatus.Success)
                     return status;
                 error = await _fs.SetRightsAsync(file.Ino, item, Describe(item, merged, rights), cancellationToken);
@@ -85,12 +85,12 @@ internal sealed partial class WinFspOperations
     private async ValueTask<NtResult<byte[]>> GetDescriptorAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
-        var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
-        return error != FsError.None ? StatusMap.Of(error) : DescriptorOf(item, traits);
+        var (error, metadata) = await _metadata.GetAsync(ino, item, cancellationToken);
+        return error != FsError.None ? StatusMap.Of(error) : DescriptorOf(item, metadata);
     }
 
-    private byte[] DescriptorOf(in InodeItem item, WindowsMetadata traits) =>
-        traits.NtDescriptor ?? Synthesize(item, traits.AccessAcl, traits.DefaultAcl);
+    private byte[] DescriptorOf(in InodeItem item, WindowsMetadata metadata) =>
+        metadata.NtDescriptor ?? Synthesize(item, metadata.AccessAcl, metadata.DefaultAcl);
 
     // Linux ignores a symlink's permissions, and its target is immutable. On Windows, write access allows retargeting
     // it.
@@ -123,7 +123,7 @@ internal sealed partial class WinFspOperations
 
     private NtStatus Merge(
         in InodeItem item,
-        WindowsMetadata traits,
+        WindowsMetadata metadata,
         SecuritySections sections,
         ReadOnlyMemory<byte> descriptor,
         out byte[] merged,
@@ -132,7 +132,7 @@ internal sealed partial class WinFspOperations
         merged = [];
         rights = default;
         if (!SecurityParts.TryRead(descriptor.Span, out var wanted)
-            || !SecurityParts.TryRead(DescriptorOf(item, traits), out var present))
+            || !SecurityParts.TryRead(DescriptorOf(item, metadata), out var present))
         {
             return NtStatus.InvalidSecurityDescriptor;
         }

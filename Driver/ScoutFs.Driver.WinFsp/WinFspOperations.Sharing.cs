@@ -70,21 +70,21 @@ internal sealed partial class WinFspOperations
     {
         var file = opened.File;
         var claim = new ShareClaim(ShareKeyOf(file), bits);
-        NtResult<FileStat> facts = await AcquireAsync(claim, file.Path, cancellationToken);
-        if (facts.Status == NtStatus.Success)
+        NtResult<FileStat> stat = await AcquireAsync(claim, file.Path, cancellationToken);
+        if (stat.Status == NtStatus.Success)
         {
             _claims[file] = claim;
             byte[] name = RentName();
             var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
             ReturnName(name);
-            facts = found.Status != NtStatus.Success ? found.Status
+            stat = found.Status != NtStatus.Success ? found.Status
                 : found.Ino != file.Ino ? NtStatus.FileInvalid
                 : await DescribeAsync(file, found.Item, cancellationToken);
         }
 
-        if (facts.Status == NtStatus.Success)
-            return opened with { Facts = facts.Value };
+        if (stat.Status == NtStatus.Success)
+            return opened with { Stat = stat.Value };
         Close(file);
-        return facts.Status;
+        return stat.Status;
     }
 }

@@ -54,7 +54,7 @@ internal sealed partial class WinFspOperations
 
             // Windows reports the eviction to directory watchers as a removal.
             if (holder.Key != file.Key && file.Stream is null)
-                Elsewhere?.Added(file.Path, file.AppearsAsDirectory);
+                RemoteChanges?.Added(file.Path, file.AppearsAsDirectory);
         }
 
         NameStillOpen(file.Path);
@@ -95,7 +95,7 @@ internal sealed partial class WinFspOperations
             return NtStatus.ObjectNameNotFound;
         }
 
-        var (status, facts) = await GetFactsAsync(file, cancellationToken);
+        var (status, stat) = await GetStatAsync(file, cancellationToken);
         if (status != NtStatus.Success)
         {
             Close(file);
@@ -103,6 +103,6 @@ internal sealed partial class WinFspOperations
         }
 
         eviction.IsOpen = true;
-        return new OpenedFile(file, facts, path, IsUncached: false);
+        return new OpenedFile(file, stat, path, IsUncached: false);
     }
 }

@@ -19,7 +19,7 @@ internal readonly record struct StreamStat(string Name, ulong SizeBytes, ulong A
 internal sealed partial class WinFspOperations
 {
     // A stream write is a read-modify-write, and Windows does not serialize opens through different hard links.
-    private readonly AsyncMutex _streamTurn = new();
+    private readonly AsyncMutex _streamLock = new();
 
     /// <summary>Lists the streams of an open file.</summary>
     public async ValueTask<NtResult<List<StreamStat>>> ListStreamsAsync(
@@ -45,7 +45,7 @@ internal sealed partial class WinFspOperations
         (error, var names) = await _fs.ListXattrsAsync(file.Ino, cancellationToken);
         foreach (var xattr in names)
         {
-            if (!StreamNames.IsOne(xattr.Name))
+            if (!StreamNames.Matches(xattr.Name))
                 continue;
             ulong size = ContentsOf(xattr.ValueBytes);
             streams.Add(new StreamStat(StreamNames.NameOf(xattr.Name), size, SpaceOf(size)));
@@ -67,7 +67,7 @@ internal sealed partial class WinFspOperations
             return StatusMap.Of(error);
         foreach (var xattr in xattrs)
         {
-            if (StreamNames.IsOne(xattr.Name) && _names.Upcase.AreEqual(StreamNames.NameOf(xattr.Name), name.Span))
+            if (StreamNames.Matches(xattr.Name) && _names.Upcase.AreEqual(StreamNames.NameOf(xattr.Name), name.Span))
                 return xattr.Name;
         }
 
@@ -99,14 +99,14 @@ internal sealed partial class WinFspOperations
         if (status != NtStatus.Success)
             return status;
         _open.SetAllocation(opened.File, creation.AllocatedBytes);
-        return opened with { Facts = opened.Facts with { AllocatedBytes = creation.AllocatedBytes } };
+        return opened with { Stat = opened.Stat with { AllocatedBytes = creation.AllocatedBytes } };
     }
 
     // The attributes are those of the file, which may be a directory.
     private async ValueTask<NtResult<FileStat>> DescribeStreamAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
-        var (status, facts) = await DescribeAsync(
+        var (status, stat) = await DescribeAsync(
             file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
         if (status != NtStatus.Success)
             return status;
@@ -114,9 +114,9 @@ internal sealed partial class WinFspOperations
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong size = ContentsOf(value.Length);
-        return facts with
+        return stat with
         {
-            Attributes = AttributesOfStream(facts.Attributes),
+            Attributes = AttributesOfStream(stat.Attributes),
             SizeBytes = size,
             AllocatedBytes = Math.Max(SpaceOf(size), file.TakenBytes),
             EaBytes = 0,
@@ -166,7 +166,7 @@ internal sealed partial class WinFspOperations
     private async ValueTask<FsError> DetachStreamsAsync(
         ulong ino, byte[]? xattr, Func<ValueTask<FsError>> remove, CancellationToken cancellationToken)
     {
-        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _streamLock.EnterAsync(cancellationToken) != FsError.None)
             return FsError.Cancelled;
         try
         {
@@ -195,7 +195,7 @@ internal sealed partial class WinFspOperations
         }
         finally
         {
-            _streamTurn.Leave();
+            _streamLock.Leave();
         }
     }
 
@@ -220,16 +220,16 @@ internal sealed partial class WinFspOperations
         WriteMode forms,
         CancellationToken cancellationToken)
     {
-        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _streamLock.EnterAsync(cancellationToken) != FsError.None)
             return NtStatus.Cancelled;
         NtResult<WrittenBytes> written;
         try
         {
-            written = await WriteStreamInTurnAsync(file, offset, source, forms, cancellationToken);
+            written = await WriteStreamLockedAsync(file, offset, source, forms, cancellationToken);
         }
         finally
         {
-            _streamTurn.Leave();
+            _streamLock.Leave();
         }
 
         // Sync outside the lock, so that other stream writers do not wait for the disks.
@@ -240,19 +240,19 @@ internal sealed partial class WinFspOperations
     private async ValueTask<NtResult<FileStat>> ResizeStreamAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
-        if (await _streamTurn.EnterAsync(cancellationToken) != FsError.None)
+        if (await _streamLock.EnterAsync(cancellationToken) != FsError.None)
             return NtStatus.Cancelled;
         try
         {
-            return await ResizeStreamInTurnAsync(file, size, cancellationToken);
+            return await ResizeStreamLockedAsync(file, size, cancellationToken);
         }
         finally
         {
-            _streamTurn.Leave();
+            _streamLock.Leave();
         }
     }
 
-    private async ValueTask<NtResult<WrittenBytes>> WriteStreamInTurnAsync(
+    private async ValueTask<NtResult<WrittenBytes>> WriteStreamLockedAsync(
         OpenFile file,
         ulong offset,
         ReadOnlyMemory<byte> source,
@@ -280,11 +280,11 @@ internal sealed partial class WinFspOperations
 
         if (error != FsError.None)
             return StatusMap.Of(error);
-        var (status, facts) = await GetFactsAsync(file, cancellationToken);
-        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, facts));
+        var (status, stat) = await GetStatAsync(file, cancellationToken);
+        return new NtResult<WrittenBytes>(status, new WrittenBytes(source.Length, stat));
     }
 
-    private async ValueTask<NtResult<FileStat>> ResizeStreamInTurnAsync(
+    private async ValueTask<NtResult<FileStat>> ResizeStreamLockedAsync(
         OpenFile file, ulong size, CancellationToken cancellationToken)
     {
         if (size > StreamNames.MaxBytes)
@@ -299,7 +299,7 @@ internal sealed partial class WinFspOperations
             error = await StoreStreamAsync(file, value, cancellationToken);
         }
 
-        return error != FsError.None ? StatusMap.Of(error) : await GetFactsAsync(file, cancellationToken);
+        return error != FsError.None ? StatusMap.Of(error) : await GetStatAsync(file, cancellationToken);
     }
 
     private static ulong SpaceOf(ulong bytes) => FileIoContext.BlocksOf(bytes) * FormatConstants.SmallBlockBytes;

@@ -39,7 +39,7 @@ internal sealed partial class WinFspOperations : IDisposable
     private volatile WinFspOptions _options;
     private readonly NameLookup _names;
     private readonly PathWalk _paths;
-    private readonly WindowsMetadataCache _traits;
+    private readonly WindowsMetadataCache _metadata;
     private readonly IdMap _ids;
     private readonly RecallWaiters _recalls;
     private readonly LinkTargets _links;
@@ -56,7 +56,7 @@ internal sealed partial class WinFspOperations : IDisposable
         _shares = fs.Shares;
         _options = options;
         _ids = new IdMap(options.Ids, options.DomainSid);
-        _traits = new WindowsMetadataCache(fs, CachedInodes);
+        _metadata = new WindowsMetadataCache(fs, CachedInodes);
         _recalls = new RecallWaiters(fs, time);
         Unanswered = new PendingRequests(time);
         Evictions = new NameEvictions(time);
@@ -70,15 +70,15 @@ internal sealed partial class WinFspOperations : IDisposable
                 TooLarge = directory => NameIndexTooLarge(directory),
             };
         _names = new NameLookup(fs, map, upcase, indexes);
-        _paths = new PathWalk(fs, _names, _traits);
+        _paths = new PathWalk(fs, _names, _metadata);
         if (!options.IsShared)
             return;
-        Elsewhere = new RemoteChangeWatcher(fs, _open, map, time);
-        fs.SetCaches(Elsewhere);
+        RemoteChanges = new RemoteChangeWatcher(fs, _open, map, time);
+        fs.SetCaches(RemoteChanges);
     }
 
     /// <summary>Watches for changes by other nodes; null in standalone mode.</summary>
-    public RemoteChangeWatcher? Elsewhere { get; }
+    public RemoteChangeWatcher? RemoteChanges { get; }
 
     /// <summary>Pending requests, excluding those that wait for a recall.</summary>
     public PendingRequests Unanswered { get; }
@@ -186,41 +186,41 @@ internal sealed partial class WinFspOperations : IDisposable
         }
     }
 
-    private bool IsRefused(ReadOnlySpan<char> name) => _options.RefusesDeviceNames && DeviceNames.IsOne(name);
+    private bool IsRefused(ReadOnlySpan<char> name) => _options.RefusesDeviceNames && DeviceNames.Matches(name);
 
     private static byte[] RentName() => ArrayPool<byte>.Shared.Rent(NameLookup.BufferBytes);
 
     private static void ReturnName(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
 
     /// <summary>Reads the metadata of an open file.</summary>
-    public ValueTask<NtResult<FileStat>> GetFactsAsync(OpenFile file, CancellationToken cancellationToken) =>
-        TryGetFacts(file, out var facts) ? new(facts) : GetFactsSlowAsync(file, cancellationToken);
+    public ValueTask<NtResult<FileStat>> GetStatAsync(OpenFile file, CancellationToken cancellationToken) =>
+        TryGetStat(file, out var stat) ? new(stat) : GetStatSlowAsync(file, cancellationToken);
 
-    private async ValueTask<NtResult<FileStat>> GetFactsSlowAsync(OpenFile file, CancellationToken cancellationToken)
+    private async ValueTask<NtResult<FileStat>> GetStatSlowAsync(OpenFile file, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(file.Ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         ulong blocks = file.Stream is null ? await _fs.CountPreallocatedAsync(file.Ino, item, cancellationToken) : 0;
-        var (status, facts) = await DescribeAsync(file, item, cancellationToken);
+        var (status, stat) = await DescribeAsync(file, item, cancellationToken);
         if (blocks != 0)
         {
             ulong bytes = AllocatedBytesOf(item, item.Size) + (blocks * FormatConstants.SmallBlockBytes);
-            facts = facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, bytes) };
+            stat = stat with { AllocatedBytes = Math.Max(stat.AllocatedBytes, bytes) };
         }
 
-        return new NtResult<FileStat>(status, facts);
+        return new NtResult<FileStat>(status, stat);
     }
 
     // Reads an inode and its Windows metadata.
-    private async ValueTask<(FsError Error, InodeItem Item, WindowsMetadata Traits)> GetTraitsAsync(
+    private async ValueTask<(FsError Error, InodeItem Item, WindowsMetadata Metadata)> GetMetadataAsync(
         ulong ino, CancellationToken cancellationToken)
     {
         var (error, item) = await _fs.GetAttributesAsync(ino, cancellationToken);
         if (error != FsError.None)
             return (error, item, WindowsMetadata.None);
-        (error, var traits) = await _traits.GetAsync(ino, item, cancellationToken);
-        return (error, item, traits);
+        (error, var metadata) = await _metadata.GetAsync(ino, item, cancellationToken);
+        return (error, item, metadata);
     }
 
     private ValueTask<NtResult<FileStat>> DescribeAsync(
@@ -237,68 +237,68 @@ internal sealed partial class WinFspOperations : IDisposable
     private async ValueTask<NtResult<FileStat>> DescribeWithSpaceAsync(
         OpenFile file, InodeItem item, CancellationToken cancellationToken)
     {
-        var (status, facts) = await DescribeAsync(
+        var (status, stat) = await DescribeAsync(
             file.Ino, item, file.Directory, file.IsDotName, cancellationToken);
         if (file.HasWrittenSince && file.ShownWriteTime != 0)
-            facts = facts with { WriteTime = file.ShownWriteTime };
+            stat = stat with { WriteTime = file.ShownWriteTime };
         return new NtResult<FileStat>(
-            status, facts with { AllocatedBytes = Math.Max(facts.AllocatedBytes, file.TakenBytes) });
+            status, stat with { AllocatedBytes = Math.Max(stat.AllocatedBytes, file.TakenBytes) });
     }
 
     // Builds the metadata of an inode. The directory is the one in which it was looked up.
     private ValueTask<NtResult<FileStat>> DescribeAsync(
         ulong ino, in InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken) =>
-        FindPlainTraits(ino, item) is { } traits
-            ? new(FactsOf(ino, item, traits, isDotName))
+        FindMetadata(ino, item) is { } metadata
+            ? new(ToFileStat(ino, item, metadata, isDotName))
             : DescribeSlowAsync(ino, item, directory, isDotName, cancellationToken);
 
     private async ValueTask<NtResult<FileStat>> DescribeSlowAsync(
         ulong ino, InodeItem item, ulong directory, bool isDotName, CancellationToken cancellationToken)
     {
-        var (error, traits) = await _traits.GetAsync(ino, item, cancellationToken);
+        var (error, metadata) = await _metadata.GetAsync(ino, item, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
         if (!InodeAccess.IsSymlink(item))
-            return FactsOf(ino, item, traits, isDotName);
+            return ToFileStat(ino, item, metadata, isDotName);
         (error, byte[] target) = await _fs.ReadSymlinkAsync(ino, cancellationToken);
         if (error != FsError.None)
             return StatusMap.Of(error);
-        uint tag = traits.ReparseData.IsEmpty
+        uint tag = metadata.ReparseData.IsEmpty
             ? ReparsePoint.SymlinkTagOf(target, _options.SymlinkRoot)
-            : TagOf(item, traits);
-        bool isDirectory = traits.IsDirectoryLink
+            : TagOf(item, metadata);
+        bool isDirectory = metadata.IsDirectoryLink
             ?? await _links.LeadsToDirectoryAsync(directory, target, cancellationToken);
-        bool isOfLinux = traits.IsDirectoryLink is null && traits.LinkDataBytes == 0;
-        ulong size = isOfLinux ? (ulong)target.Length : ContentsOf(traits.LinkDataBytes);
-        return FactsOf(ino, item, traits, isDotName, isDirectory, size, tag);
+        bool isOfLinux = metadata.IsDirectoryLink is null && metadata.LinkDataBytes == 0;
+        ulong size = isOfLinux ? (ulong)target.Length : ContentsOf(metadata.LinkDataBytes);
+        return ToFileStat(ino, item, metadata, isDotName, isDirectory, size, tag);
     }
 
-    private static uint TagOf(in InodeItem item, WindowsMetadata traits) => traits.ReparseData.IsEmpty
+    private static uint TagOf(in InodeItem item, WindowsMetadata metadata) => metadata.ReparseData.IsEmpty
         ? ReparsePoint.TagOf(item.Mode.Value)
-        : ReparsePoint.TagOf(traits.ReparseData.Span);
+        : ReparsePoint.TagOf(metadata.ReparseData.Span);
 
     // Not for symlinks.
-    private FileStat FactsOf(ulong ino, in InodeItem item, WindowsMetadata traits, bool isDotName) =>
-        FactsOf(ino, item, traits, isDotName, InodeAccess.IsDirectory(item), item.Size, TagOf(item, traits));
+    private FileStat ToFileStat(ulong ino, in InodeItem item, WindowsMetadata metadata, bool isDotName) =>
+        ToFileStat(ino, item, metadata, isDotName, InodeAccess.IsDirectory(item), item.Size, TagOf(item, metadata));
 
-    private FileStat FactsOf(
-        ulong ino, in InodeItem item, WindowsMetadata traits, bool isDotName, bool isDirectory, ulong size, uint tag)
+    private FileStat ToFileStat(
+        ulong ino, in InodeItem item, WindowsMetadata metadata, bool isDotName, bool isDirectory, ulong size, uint tag)
     {
         if (isDirectory)
             size = 0;
         return new FileStat
         {
-            Attributes = AttributesOf(item, traits, isDirectory, isDotName, tag != 0),
+            Attributes = AttributesOf(item, metadata, isDirectory, isDotName, tag != 0),
             ReparseTag = tag,
             AllocatedBytes = AllocatedBytesOf(item, size),
             SizeBytes = size,
-            CreationTime = traits.Dos is { CreationTime: > 0 } dos ? dos.CreationTime : FileTimes.Of(item.Crtime),
+            CreationTime = metadata.Dos is { CreationTime: > 0 } dos ? dos.CreationTime : FileTimes.Of(item.Crtime),
             AccessTime = FileTimes.Of(item.Atime),
             WriteTime = FileTimes.Of(item.Mtime),
             ChangeTime = FileTimes.Of(item.Ctime),
             Ino = ino,
             Links = item.Nlink,
-            EaBytes = traits.EaBytes,
+            EaBytes = metadata.EaBytes,
         };
     }
 
@@ -317,16 +317,16 @@ internal sealed partial class WinFspOperations : IDisposable
     }
 
     private WindowsAttributes AttributesOf(
-        in InodeItem item, WindowsMetadata traits, bool isDirectory, bool isDotName, bool isReparsePoint)
+        in InodeItem item, WindowsMetadata metadata, bool isDirectory, bool isDotName, bool isReparsePoint)
     {
-        var attributes = KeptAttributes(item, traits, isDirectory, isDotName);
+        var attributes = StoredAttributes(item, metadata, isDirectory, isDotName);
         if (InodeAccess.IsRetained(item))
             attributes |= WindowsAttributes.ReadOnly;
         if (isDirectory)
             attributes |= WindowsAttributes.Directory;
         if (isReparsePoint)
             attributes |= WindowsAttributes.ReparsePoint;
-        attributes |= traits.Pin;
+        attributes |= metadata.Pin;
         if (InodeAccess.IsRegular(item))
         {
             if (item.OnlineBlocks + item.OfflineBlocks < FileIoContext.BlocksOf(item.Size))
@@ -343,14 +343,14 @@ internal sealed partial class WinFspOperations : IDisposable
 
     // The stored attributes, or their defaults. A file without any write permission is read-only until an application
     // clears the attribute, which it must do before it can delete the file.
-    private WindowsAttributes KeptAttributes(
-        in InodeItem item, WindowsMetadata traits, bool isDirectory, bool isDotName)
+    private WindowsAttributes StoredAttributes(
+        in InodeItem item, WindowsMetadata metadata, bool isDirectory, bool isDotName)
     {
         const uint anybodyWrites = 0x92;
-        if (traits.Dos is { } dos)
+        if (metadata.Dos is { } dos)
             return dos.Attributes;
-        bool isReadOnly = (item.Mode & anybodyWrites) == 0 && traits.NtDescriptor is null
-            && (InodeAccess.IsRegular(item) || InodeAccess.IsDirectory(item)) && traits.ReparseData.IsEmpty;
+        bool isReadOnly = (item.Mode & anybodyWrites) == 0 && metadata.NtDescriptor is null
+            && (InodeAccess.IsRegular(item) || InodeAccess.IsDirectory(item)) && metadata.ReparseData.IsEmpty;
         return DefaultAttributes(isDirectory, isDotName) | (isReadOnly ? WindowsAttributes.ReadOnly : 0);
     }
 

@@ -10,7 +10,7 @@ namespace ScoutFs.Driver;
 /// <content>Queries over many inodes and their names.</content>
 public sealed partial class ArchiveInterface
 {
-    private const int PieceLinks = 64;
+    private const int BatchLinks = 64;
 
     // The search keeps no more candidates than this anyway.
     private const int MaxFoundInos = 1_000_000;
@@ -68,8 +68,8 @@ public sealed partial class ArchiveInterface
     private async ValueTask<(FsError Error, int Result)> ListLinksAsync(
         ArchiveCall call, ArchiveGetReferringEntries wanted)
     {
-        var links = new List<InodeLink>(PieceLinks);
-        byte[] bytes = new byte[PieceLinks * LinkBytes(FormatConstants.MaxNameBytes)];
+        var links = new List<InodeLink>(BatchLinks);
+        byte[] bytes = new byte[BatchLinks * LinkBytes(FormatConstants.MaxNameBytes)];
         var (directory, pos) = (wanted.Directory, wanted.Pos);
         ulong usedBytes = 0;
         int count = 0;
@@ -77,7 +77,7 @@ public sealed partial class ArchiveInterface
         while (!isEnd)
         {
             (var error, isEnd) = await _fs.ListLinksAsync(
-                wanted.Ino, directory, pos, links, PieceLinks, call.Cancelled);
+                wanted.Ino, directory, pos, links, BatchLinks, call.Cancelled);
             if (error != FsError.None)
                 return (error, 0);
             int pieceBytes = 0;
@@ -136,7 +136,7 @@ public sealed partial class ArchiveInterface
         return await ListAsync<ulong, ulong>(
             call,
             wanted.Inos,
-            Math.Min(wanted.InosBytes / sizeof(ulong), PieceEntries),
+            Math.Min(wanted.InosBytes / sizeof(ulong), BatchEntries),
             (piece, count) => _fs.ListInodesAsync(wanted.StartIno, piece, count, call.Cancelled),
             static ino => ino);
     }

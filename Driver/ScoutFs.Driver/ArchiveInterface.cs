@@ -18,7 +18,7 @@ namespace ScoutFs.Driver;
 public sealed partial class ArchiveInterface
 {
     // Entries per batch, each of up to 48 bytes.
-    private const int PieceEntries = 1024;
+    private const int BatchEntries = 1024;
 
     private readonly FileSystem _fs;
     private readonly IPageCacheControl _caches;
@@ -148,7 +148,7 @@ public sealed partial class ArchiveInterface
         byte[] bytes = [];
         while (done < max)
         {
-            int wanted = Math.Min(PieceEntries, max - done);
+            int wanted = Math.Min(BatchEntries, max - done);
             var error = await next(piece, wanted);
             if (error == FsError.None && piece.Count > 0)
             {

@@ -156,7 +156,7 @@ internal static class Program
         plan = await StoredOptions.ApplyAsync(plan, stop.Token);
         await using var meta = Open(plan.Meta, plan.Options);
         await using var data = Open(plan.Data, plan.Options);
-        await using var node = new VolumeNode(plan, LocalMountRegistry.OfMachine(), TimeProvider.System, logger);
+        await using var node = new VolumeNode(plan, LocalMountRegistry.ForHost(), TimeProvider.System, logger);
         await using var host = await AdminServer.StartAsync(plan, node, TimeProvider.System, log.Provider, stop.Token);
         await node.StartAsync(meta, data, fs => StartFrontEndAsync(fs, plan, logger, stop.Token), stop.Token);
         NodeLog.SetVolume(node.Id);

@@ -18,13 +18,13 @@ public static class NearestName
         ArgumentNullException.ThrowIfNull(typed);
         ArgumentNullException.ThrowIfNull(names);
         string? nearest = null;
-        int least = Math.Max(1, typed.Length / 3) + 1;
+        int min = Math.Max(1, typed.Length / 3) + 1;
         string? finished = null;
         foreach (string name in names)
         {
             int changes = CountChanges(typed, name);
-            if (changes < least)
-                (nearest, least) = (name, changes);
+            if (changes < min)
+                (nearest, min) = (name, changes);
             if (typed.Length > 1 && name.StartsWith(typed, StringComparison.OrdinalIgnoreCase))
                 finished ??= name;
         }

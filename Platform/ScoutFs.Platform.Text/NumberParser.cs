@@ -17,13 +17,13 @@ public static class NumberParser
     {
         bool isNegative = text.StartsWith('-');
         var digits = text.AsSpan(isNegative ? 1 : 0);
-        bool isGood = digits.Length > 0 && char.IsAsciiHexDigit(digits[0]) && TryParseDigits(digits, out value);
+        bool isValid = digits.Length > 0 && char.IsAsciiHexDigit(digits[0]) && TryParseDigits(digits, out value);
         value = 0;
-        if (isGood)
+        if (isValid)
             _ = TryParseDigits(digits, out value);
 
         // The minimum in two's complement is -2^63.
-        if (!isGood || (isNegative && value > 1UL << 63))
+        if (!isValid || (isNegative && value > 1UL << 63))
             return $"invalid 64bit value: '{text}'";
         if (isNegative)
             value = unchecked(0 - value);

@@ -12,7 +12,7 @@ namespace ScoutFs.Engine.Tests;
 /// likes.</summary>
 internal sealed class RecordingDevice(IBlockDevice device) : PassingDevice(device)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private TaskCompletionSource _enough = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Lengths of the reads.</summary>
@@ -33,7 +33,7 @@ internal sealed class RecordingDevice(IBlockDevice device) : PassingDevice(devic
     /// <summary>Lets everything go on.</summary>
     public void Release()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Hold = 0;
             LetGo();
@@ -59,7 +59,7 @@ internal sealed class RecordingDevice(IBlockDevice device) : PassingDevice(devic
 
     private async ValueTask<FsError> RecordAsync(long offsetBytes, Memory<byte> buffer)
     {
-        lock (_latch)
+        lock (_mutex)
             Reads.Add(buffer.Length);
         await BeginAsync();
         if (Error != FsError.None)
@@ -71,7 +71,7 @@ internal sealed class RecordingDevice(IBlockDevice device) : PassingDevice(devic
 
     private Task BeginAsync()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (++UnderWay < Hold)
                 return _enough.Task;
@@ -82,7 +82,7 @@ internal sealed class RecordingDevice(IBlockDevice device) : PassingDevice(devic
 
     private void End()
     {
-        lock (_latch)
+        lock (_mutex)
             UnderWay--;
     }
 

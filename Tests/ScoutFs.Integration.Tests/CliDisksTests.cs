@@ -43,7 +43,7 @@ public sealed class CliDisksTests
     [Test]
     public async Task Disks_OfThisMachine_HaveSizes()
     {
-        foreach (var disk in await MachineDisks.FindAsync(null))
+        foreach (var disk in await HostDisks.FindAsync(null))
             Assert.That(disk.SizeBytes, Is.GreaterThan(0), disk.Path);
         if (!OperatingSystem.IsWindows())
             return;

@@ -55,7 +55,7 @@ internal sealed class ClusterSetupHost : IVolumeService, IAsyncDisposable
     public Task EnableAsync(ConfiguredVolume volume, CancellationToken cancellationToken)
     {
         _node ??= NodeProcess.Start(
-            NodeProgram.Find(), ["--volume", volume.Name, "--config", ConfigurationFile], isBound: true);
+            DaemonPath.Find(), ["--volume", volume.Name, "--config", ConfigurationFile], isBound: true);
         return Task.CompletedTask;
     }
 

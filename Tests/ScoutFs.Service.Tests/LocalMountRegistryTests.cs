@@ -48,7 +48,7 @@ public sealed class LocalMountRegistryTests
         new LocalMountRegistry(_directory, "boot 1", new("original")).Record(7)!.Dispose();
         var clone = new LocalMountRegistry(_directory, "boot 1", new("clone"));
         Assert.That((clone.IsDead(7, areLocalImages: false), clone.IsHere(7)), Is.EqualTo((false, false)));
-        Assert.That(clone.FindDoubtOfReboot(7), Does.Contain("cloned"));
+        Assert.That(clone.FindRebootObjection(7), Does.Contain("cloned"));
     }
 
     [TestCase("boot 1", "", true)]

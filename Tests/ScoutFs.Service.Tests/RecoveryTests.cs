@@ -163,7 +163,7 @@ internal sealed class RecoveryTests
         new LocalMountRegistry(clone.FullName, "boot 1", Server).Record(rid)!.Dispose();
         var time = new GatedTime();
         var proof = new DeadMountProof(new(clone.FullName, "boot 2", Server), _meta, false, time, static _ => { });
-        var judging = proof.JudgeAsync(rid, CancellationToken.None).AsTask();
+        var judging = proof.EvaluateAsync(rid, CancellationToken.None).AsTask();
         await time.Waiting.Task;
         await CreateAsync(original);
         time.Open.SetResult();
@@ -175,8 +175,8 @@ internal sealed class RecoveryTests
     public async Task Judge_RecordOfAnEarlierVersion_IsStillRead()
     {
         await File.WriteAllTextAsync(Path.Combine(_folder.FullName, "0000000000000007.mount"), "boot 1");
-        Assert.That((await ProofOf("boot 1", Server).JudgeAsync(7, CancellationToken.None)).IsDead, Is.True);
-        Assert.That((await ProofOf("boot 2", Server).JudgeAsync(7, CancellationToken.None)).IsDead, Is.False);
+        Assert.That((await ProofOf("boot 1", Server).EvaluateAsync(7, CancellationToken.None)).IsDead, Is.True);
+        Assert.That((await ProofOf("boot 2", Server).EvaluateAsync(7, CancellationToken.None)).IsDead, Is.False);
     }
 
     [Test]
@@ -186,7 +186,7 @@ internal sealed class RecoveryTests
         var records = new LocalMountRegistry(_folder.FullName, "boot 1", Server);
         using var record = records.Record(7);
         Assert.That(record, Is.Not.Null, "Without an owner, the garbage collector would release the lock.");
-        Assert.That(records.FindDoubtOfReboot(7), Does.Contain("still running"));
+        Assert.That(records.FindRebootObjection(7), Does.Contain("still running"));
     }
 
     [TestCase(false)]

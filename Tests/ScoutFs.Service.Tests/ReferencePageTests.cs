@@ -49,7 +49,7 @@ internal sealed class ReferencePageTests
         "commands.md",
         "scoutfsd",
         CommandReference.Parameters(new NodeArguments().Root).Replace(
-            Plain(SettingsFiles.MachineFile), "/etc/scoutfs/scoutfs.json", StringComparison.Ordinal));
+            Plain(SettingsFiles.HostFile), "/etc/scoutfs/scoutfs.json", StringComparison.Ordinal));
 
     [Test]
     public void Reference_Page_MountOptions()

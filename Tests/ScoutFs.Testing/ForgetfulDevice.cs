@@ -12,7 +12,7 @@ namespace ScoutFs.Testing;
 /// <param name="device">The device; stays its owner's.</param>
 public sealed class ForgetfulDevice(IBlockDevice device) : PassingDevice(device)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Stack<(long Offset, byte[] Before)> _unflushed = new();
 
     /// <summary>The next flush fails; cleared when it has.</summary>
@@ -37,7 +37,7 @@ public sealed class ForgetfulDevice(IBlockDevice device) : PassingDevice(device)
         var error = await base.ReadAsync(offsetBytes, before, cancellationToken);
         if (error != FsError.None)
             return error;
-        lock (_latch)
+        lock (_mutex)
             _unflushed.Push((offsetBytes, before));
         return await base.WriteAsync(offsetBytes, buffer, cancellationToken);
     }
@@ -69,7 +69,7 @@ public sealed class ForgetfulDevice(IBlockDevice device) : PassingDevice(device)
         bool fails = FailsNextFlush;
         FailsNextFlush = false;
         (long Offset, byte[] Before)[] unflushed;
-        lock (_latch)
+        lock (_mutex)
         {
             unflushed = [.. _unflushed];
             _unflushed.Clear();

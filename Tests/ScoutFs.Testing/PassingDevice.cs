@@ -52,8 +52,8 @@ public abstract class PassingDevice(IBlockDevice device) : IBlockDevice
 
     /// <inheritdoc/>
     public virtual ValueTask<FsError> DiscardAsync(
-        long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
-        device.DiscardAsync(offsetBytes, countBytes, cancellationToken);
+        long offsetBytes, long byteCount, CancellationToken cancellationToken) =>
+        device.DiscardAsync(offsetBytes, byteCount, cancellationToken);
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync()

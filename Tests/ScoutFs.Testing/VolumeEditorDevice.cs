@@ -21,8 +21,8 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
     /// <summary>Unit of sharing and of sparseness in bytes; a large metadata block.</summary>
     public const int ChunkBytes = 65536;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<long, byte[]> _chunks;
     private readonly HashSet<long> _ownChunks = [];
 
@@ -76,7 +76,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
     /// <param name="sizeBytes">Size of the new device, to cut it off; -1: the same.</param>
     public VolumeEditorDevice Fork(long sizeBytes = -1)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             // From now on every chunk is shared, so this device must copy before it writes, too.
             _ownChunks.Clear();
@@ -94,7 +94,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             long first = fromBytes / ChunkBytes;
             if (!_chunks.ContainsKey(first))
@@ -109,7 +109,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
     public void Read(long offsetBytes, Span<byte> into)
     {
         Invariant.Require(offsetBytes >= 0 && into.Length <= SizeBytes - offsetBytes);
-        lock (_latch)
+        lock (_mutex)
         {
             while (into.Length > 0)
             {
@@ -129,7 +129,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
     public void Write(long offsetBytes, ReadOnlySpan<byte> from)
     {
         Invariant.Require(offsetBytes >= 0 && from.Length <= SizeBytes - offsetBytes);
-        lock (_latch)
+        lock (_mutex)
         {
             while (from.Length > 0)
             {
@@ -216,7 +216,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
 
     private List<long> Offsets(IEnumerable<long> chunks)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             List<long> offsets = [.. chunks];
             for (int i = 0; i < offsets.Count; i++)
@@ -226,7 +226,7 @@ public sealed class VolumeEditorDevice : IBlockDevice, IAllocatedRanges
         }
     }
 
-    // Under _latch.
+    // Under _mutex.
     private byte[] OwnChunk(long index)
     {
         bool exists = _chunks.TryGetValue(index, out byte[]? chunk);

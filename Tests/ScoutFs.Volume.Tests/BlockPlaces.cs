@@ -27,10 +27,10 @@ internal sealed class BlockPlaces(IBlockDevice device, ulong fsid)
     public void AssertEachOnce() =>
         Assert.That(_places.Distinct().Count(), Is.EqualTo(_places.Count), "no block twice");
 
-    public void AssertEachOnce(int countBlocks)
+    public void AssertEachOnce(int blockCount)
     {
         AssertEachOnce();
-        Assert.That(_places, Has.Count.EqualTo(countBlocks), "no block lost");
+        Assert.That(_places, Has.Count.EqualTo(blockCount), "no block lost");
     }
 
     public async Task AddListAsync(AllocListHead head)

@@ -50,7 +50,7 @@ internal sealed class MetaWorld : IBlockAllocator, IDisposable
 
     public int AvailableBlocks => _metaBlocks - (int)_next;
 
-    public int FreeRoomBlocks => int.MaxValue;
+    public int FreedListSlots => int.MaxValue;
 
     public ulong Allocate()
     {

@@ -234,7 +234,7 @@ public sealed class Win32CallsTests
     [TestCase(@"X:\missing\*", ExpectedResult = "3")]
     public string FindFiles_Pattern_GivesMatches(string name)
     {
-        uint error = _calls.FindFiles(name, out List<(string Name, FileInformation Facts)> files);
+        uint error = _calls.FindFiles(name, out List<(string Name, FileInformation Stat)> files);
         return error == Success ? string.Join('|', files.Select(file => file.Name)) : $"{error}";
     }
 
@@ -244,10 +244,10 @@ public sealed class Win32CallsTests
         string[] names = [.. Enumerable.Range(0, 500).Select(number => $"a rather long name {number:d4}")];
         foreach (string name in names)
             Touch(@"X:\emptydir\" + name, FileMode.CreateNew);
-        _calls.FindFiles(@"X:\emptydir\a*", out List<(string Name, FileInformation Facts)> files);
+        _calls.FindFiles(@"X:\emptydir\a*", out List<(string Name, FileInformation Stat)> files);
         _calls.GetFileAttributesEx(@"X:\emptydir\" + names[^1], out FileInformation last);
         Assert.That(files.Select(file => file.Name), Is.EqualTo(names));
-        Assert.That(files[^1].Facts, Is.EqualTo(last));
+        Assert.That(files[^1].Stat, Is.EqualTo(last));
     }
 
     [Test]

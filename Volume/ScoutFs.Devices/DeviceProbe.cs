@@ -65,7 +65,7 @@ public static class DeviceProbe
                 found.Add(new DeviceSignature(mark.Name, mark.OffsetBytes));
         }
 
-        foreach (var look in SignatureTable.Looks)
+        foreach (var look in SignatureTable.Detectors)
             look(bytes, found);
 
         // On a small device, the head and tail overlap.

@@ -22,7 +22,7 @@ internal sealed record DiskProperties
     public const byte IdPage = 2;
 
     // Large enough for the partition layout of any disk.
-    private const int AnswerBytes = 64 << 10;
+    private const int ReplyBytes = 64 << 10;
 
     /// <summary>The N in <c>\\.\PhysicalDriveN</c>; null for a volume or file, or if unknown.</summary>
     public int? Number { get; init; }
@@ -55,14 +55,14 @@ internal sealed record DiskProperties
     /// disk.</summary>
     public static DiskProperties ReadIdentity(IDiskIoctls disk)
     {
-        byte[] room = new byte[AnswerBytes];
-        int? number = NumberOf(Ask(disk, GetNumber, [], room, out _));
+        byte[] buffer = new byte[ReplyBytes];
+        int? number = NumberOf(Ask(disk, GetNumber, [], buffer, out _));
         if (number is null)
             return new DiskProperties();
-        var description = Ask(disk, QueryProperty, PropertyQuery(Description), room, out _);
+        var description = Ask(disk, QueryProperty, PropertyQuery(Description), buffer, out _);
         string model = $"{TextAt(description, 12)} {TextAt(description, 16)}".Trim();
         string? serial = DiskId.OfSerial(TextAt(description, 24));
-        var ids = DiskId.OfPage(Ask(disk, QueryProperty, PropertyQuery(IdPage), room, out _));
+        var ids = DiskId.OfPage(Ask(disk, QueryProperty, PropertyQuery(IdPage), buffer, out _));
         return new DiskProperties
         {
             Number = number,
@@ -74,16 +74,16 @@ internal sealed record DiskProperties
     /// <summary>Reads all properties of a disk.</summary>
     public static DiskProperties Read(IDiskIoctls disk)
     {
-        var facts = ReadIdentity(disk);
-        if (facts.Number is null)
-            return facts;
-        byte[] room = new byte[AnswerBytes];
+        var props = ReadIdentity(disk);
+        if (props.Number is null)
+            return props;
+        byte[] buffer = new byte[ReplyBytes];
 
         // DISK_GEOMETRY_EX: sector size at offset 20, disk size at offset 24.
-        var geometry = Ask(disk, GetGeometry, [], room, out _);
+        var geometry = Ask(disk, GetGeometry, [], buffer, out _);
         if (geometry.Length >= 32)
         {
-            facts = facts with
+            props = props with
             {
                 SectorBytes = BinaryPrimitives.ReadInt32LittleEndian(geometry[20..]),
                 SizeBytes = BinaryPrimitives.ReadInt64LittleEndian(geometry[24..]),
@@ -91,11 +91,11 @@ internal sealed record DiskProperties
         }
 
         // GET_DISK_ATTRIBUTES: attributes at 8, bit 0 offline, bit 1 read-only.
-        var attributes = Ask(disk, GetAttributes, [], room, out int attributesFailure);
+        var attributes = Ask(disk, GetAttributes, [], buffer, out int attributesFailure);
         if (attributes.Length >= 16)
-            facts = facts with { IsOffline = (attributes[8] & 1) != 0, IsReadOnly = (attributes[8] & 2) != 0 };
-        int? partitions = CountPartitions(Ask(disk, GetLayout, [], room, out int layoutFailure));
-        return facts with
+            props = props with { IsOffline = (attributes[8] & 1) != 0, IsReadOnly = (attributes[8] & 2) != 0 };
+        int? partitions = CountPartitions(Ask(disk, GetLayout, [], buffer, out int layoutFailure));
+        return props with
         {
             PartitionCount = partitions,
             Failure = attributesFailure != 0 ? attributesFailure : layoutFailure,
@@ -124,11 +124,11 @@ internal sealed record DiskProperties
     public static byte[] PropertyQuery(byte property) => [property, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     private static ReadOnlySpan<byte> Ask(
-        IDiskIoctls disk, uint code, ReadOnlySpan<byte> question, byte[] room, out int failure)
+        IDiskIoctls disk, uint code, ReadOnlySpan<byte> request, byte[] buffer, out int failure)
     {
-        failure = disk.Ask(code, question, room, out int answerBytes);
+        failure = disk.Ask(code, request, buffer, out int replyBytes);
         if (failure == 0)
-            return room.AsSpan(0, answerBytes);
+            return buffer.AsSpan(0, replyBytes);
         if (IsUnsupported(failure))
             failure = 0;
         return [];

@@ -28,33 +28,33 @@ internal static class DiskRules
 
     /// <summary>Finds the first reason not to write to a disk.</summary>
     /// <param name="disk">Name of the disk, for messages.</param>
-    /// <param name="facts">Its properties, which must include its number.</param>
+    /// <param name="props">Its properties, which must include its number.</param>
     /// <param name="windows">This host.</param>
     /// <returns>Null, or an error that names the command that fixes the problem.</returns>
-    public static DeviceOpenResult? FindFault(string disk, DiskProperties facts, IWindowsDisks windows)
+    public static DeviceOpenResult? FindFault(string disk, DiskProperties props, IWindowsDisks windows)
     {
-        if (facts.SectorBytes is { } sectorBytes and > RawBlockDevice.Alignment)
+        if (props.SectorBytes is { } sectorBytes and > RawBlockDevice.Alignment)
             return RawBlockDevice.SectorsTooLarge(disk, sectorBytes);
-        var volumes = DiskVolumes.Find(windows, facts.Number!.Value);
+        var volumes = DiskVolumes.Find(windows, props.Number!.Value);
         if (volumes.Contains(windows.WindowsDrive, StringComparer.OrdinalIgnoreCase))
         {
             return DeviceOpenResult.Failed(
                 FsError.DeviceBusy, $"{disk} is the disk that Windows runs from. Specify another disk.");
         }
 
-        return FindForeignWriter(disk, facts, volumes)
-            ?? FindProtection(disk, facts)
+        return FindForeignWriter(disk, props, volumes)
+            ?? FindProtection(disk, props)
             ?? FindPolicyFault(disk, windows.SanPolicy);
     }
 
     private static DeviceOpenResult? FindForeignWriter(
-        string disk, DiskProperties facts, IReadOnlyList<string> volumes)
+        string disk, DiskProperties props, IReadOnlyList<string> volumes)
     {
         string names = string.Join(", ", volumes.Select(volume => volume.TrimEnd('\\')));
-        string takeOffline = $"take the disk offline: \"{OfflineCommand(facts.Number!.Value)}\".";
-        if (facts.IsOffline != true && facts.PartitionCount > 0)
+        string takeOffline = $"take the disk offline: \"{OfflineCommand(props.Number!.Value)}\".";
+        if (props.IsOffline != true && props.PartitionCount > 0)
         {
-            string what = facts.PartitionCount == 1 ? "a partition" : $"{facts.PartitionCount} partitions";
+            string what = props.PartitionCount == 1 ? "a partition" : $"{props.PartitionCount} partitions";
             string which = volumes.Count > 0 ? $" ({names})" : "";
             return DeviceOpenResult.Failed(
                 FsError.DeviceBusy,
@@ -72,32 +72,32 @@ internal static class DiskRules
                 $"{disk} has a volume that Windows has mounted: {names}. If its data is no longer needed, {fix}");
         }
 
-        if (facts.IsOffline != true && facts.Failure != 0)
+        if (props.IsOffline != true && props.Failure != 0)
         {
-            string why = Marshal.GetPInvokeErrorMessage(facts.Failure).Trim().TrimEnd('.');
+            string why = Marshal.GetPInvokeErrorMessage(props.Failure).Trim().TrimEnd('.');
             return DeviceOpenResult.Failed(
                 FsError.Io,
                 $"Windows cannot tell whether {disk} is offline or has partitions ({why}). Check the disk and its "
                 + $"cables; if it is healthy, {takeOffline}");
         }
 
-        if (facts.IsOffline != false)
+        if (props.IsOffline != false)
             return null;
-        string makeWritable = facts.IsReadOnly == true
-            ? FormattableString.Invariant($"; Set-Disk -Number {facts.Number} -IsReadOnly $false")
+        string makeWritable = props.IsReadOnly == true
+            ? FormattableString.Invariant($"; Set-Disk -Number {props.Number} -IsReadOnly $false")
             : "";
         return DeviceOpenResult.Failed(
             FsError.DeviceBusy,
             $"{disk} is online. {OnlineRisk} Take it offline, in PowerShell as administrator: "
-            + $"\"{OfflineCommand(facts.Number.Value)}{makeWritable}\".");
+            + $"\"{OfflineCommand(props.Number.Value)}{makeWritable}\".");
     }
 
-    private static DeviceOpenResult? FindProtection(string disk, DiskProperties facts) => facts.IsReadOnly != true
+    private static DeviceOpenResult? FindProtection(string disk, DiskProperties props) => props.IsReadOnly != true
         ? null
         : DeviceOpenResult.Failed(
             FsError.ReadOnly,
             $"{disk} is read-only. Make it writable: "
-            + FormattableString.Invariant($"\"Set-Disk -Number {facts.Number} -IsReadOnly $false\"."));
+            + FormattableString.Invariant($"\"Set-Disk -Number {props.Number} -IsReadOnly $false\"."));
 
     private static DeviceOpenResult? FindPolicyFault(string disk, int? policy) => policy != OnlineAll
         ? null

@@ -11,7 +11,7 @@ internal static class DiskVolumes
     public const uint GetExtents = 0x560000; // IOCTL_VOLUME_GET_VOLUME_DISK_EXTENTS
 
     // Large enough for a volume of 2700 extents.
-    private const int AnswerBytes = 64 << 10;
+    private const int ReplyBytes = 64 << 10;
 
     /// <summary>Returns the mount points of a disk's volumes, or the GUID path of a volume that has none.</summary>
     public static IReadOnlyList<string> Find(IWindowsDisks windows, int diskNumber)
@@ -34,10 +34,10 @@ internal static class DiskVolumes
     /// number.</summary>
     private static bool IsOn(IDiskIoctls volume, int diskNumber)
     {
-        byte[] answer = new byte[AnswerBytes];
-        if (volume.Ask(GetExtents, [], answer, out int answerBytes) != 0)
+        byte[] answer = new byte[ReplyBytes];
+        if (volume.Ask(GetExtents, [], answer, out int replyBytes) != 0)
             return false;
-        for (int at = 8; at + 24 <= answerBytes; at += 24)
+        for (int at = 8; at + 24 <= replyBytes; at += 24)
         {
             if (BinaryPrimitives.ReadInt32LittleEndian(answer.AsSpan(at)) == diskNumber)
                 return true;

@@ -9,11 +9,11 @@ internal interface IDiskIoctls : IDisposable
 {
     /// <summary>Sends a control code and waits for the result.</summary>
     /// <param name="code">IOCTL_….</param>
-    /// <param name="question">Input buffer.</param>
+    /// <param name="request">Input buffer.</param>
     /// <param name="answer">Output buffer.</param>
-    /// <param name="answerBytes">Bytes returned.</param>
+    /// <param name="replyBytes">Bytes returned.</param>
     /// <returns>0, or the Win32 error.</returns>
-    int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes);
+    int Ask(uint code, ReadOnlySpan<byte> request, Span<byte> answer, out int replyBytes);
 }
 
 /// <summary>Enumerates the disks and volumes of a Windows host.</summary>

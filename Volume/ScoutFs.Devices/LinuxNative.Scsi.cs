@@ -37,7 +37,7 @@ internal static unsafe partial class LinuxNative
                 InterfaceId = 'S',
                 Direction = !parameters.IsEmpty ? ToDevice : !answer.IsEmpty ? FromDevice : None,
                 CommandBytes = (byte)command.Length,
-                SenseRoomBytes = (byte)sense.Length,
+                MaxSenseBytes = (byte)sense.Length,
                 DataBytes = (uint)(parameters.Length + answer.Length),
                 Data = parameters.IsEmpty ? answerAt : parametersAt,
                 Command = commandAt,
@@ -55,8 +55,8 @@ internal static unsafe partial class LinuxNative
     /// <param name="Status">SCSI status byte.</param>
     /// <param name="HostStatus">Host adapter status; 0 if there was no transport error.</param>
     /// <param name="SenseBytes">Bytes of sense data.</param>
-    /// <param name="AnswerBytes">Bytes received from the disk.</param>
-    public readonly record struct ScsiResult(byte Status, ushort HostStatus, byte SenseBytes, int AnswerBytes);
+    /// <param name="ReplyBytes">Bytes received from the disk.</param>
+    public readonly record struct ScsiResult(byte Status, ushort HostStatus, byte SenseBytes, int ReplyBytes);
 
     /// <summary>struct sg_io_hdr.</summary>
     [StructLayout(LayoutKind.Sequential)]
@@ -65,7 +65,7 @@ internal static unsafe partial class LinuxNative
         public int InterfaceId;
         public int Direction;
         public byte CommandBytes;
-        public byte SenseRoomBytes;
+        public byte MaxSenseBytes;
         public ushort VectorCount;
         public uint DataBytes;
         public byte* Data;
@@ -83,6 +83,6 @@ internal static unsafe partial class LinuxNative
         public ushort DriverStatus;
         public int MissingBytes;
         public uint DurationMs;
-        public uint Facts;
+        public uint Info;
     }
 }

@@ -90,11 +90,11 @@ internal static unsafe partial class LinuxNative
 
     /// <summary>Punches a hole in a file, or discards a range of a block device. Returns false and sets errno on
     /// failure.</summary>
-    public static bool TryDiscard(SafeFileHandle handle, bool isFile, long offsetBytes, long countBytes)
+    public static bool TryDiscard(SafeFileHandle handle, bool isFile, long offsetBytes, long byteCount)
     {
-        long* range = stackalloc long[] { offsetBytes, countBytes };
+        long* range = stackalloc long[] { offsetBytes, byteCount };
         while ((isFile
-            ? Libc.Allocate(handle, PunchHole, offsetBytes, countBytes)
+            ? Libc.Allocate(handle, PunchHole, offsetBytes, byteCount)
             : Libc.Control(handle, DiscardBytes, range)) != 0)
         {
             if (Marshal.GetLastPInvokeError() != Eintr)
@@ -120,12 +120,12 @@ internal static unsafe partial class LinuxNative
     }
 
     /// <summary>io_setup(2). Returns false if AIO is unavailable or its limit is reached.</summary>
-    public static bool TrySetUpBatch(uint countTransfers, ref nuint context)
+    public static bool TrySetUpBatch(uint transferCount, ref nuint context)
     {
         if (BatchCalls.SetUp < 0)
             return false;
         fixed (nuint* place = &context)
-            return Libc.SystemCall(BatchCalls.SetUp, (nint)countTransfers, (nint)place, 0, 0, 0) == 0;
+            return Libc.SystemCall(BatchCalls.SetUp, (nint)transferCount, (nint)place, 0, 0, 0) == 0;
     }
 
     /// <summary>io_destroy(2).</summary>
@@ -145,11 +145,11 @@ internal static unsafe partial class LinuxNative
 
     /// <summary>io_getevents(2): waits for at least one request.</summary>
     /// <returns>The number of completed requests.</returns>
-    public static int AwaitBatch(nuint context, int most, void* events)
+    public static int AwaitBatch(nuint context, int max, void* events)
     {
         while (true)
         {
-            int ended = (int)Libc.SystemCall(BatchCalls.Await, (nint)context, 1, most, (nint)events, 0);
+            int ended = (int)Libc.SystemCall(BatchCalls.Await, (nint)context, 1, max, (nint)events, 0);
             if (ended > 0)
                 return ended;
             int error = Marshal.GetLastPInvokeError();

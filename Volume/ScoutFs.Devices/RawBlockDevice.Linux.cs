@@ -141,9 +141,9 @@ public sealed partial class RawBlockDevice
             : Fail("flush", 0, error);
     }
 
-    private FsError DiscardOnLinux(long offsetBytes, long countBytes)
+    private FsError DiscardOnLinux(long offsetBytes, long byteCount)
     {
-        if (LinuxNative.TryDiscard(_handle, IsImage, offsetBytes, countBytes))
+        if (LinuxNative.TryDiscard(_handle, IsImage, offsetBytes, byteCount))
             return FsError.None;
         int errorNumber = Marshal.GetLastPInvokeError();
         return errorNumber is LinuxNative.Eopnotsupp or LinuxNative.Enotty or LinuxNative.Enosys

@@ -28,7 +28,7 @@ public sealed partial class RawBlockDevice
             : (sizeBytes = LinuxNative.Seek(_handle, 0, LinuxNative.SeekEnd)) >= 0;
         if (!isKnown)
         {
-            NoteError(Marshal.GetLastPInvokeError());
+            RecordError(Marshal.GetLastPInvokeError());
         }
         else if (sizeBytes == 0 && !IsImage)
         {
@@ -66,7 +66,7 @@ public sealed partial class RawBlockDevice
 
     private static string ErrorText(int error) => Marshal.GetPInvokeErrorMessage(error).Trim().TrimEnd('.');
 
-    private void NoteError(int error)
+    private void RecordError(int error)
     {
         if (OperatingSystem.IsWindows() ? IsRemovalOnWindows(error) : IsRemovalOnLinux(error))
             NoteRemoval($"{ErrorText(error)}, error {error}");

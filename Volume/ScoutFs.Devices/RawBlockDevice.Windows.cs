@@ -54,7 +54,7 @@ public sealed partial class RawBlockDevice
     private static SafeFileHandle OpenDisk(string path, DeviceOpenOptions options)
     {
         // Windows briefly opens disks for writing to inspect them, especially new ones, so retry a sharing violation.
-        const int PauseMs = 100;
+        const int RetryMs = 100;
         int tries = options.Access == DeviceAccess.ReadWrite ? 10 : 1;
         while (true)
         {
@@ -63,7 +63,7 @@ public sealed partial class RawBlockDevice
             if (!handle.IsInvalid || --tries == 0
                 || Marshal.GetLastPInvokeError() != WindowsNative.ErrorSharingViolation)
                 return handle;
-            Thread.Sleep(PauseMs);
+            Thread.Sleep(RetryMs);
         }
     }
 
@@ -210,13 +210,13 @@ public sealed partial class RawBlockDevice
     }
 
     [SupportedOSPlatform("windows")]
-    private FsError DiscardOnWindows(long offsetBytes, long countBytes)
+    private FsError DiscardOnWindows(long offsetBytes, long byteCount)
     {
         if (!IsImage)
         {
             if (!CanDiscardOnWindows(_handle, isImage: false))
                 return FsError.Unsupported;
-            int error = WindowsDiskControl.Trim(new WindowsDiskIoctls(_handle), offsetBytes, countBytes);
+            int error = WindowsDiskControl.Trim(new WindowsDiskIoctls(_handle), offsetBytes, byteCount);
             return error == 0 ? FsError.None
                 : DiskProperties.IsUnsupported(error) ? FsError.Unsupported
                 : Fail("discard blocks of", offsetBytes, error);
@@ -225,7 +225,7 @@ public sealed partial class RawBlockDevice
         // FILE_ZERO_DATA_INFORMATION { offset, exclusive end }
         Span<byte> range = stackalloc byte[16];
         BinaryPrimitives.WriteInt64LittleEndian(range, offsetBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(range[8..], offsetBytes + countBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(range[8..], offsetBytes + byteCount);
         return WindowsNative.TryControl(_handle, WindowsNative.SetZeroData, range, [], out _)
             ? FsError.None
             : Fail("discard blocks of", offsetBytes, Marshal.GetLastPInvokeError());

@@ -90,10 +90,10 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     public string? Trouble => _trouble;
 
     /// <summary>Concatenates the devices' current error messages, each preceded by a space. Thread-safe.</summary>
-    public static string TroubleOf(params IBlockDevice[] devices) => Join(devices, static device => device.Trouble);
+    public static string ErrorsOf(params IBlockDevice[] devices) => Join(devices, static device => device.Trouble);
 
     /// <summary>Concatenates the last I/O errors of newly opened devices, to explain an <see cref="FsError.Io"/>. The
-    /// format is that of <see cref="TroubleOf"/>.</summary>
+    /// format is that of <see cref="ErrorsOf"/>.</summary>
     public static string ReasonOf(params IBlockDevice[] devices) => Join(devices, static device => device.LastIoError);
 
     /// <inheritdoc/>
@@ -150,14 +150,14 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     }
 
     /// <inheritdoc/>
-    public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken)
+    public ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken)
     {
-        var error = Check(offsetBytes, countBytes, isWrite: true, cancellationToken);
-        if (error != FsError.None || countBytes == 0)
+        var error = Check(offsetBytes, byteCount, isWrite: true, cancellationToken);
+        if (error != FsError.None || byteCount == 0)
             return new(error);
         return _threads is null
-            ? new(Task.Run(() => DiscardHere(offsetBytes, countBytes), CancellationToken.None))
-            : ChangeAsync(_threads, new(offsetBytes, DiscardBytes: countBytes));
+            ? new(Task.Run(() => DiscardHere(offsetBytes, byteCount), CancellationToken.None))
+            : ChangeAsync(_threads, new(offsetBytes, DiscardBytes: byteCount));
     }
 
     /// <inheritdoc/>
@@ -206,8 +206,8 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     private static long RoundDown(long bytes) => bytes / Alignment * Alignment;
 
-    private static string Join(IBlockDevice[] devices, Func<RawBlockDevice, string?> sentence) =>
-        string.Concat(devices.OfType<RawBlockDevice>().Select(sentence).OfType<string>().Select(text => " " + text));
+    private static string Join(IBlockDevice[] devices, Func<RawBlockDevice, string?> message) =>
+        string.Concat(devices.OfType<RawBlockDevice>().Select(message).OfType<string>().Select(text => " " + text));
 
     private static DeviceOpenResult TooSmall(string path, long sizeBytes) => DeviceOpenResult.Failed(
         FsError.TooSmall, $"{path} has {sizeBytes} bytes, less than one block of {Alignment}. Choose a larger device.");
@@ -317,9 +317,9 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     private static bool CanDiscard(SafeFileHandle handle, bool isImage) =>
         !OperatingSystem.IsWindows() || CanDiscardOnWindows(handle, isImage);
 
-    private FsError DiscardHere(long offsetBytes, long countBytes) => OperatingSystem.IsWindows()
-        ? DiscardOnWindows(offsetBytes, countBytes)
-        : DiscardOnLinux(offsetBytes, countBytes);
+    private FsError DiscardHere(long offsetBytes, long byteCount) => OperatingSystem.IsWindows()
+        ? DiscardOnWindows(offsetBytes, byteCount)
+        : DiscardOnLinux(offsetBytes, byteCount);
 
     private FsError Flush()
     {
@@ -346,7 +346,7 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
     {
         if (IsReservationConflict(failure))
             return FailReserved(verb, offsetBytes);
-        NoteError(ErrorNumberOf(failure));
+        RecordError(ErrorNumberOf(failure));
         return Fail(
             verb,
             offsetBytes,
@@ -357,13 +357,13 @@ public sealed partial class RawBlockDevice : IBlockDevice, IAllocatedRanges
 
     private FsError FailRead(long offsetBytes, Exception failure)
     {
-        NoteError(ErrorNumberOf(failure));
+        RecordError(ErrorNumberOf(failure));
         return Fail("read", offsetBytes, failure.Message);
     }
 
     private FsError Fail(string verb, long offsetBytes, int error)
     {
-        NoteError(error);
+        RecordError(error);
         return Fail(verb, offsetBytes, ErrorText(error));
     }
 

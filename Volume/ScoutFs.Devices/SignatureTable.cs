@@ -67,10 +67,10 @@ internal static class SignatureTable
     ];
 
     /// <summary>Detectors for signatures that need more than a byte comparison.</summary>
-    public static IReadOnlyList<Action<ProbedBytes, List<DeviceSignature>>> Looks { get; } =
+    public static IReadOnlyList<Action<ProbedBytes, List<DeviceSignature>>> Detectors { get; } =
     [
-        LookForScoutFs, LookForExt, LookForBootSector, LookForGpt, LookForLvm, LookForMdAtEnd, LookForSwap, LookForZfs,
-        LookForNilfs, LookForDynamicDiskAtEnd,
+        DetectScoutFs, DetectExt, DetectBootSector, DetectGpt, DetectLvm, DetectMdAtEnd, DetectSwap, DetectZfs,
+        DetectNilfs, DetectDynamicDiskAtEnd,
     ];
 
     private static SignatureMark Text(string name, long offsetBytes, string text) =>
@@ -78,7 +78,7 @@ internal static class SignatureTable
 
     private static byte[] Hex(string digits) => Convert.FromHexString(digits);
 
-    private static void LookForScoutFs(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectScoutFs(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = (long)FormatConstants.SuperBlkno * FormatConstants.SmallBlockBytes;
         var header = bytes.At(At, Disk.SizeOf<SuperBlock>());
@@ -92,7 +92,7 @@ internal static class SignatureTable
     }
 
     /// <summary>The ext magic is only two bytes, so the block size and revision must also be plausible.</summary>
-    private static void LookForExt(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectExt(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 0x400;
         if (bytes.Little16(At + 56) != 0xef53 || bytes.Little32(At + 24) > 6 || bytes.Little32(At + 76) > 1)
@@ -109,7 +109,7 @@ internal static class SignatureTable
     }
 
     /// <summary>Detects FAT, an MBR partition table, or an unknown boot sector.</summary>
-    private static void LookForBootSector(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectBootSector(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 510;
         if (!bytes.Has(At, BootSignature) || found.Exists(signature => signature.OffsetBytes == 3))
@@ -144,7 +144,7 @@ internal static class SignatureTable
     }
 
     /// <summary>Checks the second and the last sector, for both sector sizes.</summary>
-    private static void LookForGpt(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectGpt(ProbedBytes bytes, List<DeviceSignature> found)
     {
         foreach (long at in new[] { 512, 4096, bytes.SizeBytes - 4096, bytes.SizeBytes - 512 })
         {
@@ -153,7 +153,7 @@ internal static class SignatureTable
         }
     }
 
-    private static void LookForLvm(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectLvm(ProbedBytes bytes, List<DeviceSignature> found)
     {
         for (int at = 0; at < 4 * 512; at += 512)
         {
@@ -163,7 +163,7 @@ internal static class SignatureTable
     }
 
     /// <summary>md metadata versions 1.0 and 0.90 are stored at the end, aligned to 4 and 64 KiB.</summary>
-    private static void LookForMdAtEnd(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectMdAtEnd(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const uint Magic = 0xa92b4efc;
         long atVersion1 = (bytes.SizeBytes - 8192) & ~4095L;
@@ -176,7 +176,7 @@ internal static class SignatureTable
     }
 
     /// <summary>Checks the last bytes of the first page, for every page size.</summary>
-    private static void LookForSwap(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectSwap(ProbedBytes bytes, List<DeviceSignature> found)
     {
         for (int pageBytes = 4096; pageBytes <= 65536; pageBytes *= 2)
         {
@@ -189,7 +189,7 @@ internal static class SignatureTable
     }
 
     /// <summary>ZFS has two labels at each end, each with a ring of uberblocks in its second half.</summary>
-    private static void LookForZfs(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectZfs(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const uint Magic = 0x00bab10c;
         long end = bytes.SizeBytes / ZfsLabelBytes * ZfsLabelBytes;
@@ -208,7 +208,7 @@ internal static class SignatureTable
 
     /// <summary>The nilfs2 magic is only two bytes, so the revision and superblock size must also be
     /// plausible.</summary>
-    private static void LookForNilfs(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectNilfs(ProbedBytes bytes, List<DeviceSignature> found)
     {
         const long At = 0x400;
         if (bytes.Little16(At + 6) == 0x3434 && bytes.Little32(At) == 2 && bytes.Little16(At + 8) is >= 128 and <= 1024)
@@ -216,7 +216,7 @@ internal static class SignatureTable
     }
 
     /// <summary>Windows keeps a copy of a dynamic disk's header in the last sectors.</summary>
-    private static void LookForDynamicDiskAtEnd(ProbedBytes bytes, List<DeviceSignature> found)
+    private static void DetectDynamicDiskAtEnd(ProbedBytes bytes, List<DeviceSignature> found)
     {
         long at = bytes.SizeBytes - 512;
         if (bytes.Has(at, "PRIVHEAD"u8))

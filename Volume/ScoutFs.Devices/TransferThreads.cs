@@ -43,8 +43,8 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
 
     private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(10);
 
-    // Guarded by _latch, on which idle threads wait.
-    private readonly object _latch = new();
+    // Guarded by _mutex, on which idle threads wait.
+    private readonly object _mutex = new();
     private readonly Queue<Transfer> _queue = [];
     private readonly Stack<Transfer> _free = [];
     private int _threads;
@@ -59,7 +59,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
     {
         Transfer transfer;
         bool needsThread;
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_free.TryPop(out transfer!))
                 transfer = new Transfer(this);
@@ -83,7 +83,7 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
         if (_idle > _coming)
         {
             _coming++;
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
             return false;
         }
 
@@ -113,14 +113,14 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
     private bool TryTake(List<Transfer> taken, bool isStarted)
     {
         bool needsThread;
-        lock (_latch)
+        lock (_mutex)
         {
             if (isStarted)
                 _coming--;
             while (_queue.Count == 0)
             {
                 _idle++;
-                bool isWoken = Monitor.Wait(_latch, IdleTime);
+                bool isWoken = Monitor.Wait(_mutex, IdleTime);
                 _idle--;
 
                 // The thread that was signaled may have just exited after its idle timeout.
@@ -149,13 +149,13 @@ internal sealed class TransferThreads(string name, SafeFileHandle? direct, Func<
 
     private void GiveUpBatches()
     {
-        lock (_latch)
+        lock (_mutex)
             _hasBatches = false;
     }
 
     private void Return(Transfer transfer)
     {
-        lock (_latch)
+        lock (_mutex)
             _free.Push(transfer);
     }
 

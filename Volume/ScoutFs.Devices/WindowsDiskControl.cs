@@ -12,7 +12,7 @@ internal static class WindowsDiskControl
 
     /// <summary>Tells a disk that a range is unused (TRIM, UNMAP).</summary>
     /// <returns>0, or the Win32 error.</returns>
-    public static int Trim(IDiskIoctls disk, long offsetBytes, long countBytes)
+    public static int Trim(IDiskIoctls disk, long offsetBytes, long byteCount)
     {
         const int HeaderBytes = 28;
         const int RangeAt = 32;
@@ -29,7 +29,7 @@ internal static class WindowsDiskControl
         BinaryPrimitives.WriteInt32LittleEndian(request[20..], RangeAt);
         BinaryPrimitives.WriteInt32LittleEndian(request[24..], RangeBytes);
         BinaryPrimitives.WriteInt64LittleEndian(request[RangeAt..], offsetBytes);
-        BinaryPrimitives.WriteInt64LittleEndian(request[(RangeAt + 8)..], countBytes);
+        BinaryPrimitives.WriteInt64LittleEndian(request[(RangeAt + 8)..], byteCount);
         return disk.Ask(ManageDataSet, request, [], out _);
     }
 
@@ -47,8 +47,8 @@ internal static class WindowsDiskControl
         Span<byte> answer = stackalloc byte[28];
         int error = disk.Ask(
             DiskProperties.QueryProperty, DiskProperties.PropertyQuery(WriteCacheProperty), answer,
-            out int answerBytes);
-        return error != 0 || answerBytes <= PowerProtectionAt || answer[PowerProtectionAt] == 0
+            out int replyBytes);
+        return error != 0 || replyBytes <= PowerProtectionAt || answer[PowerProtectionAt] == 0
             ? null
             : $"Windows does not flush the write cache of {name}, so a power loss can corrupt the volume unless that "
                 + "cache is battery-backed. In Device Manager, clear \"Turn off Windows write-cache buffer flushing\" "

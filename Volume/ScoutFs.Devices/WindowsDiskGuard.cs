@@ -53,8 +53,8 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
         foreach (string path in windows.FindDisks())
         {
             using var disk = windows.TryOpen(path);
-            if (disk is not null && read(disk) is { Number: not null } facts)
-                disks.Add(facts);
+            if (disk is not null && read(disk) is { Number: not null } props)
+                disks.Add(props);
         }
 
         return disks;
@@ -80,19 +80,19 @@ internal sealed class WindowsDiskGuard(IWindowsDisks windows)
         if (!IsChecked(name, options))
             return null;
         bool isId = DiskId.IsId(name);
-        var facts = options.Access == DeviceAccess.Read ? DiskProperties.ReadIdentity(disk) : DiskProperties.Read(disk);
+        var props = options.Access == DeviceAccess.Read ? DiskProperties.ReadIdentity(disk) : DiskProperties.Read(disk);
 
         // Disk numbers are reassigned when disks are added and removed.
-        if (isId && !HasId(facts, name))
+        if (isId && !HasId(props, name))
         {
             return DeviceOpenResult.Failed(
                 FsError.DeviceNotFound, $"The disk {name} was removed while it was being opened. Try again.");
         }
 
-        if (facts.Number is not { } number || options.Access == DeviceAccess.Read)
+        if (props.Number is not { } number || options.Access == DeviceAccess.Read)
             return null;
         return DiskRules.FindFault(
-            isId ? FormattableString.Invariant($"{name} (disk {number})") : name, facts, windows);
+            isId ? FormattableString.Invariant($"{name} (disk {number})") : name, props, windows);
     }
 
     /// <summary>Returns the message for disks that share an ID.</summary>

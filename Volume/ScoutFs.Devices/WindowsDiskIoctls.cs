@@ -10,8 +10,8 @@ namespace ScoutFs.Devices;
 internal sealed class WindowsDiskIoctls(SafeFileHandle handle) : IDiskIoctls
 {
     /// <inheritdoc/>
-    public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes) =>
-        WindowsNative.TryControl(handle, code, question, answer, out answerBytes) ? 0 : Marshal.GetLastPInvokeError();
+    public int Ask(uint code, ReadOnlySpan<byte> request, Span<byte> answer, out int replyBytes) =>
+        WindowsNative.TryControl(handle, code, request, answer, out replyBytes) ? 0 : Marshal.GetLastPInvokeError();
 
     /// <inheritdoc/>
     public void Dispose() => handle.Dispose();

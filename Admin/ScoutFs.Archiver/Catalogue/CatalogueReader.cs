@@ -27,7 +27,7 @@ internal static class CatalogueReader
     public static async IAsyncEnumerable<InodeRecord> ReadAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<CatalogueDamage>? skip,
+        Action<CatalogueError>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var open = new List<IAsyncEnumerator<InodeRecord>>();
@@ -71,7 +71,7 @@ internal static class CatalogueReader
     public static async IAsyncEnumerable<IReadOnlyList<InodeRecord>> ReadInodesAsync(
         IObjectStore store,
         IReadOnlyList<string> segments,
-        Action<CatalogueDamage>? skip,
+        Action<CatalogueError>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var ofOne = new List<InodeRecord>();
@@ -106,7 +106,7 @@ internal static class CatalogueReader
     private static async IAsyncEnumerable<InodeRecord> ReadOneAsync(
         IObjectStore store,
         string segment,
-        Action<CatalogueDamage>? skip,
+        Action<CatalogueError>? skip,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         // Download first: a merge reads each part slowly, and the service would close idle connections.
@@ -143,7 +143,7 @@ internal static class CatalogueReader
             yield return record;
         }
 
-        void Skip(string message) => skip?.Invoke(new CatalogueDamage(segment, message));
+        void Skip(string message) => skip?.Invoke(new CatalogueError(segment, message));
     }
 
     private static async Task<Stream> FetchAsync(

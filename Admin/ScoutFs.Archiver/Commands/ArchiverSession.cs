@@ -91,12 +91,12 @@ internal sealed class ArchiverSession : IDisposable
         ArchiveAccess.RequireAsync(Volume, Store, cancellationToken);
 
     /// <summary>Creates a replicator for the volume's number in the archive.</summary>
-    public Replicator MakeReplicator(ulong number, Action<string> say) => new(
+    public Replicator MakeReplicator(ulong number, Action<string> report) => new(
         Volume,
         number,
         new ContentsArchive(Volume, Store, Settings.Archive.ReadsBack),
         Settings.Archive,
-        say,
+        report,
         TimeProvider.System);
 
     /// <summary>Copies back what the first store has lost. Until then that data would look unused.</summary>

@@ -29,7 +29,7 @@ internal static class DryRun
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(store, number, cancellationToken);
         ulong first = positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
-        long countCopies = 0;
+        long copyCount = 0;
         ulong bytes = 0;
         if (first <= space.CommittedSeq)
         {
@@ -42,7 +42,7 @@ internal static class DryRun
                 await PrintAsync(Describe(plan.Step), change.Ino, plan.Reason);
                 if (plan.Step is FileStep.Copy or FileStep.RecallAndCopy)
                 {
-                    countCopies++;
+                    copyCount++;
                     bytes += inode.Size;
                 }
             }
@@ -79,7 +79,7 @@ internal static class DryRun
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{countCopies} files to copy ({ByteText.Of(bytes)}), {countReleases} to release; ")
+            $"{copyCount} files to copy ({ByteText.Of(bytes)}), {countReleases} to release; ")
             + string.Create(CultureInfo.InvariantCulture, $"the volume is {space.UsedPercent:0.#} % full."));
         return ExitCodes.Success;
 

@@ -21,7 +21,7 @@ internal sealed class FileOutput
     private long _bytes;
 
     // Set before the work begins.
-    private Action<string> _say = Console.Error.WriteLine;
+    private Action<string> _report = Console.Error.WriteLine;
 
     /// <summary>Creates the output of one command.</summary>
     /// <param name="done">The word for success, such as "released".</param>
@@ -29,7 +29,7 @@ internal sealed class FileOutput
     public FileOutput(string done, bool isJson)
     {
         (_done, _isJson) = (done, isJson);
-        Report = new MoverReport(TimeProvider.System, sentence => _say(sentence));
+        Report = new MoverReport(TimeProvider.System, message => _report(message));
     }
 
     /// <summary>Receives transfers and warnings.</summary>
@@ -52,9 +52,9 @@ internal sealed class FileOutput
         try
         {
             // A progress line would garble JSON on the same terminal.
-            await (_isJson && !Console.IsOutputRedirected ? work() : ProgressLine.RunAsync(DescribeProgress, say =>
+            await (_isJson && !Console.IsOutputRedirected ? work() : ProgressLine.RunAsync(DescribeProgress, report =>
             {
-                _say = say;
+                _report = report;
                 return work();
             }));
         }
@@ -86,7 +86,7 @@ internal sealed class FileOutput
         }
         else if (result.Outcome == FileOutcome.Failed)
         {
-            _say(NameText.Escape($"{file.Path}: {result.Message}"));
+            _report(NameText.Escape($"{file.Path}: {result.Message}"));
         }
     }
 

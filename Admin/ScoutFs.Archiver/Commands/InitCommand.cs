@@ -118,7 +118,7 @@ internal static class InitCommand
     {
         var settings = ArchiverConfiguration.Read(file);
         foreach (var store in settings.Stores.Where(store => store.Bucket is null))
-            await PlaceChecks.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
+            await LocationChecks.RequireOffVolumeAsync(store.Directory, settings.Volume, cancellationToken);
         using var setup = new StoreSetup(settings.Stores, store => store.Open());
         await setup.InspectAsync(replaced, cancellationToken);
         using var volume = await FindVolumeAsync(settings.Volume, setup.Mark.Id, takesOver, cancellationToken);
@@ -175,7 +175,7 @@ internal static class InitCommand
         }
         catch (VolumeCallException) when (!isNeeded)
         {
-            PlaceChecks.RequireMountPoint(mountPoint);
+            LocationChecks.RequireMountPoint(mountPoint);
             return null;
         }
     }

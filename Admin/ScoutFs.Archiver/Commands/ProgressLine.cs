@@ -24,7 +24,7 @@ internal static class ProgressLine
         var terminal = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(Console.Error) });
         await terminal.Status().StartAsync(Markup.Escape(describe()), async context =>
         {
-            var doing = work(sentence => terminal.WriteLine(sentence));
+            var doing = work(message => terminal.WriteLine(message));
             while (await Task.WhenAny(doing, Task.Delay(Interval, CancellationToken.None)) != doing)
                 context.Status = Markup.Escape(describe());
             await doing;

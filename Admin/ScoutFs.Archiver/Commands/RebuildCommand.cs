@@ -51,7 +51,7 @@ internal static class RebuildCommand
         ulong number = await session.FindNumberAsync(cancellationToken);
         var volumes = await VolumeRecord.ListAsync(session.Store, cancellationToken);
         ulong fsid = Choose(volumes, number, lost);
-        await PlaceChecks.RequireRebuildTargetAsync(
+        await LocationChecks.RequireRebuildTargetAsync(
             session.Volume.MountPoint, session.Store, fsid, number, cancellationToken);
         if (await RebuildMark.IsUsedSinceAsync(session.Volume, session.Store, number, cancellationToken))
         {
@@ -68,9 +68,9 @@ internal static class RebuildCommand
         }
 
         VolumeRebuild? rebuild = null;
-        await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async say =>
+        await ProgressLine.RunAsync(() => Describe(rebuild?.Result), async report =>
         {
-            rebuild = new VolumeRebuild(session.Volume, session.Store, sentence => say(NameText.Escape(sentence)));
+            rebuild = new VolumeRebuild(session.Volume, session.Store, message => report(NameText.Escape(message)));
             long time = at?.ToUnixTimeSeconds() ?? long.MaxValue;
             await rebuild.RunAsync(fsid, number, time, session.Settings.Archive.ParallelCount, cancellationToken);
         });

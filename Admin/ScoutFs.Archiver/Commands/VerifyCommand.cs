@@ -37,15 +37,15 @@ internal static class VerifyCommand
         ulong number = await session.FindNumberAsync(cancellationToken);
         var (positions, _) = await MoverGroup.ReadAllAsync(session.Store, number, cancellationToken);
         ArchiveCheck? check = null;
-        await ProgressLine.RunAsync(() => Describe(check), async say =>
+        await ProgressLine.RunAsync(() => Describe(check), async report =>
         {
-            using var replicator = session.MakeReplicator(number, sentence => say(NameText.Escape(sentence)));
+            using var replicator = session.MakeReplicator(number, message => report(NameText.Escape(message)));
             check = new ArchiveCheck(
                 session.Volume,
                 session.Store,
                 number,
                 session.Settings.Archive,
-                sentence => say(NameText.Escape(sentence)),
+                message => report(NameText.Escape(message)),
                 TimeProvider.System)
             {
                 IsQuick = isQuick,
@@ -53,7 +53,7 @@ internal static class VerifyCommand
             };
             await check.RunAsync(positions, cancellationToken);
             if (replicator.ObjectCount > 0)
-                say($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
+                report($"Replication was behind: {replicator.ObjectCount} objects were copied between the stores.");
         });
 
         // What the scrub could not repair has been repaired since, or is of an earlier version.

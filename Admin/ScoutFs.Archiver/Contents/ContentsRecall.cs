@@ -197,11 +197,11 @@ internal sealed class ContentsRecall
         InodeState inode, CopyRecord copy, IReadOnlyList<FileExtent> missing, CancellationToken cancellationToken)
     {
         var maps = new Dictionary<ContentsArchive, IReadOnlyList<ContentsPiece>>();
-        int room = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
+        int capacity = (int)Math.Min(ContentsPiece.MaxBytes, RoundUp(Math.Max(inode.Size, copy.Size)));
 
         // Each window is assembled from its pieces, with zeros in the gaps.
         var windows = missing.SelectMany(CutAtWindows).GroupBy(part => WindowOf(part.Offset)).ToList();
-        await ReadAhead.RunAsync(windows, room, FillAsync, StageWindowAsync, cancellationToken);
+        await ReadAhead.RunAsync(windows, capacity, FillAsync, StageWindowAsync, cancellationToken);
         return (ulong)missing.Sum(extent => (long)extent.Length);
 
         // Each window may come from another store, so damage in all of them need not be a loss.
@@ -221,7 +221,7 @@ internal sealed class ContentsRecall
                 var piece = pieces[next++];
                 if (piece.End <= parts.Key)
                     continue;
-                if (piece.Offset < parts.Key || piece.End > parts.Key + (ulong)room)
+                if (piece.Offset < parts.Key || piece.End > parts.Key + (ulong)capacity)
                     throw new DamagedCopyException($"{copy.MapKey} is damaged.");
                 int start = (int)(piece.Offset - parts.Key);
                 window.Span[filled..start].Clear();
@@ -229,7 +229,7 @@ internal sealed class ContentsRecall
                 filled = start + (int)piece.Length;
             }
 
-            window.Span[filled..room].Clear();
+            window.Span[filled..capacity].Clear();
             maps[archive] = pieces;
         }
 

@@ -52,7 +52,7 @@ internal sealed class CopyCheck
         await Task.WhenAll(check.Stores.All.Skip(1).Select(async store =>
         {
             if (await store.CheckAsync(cancellationToken) is { } fault)
-                check.LeaveOut(store, fault);
+                check.Omit(store, fault);
         }));
         return check;
     }
@@ -61,7 +61,7 @@ internal sealed class CopyCheck
     public CopyCheck NewRound() => new(_contents, Stores, _limit, _unavailable);
 
     /// <summary>Stops using a store.</summary>
-    public void LeaveOut(ArchiveStore store, string reason) => _unavailable[store] = reason;
+    public void Omit(ArchiveStore store, string reason) => _unavailable[store] = reason;
 
     /// <summary>Checks a copy in one store, by its checksum or only by its length.</summary>
     public async Task<CopyFinding> InspectAsync(
@@ -77,7 +77,7 @@ internal sealed class CopyCheck
         {
             // One unreadable object does not make its store unavailable.
             if (await store.CheckAsync(cancellationToken) is not null)
-                LeaveOut(store, exception.Message);
+                Omit(store, exception.Message);
             return new CopyFinding(store, CopyState.Unavailable, exception.Message);
         }
     }

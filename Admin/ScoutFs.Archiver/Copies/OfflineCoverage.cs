@@ -30,7 +30,7 @@ internal static class OfflineCoverage
             .Chunk(ChangeArchiver.BatchInodes);
         await foreach (ulong[] inos in batches)
         {
-            var files = await volume.GlanceAtEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
+            var files = await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
 
             // The last member of a container stands for the others.
             var copies = files.Where(file => file.Inode.OfflineBlocks > 0)

@@ -17,7 +17,7 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>Copies a catalogue part into a store, after the file data that it names. Thread-safe.</summary>
 /// <remarks>So a store that has a part has its data, except for data that no store had intact.</remarks>
 internal sealed class PartTransfer(
-    IArchiveVolume volume, ulong ownFsid, ContentsArchive contents, ArchiveSettings settings, Action<string> say)
+    IArchiveVolume volume, ulong ownFsid, ContentsArchive contents, ArchiveSettings settings, Action<string> report)
 {
     // Records that are grouped by container at a time.
     private const int BatchRecords = 20_000;
@@ -166,7 +166,7 @@ internal sealed class PartTransfer(
             var (fresh, advice) = isOwn ? await _repair.CopyAgainAsync(ino, copy, cancellationToken) : (null, "");
             bool isRepaired = fresh is not null
                 && (target.IsFirst || (await _transfer.CopyAsync(target, [fresh], cancellationToken)).Count == 0);
-            say(isRepaired ? $"{fault} It is copied again." : fault + advice);
+            report(isRepaired ? $"{fault} It is copied again." : fault + advice);
             if (!isRepaired)
                 _ = Interlocked.Increment(ref _lostCount);
         }

@@ -45,11 +45,11 @@ internal sealed class Replicator : IDisposable
         ulong fsid,
         ContentsArchive contents,
         ArchiveSettings settings,
-        Action<string> say,
+        Action<string> report,
         TimeProvider time)
     {
         (_stores, _fsid, _time) = (StoreSet.Of(contents.Store), fsid, time);
-        _parts = new PartTransfer(volume, fsid, contents, settings, say);
+        _parts = new PartTransfer(volume, fsid, contents, settings, report);
         _writers = _stores.All.ToDictionary(store => store, _ => new SemaphoreSlim(1));
     }
 

@@ -99,7 +99,7 @@ internal sealed class RequiredCopies(
             }
             catch (Exception exception) when (exception is StoreException or IOException)
             {
-                check.LeaveOut(store, exception.Message);
+                check.Omit(store, exception.Message);
             }
         }
 

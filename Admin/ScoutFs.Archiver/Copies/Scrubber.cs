@@ -85,7 +85,7 @@ internal sealed class Scrubber(
 
         // After this, a store that lacks data of these parts has lost it.
         foreach (var (store, fault) in await replicator.SyncAsync(cancellationToken))
-            check.LeaveOut(store, fault);
+            check.Omit(store, fault);
         foreach (var (store, fault) in check.Unavailable)
             report.Say($"The scrub leaves out the store \"{store.Label.Name}\": {fault}");
         long start = time.GetTimestamp();
@@ -110,7 +110,7 @@ internal sealed class Scrubber(
         return true;
 
         // Each step reads the catalogue again.
-        void Skip(CatalogueDamage damage) => Count(isNew ? [(damage.Message, false)] : [], "");
+        void Skip(CatalogueError damage) => Count(isNew ? [(damage.Message, false)] : [], "");
     }
 
     // The first failure is retried. A second one at the same inode must not stop the scrub permanently.

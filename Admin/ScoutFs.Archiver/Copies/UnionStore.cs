@@ -18,7 +18,7 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : Forwardin
 
     /// <summary>The union of the stores that are available; each other one is reported.</summary>
     public static async Task<IObjectStore> OfAvailableAsync(
-        StoreSet set, Action<string> say, CancellationToken cancellationToken)
+        StoreSet set, Action<string> report, CancellationToken cancellationToken)
     {
         if (set.All.Count == 1)
             return set.First;
@@ -27,7 +27,7 @@ internal sealed class UnionStore(IReadOnlyList<ArchiveStore> stores) : Forwardin
         if (available.Count == 0)
             throw new StoreException(health[0].Fault!);
         foreach (var store in health.Where(store => store.Fault is not null))
-            say($"The store \"{store.Name}\" is left out, with any changes that only it has: {store.Fault}");
+            report($"The store \"{store.Name}\" is left out, with any changes that only it has: {store.Fault}");
         return new UnionStore(available);
     }
 

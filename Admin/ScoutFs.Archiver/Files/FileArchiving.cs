@@ -54,12 +54,12 @@ internal sealed class FileArchiving(
             else if (repaired.TryGetValue(ino, out var repair))
                 finish(ino, repair);
             else if (old.Inode.IsFile)
-                finish(ino, after.TryGetValue(ino, out var now) ? await JudgeAsync(old, now) : FileResult.Deleted);
+                finish(ino, after.TryGetValue(ino, out var now) ? await EvaluateAsync(old, now) : FileResult.Deleted);
         }
 
         bool IsCopied(InodeDescription now) => HasCopy(now, before[now.Inode.Ino].Inode.DataVersion);
 
-        async Task<FileResult> JudgeAsync(InodeDescription old, InodeDescription now)
+        async Task<FileResult> EvaluateAsync(InodeDescription old, InodeDescription now)
         {
             if (IsCopied(now) || (old.Inode.Size == 0 && now.Tag is not null))
                 return old.Tag?.Record == now.Tag?.Record ? FileResult.Unchanged : FileResult.Done;

@@ -57,17 +57,17 @@ internal sealed class FilePinning(IArchiveVolume volume, FileRecall? recall) : I
         if (files.TrueForAll(file => file.Inode.OfflineBlocks == 0))
             return files;
         await volume.SyncAsync(cancellationToken);
-        ulong room = (await volume.GetSpaceAsync(cancellationToken)).FreeBlocks;
+        ulong capacity = (await volume.GetSpaceAsync(cancellationToken)).FreeBlocks;
         var fitting = new List<InodeDescription>();
         foreach (var file in files)
         {
-            if (file.Inode.OfflineBlocks > room)
+            if (file.Inode.OfflineBlocks > capacity)
             {
                 finish(file.Inode.Ino, FileResult.Failed("It does not fit on the volume. Release other files first."));
                 continue;
             }
 
-            room -= file.Inode.OfflineBlocks;
+            capacity -= file.Inode.OfflineBlocks;
             fitting.Add(file);
         }
 

@@ -52,7 +52,7 @@ internal sealed class FileReleasing(
             return FileResult.Skipped(FilePlan.PinnedReason);
         if (await excluded.CoversAsync(volume, file, cancellationToken))
             return FileResult.Skipped(FilePlan.ExcludedReason);
-        if (await releaser.IsKeptAsync(file.Inode.Ino, cancellationToken))
+        if (await releaser.IsRetainedAsync(file.Inode.Ino, cancellationToken))
             return FileResult.Skipped("The policy of its directory keeps it online.");
         if (FilePlan.WhyNotRelease(file.Inode, file.Tag, isExcluded: false, null, time.GetUtcNow()) is { } reason)
             return FileResult.Failed($"{reason} Run \"scoutfs-archiver archive\" first.");

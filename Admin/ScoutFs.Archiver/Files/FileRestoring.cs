@@ -30,7 +30,7 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
         IReadOnlyList<InodeDescription> inodes, Action<ulong, FileResult> finish, CancellationToken cancellationToken)
     {
         var failed = new ConcurrentDictionary<ulong, string?>();
-        _room ??= RoomOf(await volume.GetSpaceAsync(cancellationToken));
+        _room ??= CapacityOf(await volume.GetSpaceAsync(cancellationToken));
         var fitting = new List<InodeDescription>();
 
         // Small files first: only those that are online are packed into containers.
@@ -63,7 +63,7 @@ internal sealed class FileRestoring(IArchiveVolume volume, FileRecall recall, IF
             : FileResult.Done);
     }
 
-    private static long RoomOf(VolumeSpace space) => Math.Max(
+    private static long CapacityOf(VolumeSpace space) => Math.Max(
         (long)space.FreeBlocks - (long)(space.TotalBlocks / 100 * (100 - MaxUsedPercent)),
         (long)space.FreeBlocks / FreeDivisor);
 }

@@ -28,7 +28,7 @@ internal sealed class ArchiveCheck
     private readonly CopyRepair _repair;
     private readonly ExcludedPaths _excluded;
     private readonly int _countParallel;
-    private readonly Action<string> _say;
+    private readonly Action<string> _report;
     private readonly TimeProvider _time;
 
     // Read before the catalogue is listed: a file that was tagged up to here has its record in the listed parts.
@@ -38,9 +38,9 @@ internal sealed class ArchiveCheck
     private CopyCheck? _copies;
 
     // Interlocked.
-    private long _countCopies;
+    private long _copyCount;
     private long _bytes;
-    private long _countFaults;
+    private long _faultCount;
     private long _countRepaired;
 
     /// <summary>Creates a check for a volume and its number in the archive.</summary>
@@ -49,10 +49,10 @@ internal sealed class ArchiveCheck
         IObjectStore store,
         ulong fsid,
         ArchiveSettings settings,
-        Action<string> say,
+        Action<string> report,
         TimeProvider time)
     {
-        (_volume, _store, _fsid, _say, _time) = (volume, store, fsid, say, time);
+        (_volume, _store, _fsid, _report, _time) = (volume, store, fsid, report, time);
         _contents = new ContentsArchive(volume, store, settings.ReadsBack);
         _repair = new CopyRepair(volume, fsid, _contents);
         _excluded = new ExcludedPaths(settings.Exclude);
@@ -71,13 +71,13 @@ internal sealed class ArchiveCheck
     public Replicator? Replicator { get; init; }
 
     /// <summary>Copies that were checked, counting each store.</summary>
-    public long CountCopies => Volatile.Read(ref _countCopies);
+    public long CountCopies => Volatile.Read(ref _copyCount);
 
     /// <summary>Their bytes.</summary>
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Faults that were found.</summary>
-    public long FaultCount => Volatile.Read(ref _countFaults);
+    public long FaultCount => Volatile.Read(ref _faultCount);
 
     /// <summary>Of these, repaired ones.</summary>
     public long RepairedCount => Volatile.Read(ref _countRepaired);
@@ -104,7 +104,7 @@ internal sealed class ArchiveCheck
 
         // After this, a store that lacks data of these parts has lost it.
         foreach (var (store, fault) in await SyncAsync(cancellationToken))
-            _copies.LeaveOut(store, fault);
+            _copies.Omit(store, fault);
         foreach (ulong group in await ListGroupsAsync(cancellationToken))
         {
             var all = await _volume.ListInodesAsync(group * InodesOfGroup, cancellationToken);
@@ -233,7 +233,7 @@ internal sealed class ArchiveCheck
         {
             var intact = tag! with { Copy = last!.Copy, Record = "" };
             _ = await _volume.SetTagsAsync([new TagChange(inode.Ino, intact, null, null)], cancellationToken);
-            _say($"{await _volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
+            _report($"{await _volume.NameAsync(inode.Ino, cancellationToken)}: It now uses its other copy.");
             return null;
         }
 
@@ -258,7 +258,7 @@ internal sealed class ArchiveCheck
         var findings = isRecorded && Replicator is not null
             ? await _copies!.InspectAsync(copy, IsQuick, cancellationToken)
             : [await _copies!.InspectAsync(_copies.Stores.First, copy, IsQuick, cancellationToken)];
-        _ = Interlocked.Add(ref _countCopies, findings.Count);
+        _ = Interlocked.Add(ref _copyCount, findings.Count);
         _ = Interlocked.Add(ref _bytes, findings.Count * (long)copy.Bytes);
         var (faults, current) = await _repair.RepairAsync(_copies, ino, copy, findings, cancellationToken);
         foreach (var (message, isRepaired) in faults)
@@ -275,7 +275,7 @@ internal sealed class ArchiveCheck
     private void Report(string message, bool isRepaired = false)
     {
         _ = Interlocked.Add(ref _countRepaired, isRepaired ? 1 : 0);
-        _ = Interlocked.Increment(ref _countFaults);
-        _say(message);
+        _ = Interlocked.Increment(ref _faultCount);
+        _report(message);
     }
 }

@@ -55,12 +55,12 @@ internal sealed class CatalogueCleaner
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
         if (parts.Except(_damaged.Keys).GroupBy(ArchiveKeys.LevelOf).Where(level => level.Key < WholeLevel)
-                .MaxBy(level => level.Count()) is not { } most
-            || most.Count() < PartsOfLevel)
+                .MaxBy(level => level.Count()) is not { } max
+            || max.Count() < PartsOfLevel)
             return 0;
         await RequireDeletingAsync(fsid, cancellationToken);
-        string[] merged = [.. most.Take(PartsOfLevel * 4)];
-        string whole = ArchiveKeys.NewSegment(fsid, Math.Min(most.Key + 1, WholeLevel - 1), _time.GetUtcNow());
+        string[] merged = [.. max.Take(PartsOfLevel * 4)];
+        string whole = ArchiveKeys.NewSegment(fsid, Math.Min(max.Key + 1, WholeLevel - 1), _time.GetUtcNow());
         long count = 0;
         await using (var writer = new CatalogueWriter(_store, whole, 0))
         {
@@ -192,19 +192,19 @@ internal sealed class CatalogueCleaner
     private Task RequireDeletingAsync(ulong fsid, CancellationToken cancellationToken) =>
         _store.DeleteAsync(ArchiveKeys.Probe(fsid), cancellationToken);
 
-    private void Skip(CatalogueDamage damage) => _damaged[damage.Part] = damage.Message;
+    private void Skip(CatalogueError damage) => _damaged[damage.Part] = damage.Message;
 
     private async Task ReplaceAsync(
-        IEnumerable<string> parts, string whole, long countRecords, CancellationToken cancellationToken)
+        IEnumerable<string> parts, string whole, long recordCount, CancellationToken cancellationToken)
     {
         await _store.FlushAsync(cancellationToken);
-        long found = countRecords == 0
+        long found = recordCount == 0
             ? 0
             : await CatalogueReader.ReadAsync(_store, [whole], cancellationToken).LongCountAsync(cancellationToken);
-        if (found != countRecords)
+        if (found != recordCount)
         {
             throw new StoreException(
-                $"{whole} in {_store.Name} has {found} records, but {countRecords} were written. Check the store. "
+                $"{whole} in {_store.Name} has {found} records, but {recordCount} were written. Check the store. "
                 + "The parts that were merged into it are kept.");
         }
 

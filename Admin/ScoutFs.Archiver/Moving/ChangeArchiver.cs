@@ -125,7 +125,7 @@ internal sealed class ChangeArchiver
 
         async Task BeginAsync(ulong position)
         {
-            var batch = await GlanceAsync(positions, changes, null, ending.Token);
+            var batch = await PeekAsync(positions, changes, null, ending.Token);
             count += changes.Count;
             changes.Clear();
 
@@ -272,18 +272,18 @@ internal sealed class ChangeArchiver
         BusyBatch? busy,
         CancellationToken cancellation)
     {
-        var batch = await GlanceAsync(positions, changes, busy, cancellation);
+        var batch = await PeekAsync(positions, changes, busy, cancellation);
         return await RecordBatchAsync(fsid, batch, await PackAsync(fsid, batch, cancellation), cancellation);
     }
 
-    private async Task<Batch> GlanceAsync(
+    private async Task<Batch> PeekAsync(
         ChangePositions positions, List<ChangedInode> changes, BusyBatch? busy, CancellationToken cancellation)
     {
         // An inode that changes while the feed is read may be listed twice.
         var seqs = new Dictionary<ulong, ulong>(changes.Count);
         foreach (var change in changes)
             seqs[change.Ino] = change.Seq;
-        var seen = seqs.Count == 0 ? [] : await _volume.GlanceAtEachAsync(seqs.Keys, FailAsync, cancellation);
+        var seen = seqs.Count == 0 ? [] : await _volume.PeekEachAsync(seqs.Keys, FailAsync, cancellation);
         return new Batch(seen, busy, IsUnchanged, FailAsync);
 
         // A later change has its own entry in the feed. Two records with the same seq could not be ordered.
@@ -360,7 +360,7 @@ internal sealed class ChangeArchiver
         Func<ulong, Exception, Task> fail,
         CancellationToken cancellation)
     {
-        var latch = new Lock();
+        var mutex = new Lock();
         var records = new List<InodeRecord>(files.Length);
         var tags = new List<TagChange>(files.Length);
         var options = new ParallelOptions
@@ -376,7 +376,7 @@ internal sealed class ChangeArchiver
                 if (await StoreRetry.OnceAsync(() => ArchiveInodeAsync(fsid, file, member, busy, cancellationToken))
                     is not var (record, tag))
                     return;
-                lock (latch)
+                lock (mutex)
                 {
                     if (record is not null)
                         records.Add(record);

@@ -51,14 +51,14 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
     {
         var containers = new ContainerStore(store);
         var candidates = new List<Candidate>();
-        int countMembers = 0;
+        int memberCount = 0;
         foreach (var found in await ListAsync(store, cancellationToken))
         {
             if (!IsWorthExamining(found) || await ExamineAsync(store, found, cancellationToken) is not { } candidate)
                 continue;
             candidates.Add(candidate);
-            countMembers += candidate.Members.Count;
-            if (countMembers >= MaxMembersOfPass)
+            memberCount += candidate.Members.Count;
+            if (memberCount >= MaxMembersOfPass)
                 await FinishPassAsync();
         }
 
@@ -75,7 +75,7 @@ internal sealed class ContainerCleaner(IArchiveVolume volume, ulong fsid, long s
             }
 
             candidates.Clear();
-            countMembers = 0;
+            memberCount = 0;
         }
     }
 

@@ -23,12 +23,12 @@ internal sealed class Mover : IDisposable
     private const int MaxPending = 100_000;
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
     // Polling for the newest changes forces all nodes to commit, so poll infrequently.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LongestReviewPause = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
     private static readonly TimeSpan RetryFailed = TimeSpan.FromMinutes(10);
 
     private readonly IArchiveVolume _volume;
@@ -61,12 +61,12 @@ internal sealed class Mover : IDisposable
         _time = time;
         _cleaned = time.GetTimestamp();
         _contents = new ContentsArchive(volume, store, settings.Archive.ReadsBack);
-        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { NoteLoss = NoteLossAsync };
-        Copies = new CopyKeeper(volume, _contents, settings, report, time);
+        _recalls = new RecallServer(volume, settings.Recall, _contents, report, time) { OnCopiesLost = NoteLossAsync };
+        Copies = new StoreMaintenance(volume, _contents, settings, report, time);
     }
 
     /// <summary>Replication, scrub and the health of the stores.</summary>
-    public CopyKeeper Copies { get; }
+    public StoreMaintenance Copies { get; }
 
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Recalls => _recalls.Count;
@@ -152,14 +152,14 @@ internal sealed class Mover : IDisposable
     private async Task ReviewAsync(CancellationToken cancellationToken)
     {
         var review = await BeginReviewAsync(cancellationToken);
-        var pause = _settings.Archive.MaxDelay;
+        var delay = _settings.Archive.MaxDelay;
         while (review.NeedsRepeating)
         {
-            await Task.Delay(pause < LongestReviewPause ? pause : LongestReviewPause, _time, cancellationToken);
+            await Task.Delay(delay < MaxReviewDelay ? delay : MaxReviewDelay, _time, cancellationToken);
             long start = _time.GetTimestamp();
             await review.ReviewAsync(_shares, cancellationToken);
             var rest = _time.GetElapsedTime(start) * 9;
-            pause = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
+            delay = rest > _settings.Archive.MaxDelay ? rest : _settings.Archive.MaxDelay;
         }
     }
 
@@ -462,7 +462,7 @@ internal sealed class Mover : IDisposable
     private async Task RepeatAsync(
         Func<CancellationToken, Task> work, bool endsWhenDone, CancellationToken cancellationToken)
     {
-        var pause = Pause;
+        var delay = Pause;
         while (!cancellationToken.IsCancellationRequested)
         {
             long start = _time.GetTimestamp();
@@ -483,17 +483,17 @@ internal sealed class Mover : IDisposable
             }
 
             // Reset the backoff if the task ran for a while before it failed.
-            pause = _time.GetElapsedTime(start) > LongestPause ? Pause : pause;
+            delay = _time.GetElapsedTime(start) > MaxBackoff ? Pause : delay;
             try
             {
-                await Task.Delay(pause, _time, cancellationToken);
+                await Task.Delay(delay, _time, cancellationToken);
             }
             catch (OperationCanceledException)
             {
                 return;
             }
 
-            pause = pause * 2 > LongestPause ? LongestPause : pause * 2;
+            delay = delay * 2 > MaxBackoff ? MaxBackoff : delay * 2;
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class MoverReport
 {
     private static readonly TimeSpan Repeat = TimeSpan.FromMinutes(10);
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly TimeProvider _time;
     private readonly Action<string> _warn;
     private readonly Action<string> _inform;
@@ -26,7 +26,7 @@ internal sealed class MoverReport
     private readonly Figure _recalledBytes;
     private readonly Figure _warnings;
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly Dictionary<string, long> _said = new(StringComparer.Ordinal);
 
     /// <summary>Creates a report with all counters at zero.</summary>
@@ -105,22 +105,22 @@ internal sealed class MoverReport
     }
 
     /// <summary>Logs an ordinary event, with names escaped.</summary>
-    public void Inform(string sentence) => _inform(NameText.Escape(sentence));
+    public void Inform(string message) => _inform(NameText.Escape(message));
 
     /// <summary>Logs a warning, with names escaped; the same one once in ten minutes.</summary>
-    public void Say(string sentence)
+    public void Say(string message)
     {
         _warnings.Add(1);
-        lock (_latch)
+        lock (_mutex)
         {
             long now = _time.GetTimestamp();
-            if (_said.TryGetValue(sentence, out long last) && _time.GetElapsedTime(last, now) < Repeat)
+            if (_said.TryGetValue(message, out long last) && _time.GetElapsedTime(last, now) < Repeat)
                 return;
             if (_said.Count > 1000)
                 _said.Clear();
-            _said[sentence] = now;
+            _said[message] = now;
         }
 
-        _warn(NameText.Escape(sentence));
+        _warn(NameText.Escape(message));
     }
 }

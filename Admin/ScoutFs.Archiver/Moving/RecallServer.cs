@@ -31,13 +31,13 @@ internal sealed class RecallServer : IDisposable
     private readonly MoverReport _report;
     private readonly Figure _failures;
     private readonly TimeProvider _time;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly SemaphoreSlim _changed = new(0);
 
     // Files for which the node shows a reason.
     private readonly ConcurrentDictionary<ulong, bool> _explained = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly RecallQueue _queue;
 
     /// <summary>Creates a server for one volume.</summary>
@@ -60,14 +60,14 @@ internal sealed class RecallServer : IDisposable
     public SpaceRequests Space { get; } = new();
 
     /// <summary>Called after a recall has failed because every copy is lost.</summary>
-    public Func<CancellationToken, Task>? NoteLoss { get; init; }
+    public Func<CancellationToken, Task>? OnCopiesLost { get; init; }
 
     /// <summary>The numbers of queued and running recalls.</summary>
     public (int Waiting, int Running) Count
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return (_queue.WaitingCount, _queue.RunningCount);
         }
     }
@@ -105,7 +105,7 @@ internal sealed class RecallServer : IDisposable
             {
                 var request = new RecallRequest(
                     program.Ino, program.Offset / ContentsPiece.MaxBytes, program.Program, program.SinceMs);
-                lock (_latch)
+                lock (_mutex)
                     _queue.Add(request);
                 _ = _changed.Release();
             }
@@ -141,7 +141,7 @@ internal sealed class RecallServer : IDisposable
 
     private RecallRequest? Take()
     {
-        lock (_latch)
+        lock (_mutex)
             return _queue.Take();
     }
 
@@ -176,7 +176,7 @@ internal sealed class RecallServer : IDisposable
         }
         finally
         {
-            lock (_latch)
+            lock (_mutex)
                 _queue.End(request);
             _ = _changed.Release();
         }
@@ -258,8 +258,8 @@ internal sealed class RecallServer : IDisposable
         try
         {
             await _volume.FailWaitingAsync(ino, cancellationToken);
-            if (NoteLoss is not null)
-                await NoteLoss(cancellationToken);
+            if (OnCopiesLost is not null)
+                await OnCopiesLost(cancellationToken);
         }
         catch (Exception exception) when (exception is VolumeCallException or StoreException)
         {

@@ -108,7 +108,7 @@ internal sealed class SpaceReleaser
         foreach (ulong[] batch in recalled.Chunk(ChangeArchiver.BatchInodes))
         {
             var changes = new List<TagChange>();
-            foreach (var file in await _volume.GlanceAtEachAsync(
+            foreach (var file in await _volume.PeekEachAsync(
                 batch, (ino, exception) => SayAsync(ino, exception, cancellationToken), cancellationToken))
             {
                 if (file is not { Tag: { Copy: not null } tag, HasNewVersion: false, IsIndexed: false }
@@ -313,7 +313,7 @@ internal sealed class SpaceReleaser
         // Checked last: a file may have been pinned or moved while its copies were being verified.
         foreach (var file in await _volume.DescribeAsync(releases.Keys, cancellationToken))
         {
-            if (file.IsPinned || await IsKeptAsync(file.Inode.Ino, cancellationToken))
+            if (file.IsPinned || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
                 _ = releases.Remove(file.Inode.Ino);
         }
 
@@ -339,7 +339,7 @@ internal sealed class SpaceReleaser
     }
 
     /// <summary>Whether a policy forbids the release of a file. One whose paths are unknown stays too.</summary>
-    public async Task<bool> IsKeptAsync(ulong ino, CancellationToken cancellationToken)
+    public async Task<bool> IsRetainedAsync(ulong ino, CancellationToken cancellationToken)
     {
         try
         {

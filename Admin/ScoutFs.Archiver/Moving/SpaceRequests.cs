@@ -10,9 +10,9 @@ internal sealed class SpaceRequests
 {
     private const int MaxRecalled = 100_000;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly Queue<ulong> _recalled = new();
     private TaskCompletionSource _requested = NewSignal();
     private TaskCompletionSource _freed = NewSignal();
@@ -21,7 +21,7 @@ internal sealed class SpaceRequests
     /// when recalls fill the volume.</summary>
     public void AddRecalled(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_recalled.Count == MaxRecalled)
                 _ = _recalled.Dequeue();
@@ -32,7 +32,7 @@ internal sealed class SpaceRequests
     /// <summary>Wakes the releaser, and waits until it has freed space or the timeout expires.</summary>
     public Task RequestAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _requested.TrySetResult();
             return WaitAsync(_freed.Task, timeout, time, cancellationToken);
@@ -42,7 +42,7 @@ internal sealed class SpaceRequests
     /// <summary>Waits until there is a request or the timeout expires.</summary>
     public Task WaitForRequestAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             return WaitAsync(_requested.Task, timeout, time, cancellationToken);
     }
 
@@ -50,7 +50,7 @@ internal sealed class SpaceRequests
     /// <returns>The files that were recalled since the previous request; null if there is no request.</returns>
     public IReadOnlySet<ulong>? TakeRequest()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_requested.Task.IsCompleted)
                 return null;
@@ -64,7 +64,7 @@ internal sealed class SpaceRequests
     /// <summary>Wakes the recalls that wait for space.</summary>
     public void NotifyFreed()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _freed.SetResult();
             _freed = NewSignal();

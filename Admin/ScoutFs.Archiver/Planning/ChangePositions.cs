@@ -20,9 +20,9 @@ internal sealed class ChangePositions
 {
     private const int MaxCauseLength = 500;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly ulong[] _done = new ulong[ShardAssignment.Count];
     private readonly ulong[] _committed = new ulong[ShardAssignment.Count];
     private readonly Queue<(ulong Position, IReadOnlyCollection<int> Shares, ulong DurableAt)> _waiting = new();
@@ -36,7 +36,7 @@ internal sealed class ChangePositions
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _waiting.Count == 0;
         }
     }
@@ -44,7 +44,7 @@ internal sealed class ChangePositions
     /// <summary>Returns, for each shard, the position to resume from after a crash.</summary>
     public ulong[] ToDurable()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             ulong[] durable = [.. _committed];
             foreach (var (ino, seq) in _failed)
@@ -60,7 +60,7 @@ internal sealed class ChangePositions
     /// <summary>Merges the positions of another mover.</summary>
     public void Learn(IReadOnlyList<ulong> positions)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             for (int share = 0; share < Math.Min(positions.Count, _done.Length); share++)
             {
@@ -73,7 +73,7 @@ internal sealed class ChangePositions
     /// <summary>Checks whether a change has been processed.</summary>
     public bool IsDone(ulong ino, ulong seq)
     {
-        lock (_latch)
+        lock (_mutex)
             return seq <= _done[ShardAssignment.ShareOf(ino)];
     }
 
@@ -81,7 +81,7 @@ internal sealed class ChangePositions
     /// seq.</summary>
     public void Finish(ulong position, IReadOnlyCollection<int> shares, ulong durableAt)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (int share in shares)
                 _done[share] = Math.Max(_done[share], position);
@@ -97,7 +97,7 @@ internal sealed class ChangePositions
             seq,
             NameText.Escape(cause[..Math.Min(cause.Length, MaxCauseLength)]),
             path is null ? null : NameText.Escape(path));
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _failed.TryAdd(ino, seq);
             _causes[ino] = file;
@@ -107,7 +107,7 @@ internal sealed class ChangePositions
     /// <summary>Takes over the failures of a mover that has stopped.</summary>
     public void Inherit(IEnumerable<FailedFile> files)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var file in files)
                 _ = _causes.TryAdd(file.Ino, file);
@@ -117,7 +117,7 @@ internal sealed class ChangePositions
     /// <summary>Files that have failed and not been archived since, oldest change first.</summary>
     public IReadOnlyList<FailedFile> ListCauses()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var (ino, file) in _causes)
             {
@@ -132,14 +132,14 @@ internal sealed class ChangePositions
     /// <summary>Files that could not be copied, with the seq of their change.</summary>
     public IReadOnlyDictionary<ulong, ulong> ListFailed()
     {
-        lock (_latch)
+        lock (_mutex)
             return _failed.ToDictionary();
     }
 
     /// <summary>Records that a failed file has been copied or deleted.</summary>
     public void Recover(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _failed.Remove(ino);
             _ = _causes.Remove(ino);
@@ -149,7 +149,7 @@ internal sealed class ChangePositions
     /// <summary>Makes positions durable whose changes the volume has committed.</summary>
     public void Commit(ulong committedSeq)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             while (_waiting.TryPeek(out var next) && next.DurableAt <= committedSeq)
             {
@@ -163,7 +163,7 @@ internal sealed class ChangePositions
     /// <summary>Reverts to the durable positions after the mount was lost with its uncommitted changes.</summary>
     public void Lose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _waiting.Clear();
             ulong[] durable = ToDurable();
@@ -176,7 +176,7 @@ internal sealed class ChangePositions
     /// <summary>The first seq that is unprocessed in any of the given shards.</summary>
     public ulong FirstOpen(IReadOnlyCollection<int> shares)
     {
-        lock (_latch)
+        lock (_mutex)
             return shares.Count == 0 ? ulong.MaxValue : shares.Min(share => _done[share]) + 1;
     }
 }

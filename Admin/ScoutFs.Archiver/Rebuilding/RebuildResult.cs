@@ -8,7 +8,7 @@ internal sealed class RebuildResult
     private long _countMade;
     private long _countThere;
     private long _bytes;
-    private long _countFaults;
+    private long _faultCount;
     private long _countEmpty;
 
     /// <summary>Inodes that were created.</summary>
@@ -21,7 +21,7 @@ internal sealed class RebuildResult
     public long Bytes => Volatile.Read(ref _bytes);
 
     /// <summary>Paths that could not be created.</summary>
-    public long FaultCount => Volatile.Read(ref _countFaults);
+    public long FaultCount => Volatile.Read(ref _faultCount);
 
     /// <summary>Files that are empty because the archive has no copy of their data.</summary>
     public long EmptyCount => Volatile.Read(ref _countEmpty);
@@ -30,7 +30,7 @@ internal sealed class RebuildResult
     public int OutdatedCount { get; set; }
 
     /// <summary>Counts a file without a copy.</summary>
-    public void LeaveEmpty() => Interlocked.Increment(ref _countEmpty);
+    public void CountEmpty() => Interlocked.Increment(ref _countEmpty);
 
     /// <summary>Counts an inode.</summary>
     public void Make(ulong bytes)
@@ -43,5 +43,5 @@ internal sealed class RebuildResult
     public void Find() => Interlocked.Increment(ref _countThere);
 
     /// <summary>Counts a path that could not be created.</summary>
-    public void Fail() => Interlocked.Increment(ref _countFaults);
+    public void Fail() => Interlocked.Increment(ref _faultCount);
 }

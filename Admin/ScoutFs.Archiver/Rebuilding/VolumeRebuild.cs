@@ -30,7 +30,7 @@ internal sealed class VolumeRebuild
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
     private readonly InodeRestorer _restorer;
-    private readonly Action<string> _say;
+    private readonly Action<string> _report;
 
     // Keyed by inode number on the lost volume: the directory's record, and its new inode number.
     private readonly Dictionary<ulong, InodeRecord> _directories = [];
@@ -43,13 +43,13 @@ internal sealed class VolumeRebuild
     /// <summary>Creates a rebuild into the given volume.</summary>
     /// <param name="volume">The new volume.</param>
     /// <param name="store">The archive.</param>
-    /// <param name="say">Prints a message.</param>
-    public VolumeRebuild(IArchiveVolume volume, IObjectStore store, Action<string> say)
+    /// <param name="report">Prints a message.</param>
+    public VolumeRebuild(IArchiveVolume volume, IObjectStore store, Action<string> report)
     {
         _volume = volume;
         _store = store;
         _restorer = new InodeRestorer(volume, new ContentsArchive(volume, store, readsBack: false));
-        _say = say;
+        _report = report;
     }
 
     /// <summary>What has been done so far.</summary>
@@ -121,7 +121,7 @@ internal sealed class VolumeRebuild
             : RebuildMark.SetAsync(_volume, _store, number, cancellationToken));
         var unarchived = await UnarchivedFiles.ReadAsync(_store, fsid, cancellationToken);
         foreach (var (message, _) in unarchived.Describe([]))
-            _say(message);
+            _report(message);
 
         // The failed changes may be later than a given time.
         if (time == long.MaxValue)
@@ -131,12 +131,12 @@ internal sealed class VolumeRebuild
             CatalogueReader.ReadInodesAsync(_store, parts, Skip, cancellationToken);
 
         // The catalogue is read several times.
-        void Skip(CatalogueDamage found)
+        void Skip(CatalogueError found)
         {
             if (!damage.Add(found.Message))
                 return;
             Result.Fail();
-            _say(found.Message);
+            _report(found.Message);
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class VolumeRebuild
             catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
             {
                 Result.Fail();
-                _say($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
+                _report($"The quota rule \"{rule}\" cannot be restored: {exception.Message}");
             }
         }
     }
@@ -233,7 +233,7 @@ internal sealed class VolumeRebuild
             Result.Fail();
             if (exception.Fault != VolumeFault.Changed)
                 _isRepeatable = true;
-            _say($"Inode {record.Ino} of the lost volume, {PathOf(record.Links[0])}: {exception.Message}");
+            _report($"Inode {record.Ino} of the lost volume, {PathOf(record.Links[0])}: {exception.Message}");
         }
     }
 
@@ -249,8 +249,8 @@ internal sealed class VolumeRebuild
         string path = PathOf(held.FirstOrDefault() ?? record.Links[0]);
         if (record.Copy is null && record.Size > 0 && new InodeState { Ino = ino, Mode = record.Mode }.IsFile)
         {
-            Result.LeaveEmpty();
-            _say($"{path} has no copy, so it is restored empty.");
+            Result.CountEmpty();
+            _report($"{path} has no copy, so it is restored empty.");
         }
 
         if (progress == RestoreProgress.Done)
@@ -269,7 +269,7 @@ internal sealed class VolumeRebuild
         if (await _restorer.CompleteAsync(ino, record, hasSize, cancellationToken) is { } damage)
         {
             Result.Fail();
-            _say($"{path} cannot be read until its map is restored from a backup: {damage}");
+            _report($"{path} cannot be read until its map is restored from a backup: {damage}");
         }
 
         Result.Make(record.Copy?.Size ?? 0);
@@ -286,7 +286,7 @@ internal sealed class VolumeRebuild
             Result.Fail();
             _isRepeatable = true;
             string path = directory.Links is [var link, ..] ? PathOf(link) : "/";
-            _say($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
+            _report($"Directory {directory.Ino} of the lost volume, {path}: {exception.Message}");
         }
     }
 }

@@ -114,7 +114,7 @@ internal static class StoreConfiguration
             throw reader.Refusal($"{key}:s3:endpoint", "it must be an address such as https://s3.example.org");
         if (region.Length == 0)
             throw reader.Refusal($"{key}:s3:region", "it must be a region; services other than Amazon S3 accept any");
-        var place = new S3Place(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
+        var place = new S3Location(address, region, bucket, prefix.Length == 0 ? "" : prefix + "/");
         return new StoreSettings("", place, credentialsFile, profile) { Name = name, BytesPerSecond = bandwidth };
     }
 }

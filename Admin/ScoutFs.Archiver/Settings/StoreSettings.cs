@@ -8,7 +8,7 @@ namespace ScoutFs.Archiver.Settings;
 /// <param name="Bucket">Bucket; null: a directory.</param>
 /// <param name="CredentialsFile">File with its keys; empty: the environment, then ~/.aws/credentials.</param>
 /// <param name="Profile">Section of that file.</param>
-internal sealed record StoreSettings(string Directory, S3Place? Bucket, string CredentialsFile, string Profile)
+internal sealed record StoreSettings(string Directory, S3Location? Bucket, string CredentialsFile, string Profile)
 {
     /// <summary>The name of the key "store" unless it has another one.</summary>
     public const string DefaultName = "primary";

@@ -59,15 +59,15 @@ internal static class S3Credentials
     // Session tokens expire, and another program writes new ones to the file.
     private sealed class FileCredentials(string path, string profile) : AWSCredentials
     {
-        private readonly Lock _latch = new();
+        private readonly Lock _mutex = new();
 
-        // Guarded by _latch.
+        // Guarded by _mutex.
         private DateTime _written = File.GetLastWriteTimeUtc(path);
         private AWSCredentials _current = ReadFile(path, profile);
 
         public override ImmutableCredentials GetCredentials()
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 var written = File.GetLastWriteTimeUtc(path);
                 if (written != _written)

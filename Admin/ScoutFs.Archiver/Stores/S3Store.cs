@@ -34,13 +34,13 @@ internal sealed class S3Store : IObjectStore
     private static readonly TimeSpan UploadTimeout = TimeSpan.FromMinutes(30);
 
     private readonly AmazonS3Client _client;
-    private readonly S3Place _place;
+    private readonly S3Location _place;
 
     // The archive's mark has been read. If it disappears, no object is reported as missing.
     private volatile bool _isArchive;
 
     /// <summary>Creates the client, which connects on first use.</summary>
-    public S3Store(S3Place place, AWSCredentials credentials)
+    public S3Store(S3Location place, AWSCredentials credentials)
     {
         // Credentials and region are explicit, so the SDK must not query the instance metadata service.
         Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
@@ -367,8 +367,8 @@ internal sealed class S3Store : IObjectStore
                     await BeginPartAsync(cancellationToken);
 
                     // Upload the first part alone: some services date an upload only by its parts.
-                    bool hasRoom = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * MinPartBytes;
-                    _part = hasRoom ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
+                    bool hasSpace = _sent.Count > 0 && (long)_sending.Count * _partBytes <= MaxSending * MinPartBytes;
+                    _part = hasSpace ? new MemoryStream(_partBytes) : await EndPartAsync(cancellationToken);
                 }
 
                 int count = Math.Min(bytes.Length, _partBytes - (int)_part.Length);

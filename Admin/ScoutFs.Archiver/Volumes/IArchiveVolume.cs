@@ -49,7 +49,7 @@ internal interface IArchiveVolume : IDisposable
 
     /// <summary>The same, much faster. A data_version may name a copy only if <see cref="ReadFilesAsync"/> has returned
     /// its data, or the file's tag has it already.</summary>
-    Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+    Task<IReadOnlyList<InodeDescription>> PeekAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken);
 
     /// <summary>The inode of a path below the mount; 0: it does not exist.</summary>

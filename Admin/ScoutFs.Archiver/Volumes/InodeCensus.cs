@@ -22,7 +22,7 @@ internal sealed class InodeCensus(IArchiveVolume volume)
         {
             var allocated = await volume.ListInodesAsync(ino / InodesOfGroup * InodesOfGroup, cancellationToken);
             (_group, _inodes) = (ino / InodesOfGroup, allocated.ToDictionary(one => one, _ => InodePresence.Unlinked));
-            foreach (var file in await volume.GlanceAtEachAsync(allocated, KeepAsync, cancellationToken))
+            foreach (var file in await volume.PeekEachAsync(allocated, KeepAsync, cancellationToken))
             {
                 if (file.Links.Count > 0 || file.Inode.Ino == InodeState.RootIno)
                     _inodes[file.Inode.Ino] = InodePresence.Linked;

@@ -152,14 +152,14 @@ internal sealed class MountedVolume : IArchiveVolume
     public async Task<IReadOnlyList<InodeDescription>> DescribeAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
-        var seen = (await GlanceAsync(inos, cancellationToken)).ToLookup(file => file.HasNewVersion);
+        var seen = (await PeekAsync(inos, cancellationToken)).ToLookup(file => file.HasNewVersion);
         var changed = await InParallelAsync(
             seen[true].Select(file => file.Inode.Ino), some => _volume.DescribeFilesAsync(some, cancellationToken));
         return [.. seen[false], .. changed.Select(ToDescription)];
     }
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+    public async Task<IReadOnlyList<InodeDescription>> PeekAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken)
     {
         var files = await InParallelAsync(inos, some => _volume.GlanceAtFilesAsync(some, cancellationToken));

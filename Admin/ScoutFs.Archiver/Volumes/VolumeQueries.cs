@@ -15,12 +15,12 @@ internal static class VolumeQueries
         Func<ulong, Exception, Task> fail,
         CancellationToken cancellationToken) => QueryEachAsync(volume.DescribeAsync, inos, fail, cancellationToken);
 
-    /// <summary>The same with <see cref="IArchiveVolume.GlanceAsync"/>.</summary>
-    public static Task<IReadOnlyList<InodeDescription>> GlanceAtEachAsync(
+    /// <summary>The same with <see cref="IArchiveVolume.PeekAsync"/>.</summary>
+    public static Task<IReadOnlyList<InodeDescription>> PeekEachAsync(
         this IArchiveVolume volume,
         IReadOnlyCollection<ulong> inos,
         Func<ulong, Exception, Task> fail,
-        CancellationToken cancellationToken) => QueryEachAsync(volume.GlanceAsync, inos, fail, cancellationToken);
+        CancellationToken cancellationToken) => QueryEachAsync(volume.PeekAsync, inos, fail, cancellationToken);
 
     private static async Task<IReadOnlyList<InodeDescription>> QueryEachAsync(
         Func<IReadOnlyCollection<ulong>, CancellationToken, Task<IReadOnlyList<InodeDescription>>> query,

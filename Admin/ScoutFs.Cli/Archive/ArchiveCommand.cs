@@ -117,11 +117,11 @@ internal static class ArchiveCommand
             return null;
         string[] parts = text.Split('.');
         uint nanoseconds = 0;
-        bool isGood = long.TryParse(
+        bool isValid = long.TryParse(
             parts[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long seconds)
             && (parts.Length == 1 || (parts.Length == 2
                 && uint.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out nanoseconds)));
-        return isGood
+        return isValid
             ? new Time { Seconds = seconds, Nanoseconds = nanoseconds }
             : throw new LinuxFailureException(
                 CliErrno.Invalid, $"invalid time '{text}', try SECONDS.NANOSECONDS, for example 1500000000.5");

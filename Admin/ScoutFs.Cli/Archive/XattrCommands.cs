@@ -132,10 +132,10 @@ internal static class XattrCommands
     {
         string[] parts = text.Split('.');
         ulong[] numbers = new ulong[3];
-        bool isGood = parts.Length == numbers.Length;
-        for (int i = 0; i < numbers.Length && isGood; i++)
-            isGood = NumberParser.TryParse(parts[i], out numbers[i]) is null;
-        if (!isGood || numbers[0] > byte.MaxValue)
+        bool isValid = parts.Length == numbers.Length;
+        for (int i = 0; i < numbers.Length && isValid; i++)
+            isValid = NumberParser.TryParse(parts[i], out numbers[i]) is null;
+        if (!isValid || numbers[0] > byte.MaxValue)
         {
             throw new LinuxFailureException(
                 CliErrno.Invalid, $"invalid index position '{text}', try 'MAJOR.MINOR.INO' with a major of 0 to 255");

@@ -75,7 +75,7 @@ internal static class BridgeArchiver
     {
         string name = OperatingSystem.IsWindows() ? "scoutfs-archiver.exe" : "scoutfs-archiver";
         string? searchPath = Environment.GetEnvironmentVariable("PATH");
-        string program = NodeProgram.ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
+        string program = DaemonPath.ListPlaces(AppContext.BaseDirectory, "ScoutFs.Archiver", name, searchPath)
             .FirstOrDefault(File.Exists) ?? Path.Combine(AppContext.BaseDirectory, name);
         try
         {

@@ -23,10 +23,10 @@ internal static class CertCommands
     private const ulong MaxDays = 100 * 365;
 
     /// <summary>How long a CA is valid by default.</summary>
-    public static TimeSpan AuthorityLife => LifeOf(AuthorityDays);
+    public static TimeSpan CaValidity => LifeOf(AuthorityDays);
 
     /// <summary>How long a node's certificate is valid by default.</summary>
-    public static TimeSpan NodeLife => LifeOf(NodeDays);
+    public static TimeSpan NodeValidity => LifeOf(NodeDays);
 
     /// <summary>Creates the group.</summary>
     public static Command Create()
@@ -76,12 +76,12 @@ internal static class CertCommands
             var certificates = new CertificateFolder(parse.GetRequiredValue(folder));
             using var authority = certificates.CreateAuthority(
                 fsid, console.Time.GetUtcNow(), LifeOf(parse.GetValue(days) ?? AuthorityDays));
-            var made = new MadeCertificate(authority, certificates.AuthorityPath, certificates.AuthorityKeyPath);
+            var made = new IssuedCertificate(authority, certificates.AuthorityPath, certificates.AuthorityKeyPath);
             Print(console, parse.GetValue(json), "Created the certificate authority (CA):", made);
             if (!parse.GetValue(json))
             {
                 console.Print(
-                    $"Next, for each node: scoutfs cert node {CliTyping.Quote(parse.GetRequiredValue(folder))} NAME "
+                    $"Next, for each node: scoutfs cert node {CliQuoting.Quote(parse.GetRequiredValue(folder))} NAME "
                     + "ADDRESS");
             }
 
@@ -124,7 +124,7 @@ internal static class CertCommands
                 console.Time.GetUtcNow(),
                 LifeOf(parse.GetValue(days) ?? NodeDays),
                 parse.GetValue(force));
-            var made = new MadeCertificate(
+            var made = new IssuedCertificate(
                 certificate, certificates.CertificatePathOf(node), certificates.KeyPathOf(node));
             Print(console, parse.GetValue(json), $"Created the certificate of {node}:", made);
             if (!parse.GetValue(json))
@@ -163,7 +163,7 @@ internal static class CertCommands
         return super.Header.Fsid;
     }
 
-    private static void Print(CliConsole console, bool isJson, string heading, MadeCertificate made)
+    private static void Print(CliConsole console, bool isJson, string heading, IssuedCertificate made)
     {
         string end = made.Certificate.NotAfter.ToUniversalTime().ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
         if (isJson)
@@ -187,7 +187,7 @@ internal static class CertCommands
         CliQuorum.PrintField(console, "valid until:", end);
     }
 
-    private sealed record MadeCertificate(X509Certificate2 Certificate, string Path, string KeyPath)
+    private sealed record IssuedCertificate(X509Certificate2 Certificate, string Path, string KeyPath)
     {
         public string Fsid =>
             ClusterCertificates.FindVolume(Certificate)!.Value.ToString("x16", CultureInfo.InvariantCulture);

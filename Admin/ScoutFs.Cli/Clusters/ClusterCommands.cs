@@ -28,8 +28,8 @@ internal static class ClusterCommands
                 new("cluster move-leader /mnt/archive", "Transfer leadership before shutting down the leader"),
             },
         };
-        group.Add(ClusterSetupCommands.CreateInit(ClusterHost.OfMachine));
-        group.Add(ClusterSetupCommands.CreateJoin(ClusterHost.OfMachine));
+        group.Add(ClusterSetupCommands.CreateInit(ClusterHost.ForHost));
+        group.Add(ClusterSetupCommands.CreateJoin(ClusterHost.ForHost));
         group.Add(ClusterTestCommand.Create());
         group.Add(CreateSessions());
         group.Add(CreateMoveLeader());

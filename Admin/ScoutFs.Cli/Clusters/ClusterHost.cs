@@ -27,7 +27,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     /// <summary>This host.</summary>
     /// <param name="file">The configuration file; null: the usual one.</param>
     /// <exception cref="VolumeException">This user may not configure it.</exception>
-    public static ClusterHost OfMachine(string? file) => Environment.IsPrivilegedProcess || file is not null
+    public static ClusterHost ForHost(string? file) => Environment.IsPrivilegedProcess || file is not null
         ? new ClusterHost(
             Path.GetFullPath(file ?? StateDirectory.ConfigurationFile),
             OperatingSystem.IsWindows() ? new WindowsVolumeService() : new SystemdVolumeService())
@@ -72,7 +72,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
         await CheckWithNodeAsync(request, [.. own, settings.ToString(), .. program], cancellationToken);
 
         // The node finds a program at the default path by itself.
-        if (fenceProgram is not null && fenceProgram != StateDirectory.FenceProgramBeside(ConfigurationFile))
+        if (fenceProgram is not null && fenceProgram != StateDirectory.DefaultFenceProgram(ConfigurationFile))
             own = [.. own, "fence=program", .. program];
         var volume = new ConfiguredVolume(
             request.Name,
@@ -129,7 +129,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     private static async Task<string> StableNameAsync(string device)
     {
         string name = BlockDevices.FullNameOf(device);
-        return await MachineDisks.FindAsync(device) is [{ Ids: [var best, ..] ids }, ..] && !ids.Contains(name)
+        return await HostDisks.FindAsync(device) is [{ Ids: [var best, ..] ids }, ..] && !ids.Contains(name)
             ? best
             : name;
     }
@@ -138,7 +138,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
     {
         if (OperatingSystem.IsWindows())
         {
-            MountPlace.RequireUsable(mountPoint);
+            MountPointRules.RequireUsable(mountPoint);
             return;
         }
 
@@ -191,7 +191,7 @@ internal sealed record ClusterHost(string ConfigurationFile, IVolumeService Serv
         string[] configuration = File.Exists(ConfigurationFile) ? ["--config", ConfigurationFile] : [];
         var (exitCode, output) = await SystemTool.TryRunAsync(
             [
-                NodeProgram.Find(), "--check", "--meta", BlockDevices.FullNameOf(request.Meta),
+                DaemonPath.Find(), "--check", "--meta", BlockDevices.FullNameOf(request.Meta),
                 "--data", BlockDevices.FullNameOf(request.Data), "--mount-point", request.MountPoint,
                 "-o", string.Join(',', options), .. configuration,
             ],

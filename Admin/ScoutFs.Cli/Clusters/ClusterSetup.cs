@@ -56,7 +56,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         {
             throw new VolumeException(
                 FsError.Invalid,
-                $"No --node is an address of this host, which has {string.Join(", ", MachineAddresses.All())}. "
+                $"No --node is an address of this host, which has {string.Join(", ", HostAddresses.All())}. "
                 + "Correct the addresses, or run the command on one of those hosts.");
         }
 
@@ -72,7 +72,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                 console, request.Meta, request.Data, format, createBytes: null, isForced, isQuiet: true,
                 cancellationToken)).Fsid;
         string token = JoinSecret.CreateToken();
-        var secret = JoinSecret.Create(fsid, console.Time.GetUtcNow(), CertCommands.AuthorityLife) with
+        var secret = JoinSecret.Create(fsid, console.Time.GetUtcNow(), CertCommands.CaValidity) with
         {
             FenceProgram = program ?? "",
             FenceScript = script,
@@ -102,7 +102,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         if (!OperatingSystem.IsWindows() && !File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))
         {
             throw new VolumeException(
-                FsError.AccessDenied, $"The fence program is not executable. Run: chmod +x {CliTyping.Quote(program)}");
+                FsError.AccessDenied, $"The fence program is not executable. Run: chmod +x {CliQuoting.Quote(program)}");
         }
 
         TrustedPaths.RequireProgram(program, ProgramRole);
@@ -186,7 +186,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         if (authority is not null && !certificates.HasHostFiles(volume.Fsid, addresses, authority))
         {
             certificates.InstallHostFiles(
-                authority, Environment.MachineName, addresses, console.Time.GetUtcNow(), CertCommands.NodeLife);
+                authority, Environment.MachineName, addresses, console.Time.GetUtcNow(), CertCommands.NodeValidity);
         }
 
         await host.AddAsync(planned, cancellationToken);
@@ -266,7 +266,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
                 foreach (var (name, value) in xattrs)
                 {
                     var error = await mount.Fs.SetXattrAsync(
-                        FormatConstants.RootIno, VolumePlace.Encode(name), value, XattrMode.Any, cancellationToken);
+                        FormatConstants.RootIno, EntryLocation.Encode(name), value, XattrMode.Any, cancellationToken);
                     mount.Require(error, $"set {name} of the root directory");
                 }
 
@@ -300,7 +300,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
     }
 
     private string? DefaultProgram(ClusterSettings settings) =>
-        settings.Fence == "program" ? StateDirectory.FenceProgramBeside(host.ConfigurationFile) : null;
+        settings.Fence == "program" ? StateDirectory.DefaultFenceProgram(host.ConfigurationFile) : null;
 
     private IPAddress[] AddressesOf(ClusterVolume volume) =>
         [.. OwnSlots(volume.Slots).Select(static slot => IPAddress.Parse(slot.AddressText))];
@@ -308,7 +308,7 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
     // A node takes a slot by itself only if exactly one has an address of its host.
     private QuorumSlot[] OwnSlots(IReadOnlyList<QuorumSlot> slots)
     {
-        var addresses = MachineAddresses.All();
+        var addresses = HostAddresses.All();
         string? wanted = request.Find("quorum_slot_nr");
         QuorumSlot[] own =
         [

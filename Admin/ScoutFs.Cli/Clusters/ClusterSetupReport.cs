@@ -84,7 +84,7 @@ internal sealed class ClusterSetupReport(CliConsole console, ClusterHost host, C
     {
         string config = host.ConfigurationFile == StateDirectory.ConfigurationFile
             ? ""
-            : $" --config {CliTyping.Quote(host.ConfigurationFile)}";
+            : $" --config {CliQuoting.Quote(host.ConfigurationFile)}";
         console.Print(state switch
         {
             ClusterSetupState.Mounted => $"Mounted at {Volume.MountPoint}.",
@@ -97,8 +97,8 @@ internal sealed class ClusterSetupReport(CliConsole console, ClusterHost host, C
         if (membership.Cluster.Settings.Fence == "confirm")
             console.Print("With fence=confirm, the cluster waits after a node fails until you run \"scoutfs fence\".");
         console.Print("On each other host, run this with its own names for the devices:");
-        console.Print($"  scoutfs cluster join --token {token} {CliTyping.Quote(Volume.Meta)} "
-            + $"{CliTyping.Quote(Volume.Data)} {CliTyping.Quote(Volume.MountPoint)}");
+        console.Print($"  scoutfs cluster join --token {token} {CliQuoting.Quote(Volume.Meta)} "
+            + $"{CliQuoting.Quote(Volume.Data)} {CliQuoting.Quote(Volume.MountPoint)}");
     }
 
     /// <summary>Prints everything as JSON.</summary>

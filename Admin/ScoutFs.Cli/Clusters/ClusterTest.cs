@@ -92,7 +92,7 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
         slots.All(static slot => PeerAddresses.IsLoopback(slot));
 
     private bool IsHere(QuorumSlot slot) => OwnSlots?.Contains(slot)
-        ?? (PeerAddresses.IsLoopback(slot) || MachineAddresses.All().Contains(slot.AddressText));
+        ?? (PeerAddresses.IsLoopback(slot) || HostAddresses.All().Contains(slot.AddressText));
 
     private void Good(string check, string target, string text) =>
         _findings.Add(new ClusterFinding(check, target, ClusterVerdict.Good, text));
@@ -118,13 +118,13 @@ internal sealed class ClusterTest(string metaPath, string dataPath, NodeCertific
     // Every host must be able to identify the same disk, and to fence a failed node from it.
     private async Task CheckDiskAsync(string path, IBlockDevice device, bool isLocal, string? fence)
     {
-        if (await MachineDisks.FindAsync(path) is not [var disk, ..])
+        if (await HostDisks.FindAsync(path) is not [var disk, ..])
         {
             string text = "The device is not a shareable disk.";
             if (isLocal)
                 Good("disk", path, $"{text} That is sufficient, because all quorum slots are on this host.");
             else
-                AddInconclusive("disk", path, $"{text} \"{CliTyping.Program} disks\" lists the available disks.");
+                AddInconclusive("disk", path, $"{text} \"{CliQuoting.Program} disks\" lists the available disks.");
             if (fence == "scsi")
                 CheckFencing(path, device, fence);
             return;

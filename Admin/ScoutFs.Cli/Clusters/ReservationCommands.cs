@@ -43,7 +43,7 @@ internal static class ReservationCommands
         var paths = AddDisks(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
-            await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
+            await using var disks = await LinuxHostDisks.OpenAsync(paths(parse), cancellationToken);
             disks.Reservation.Join(!disks.TryOpenExclusively());
             console.Print($"This host is registered as {disks.AddressText}.");
             return 0;
@@ -73,7 +73,7 @@ internal static class ReservationCommands
             var failed = new DiskUser(
                 FenceCommand.ParseMount(parse.GetRequiredValue(mount), "it has 16 hexadecimal digits"),
                 ParseAddress(parse.GetRequiredValue(address)));
-            await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
+            await using var disks = await LinuxHostDisks.OpenAsync(paths(parse), cancellationToken);
             await Task.Delay(disks.Reservation.Fence(failed), console.Time, cancellationToken);
             console.Print($"Mount {failed.Rid:x16} is fenced: both disks reject its writes.");
             return 0;
@@ -92,7 +92,7 @@ internal static class ReservationCommands
         var paths = AddDisks(command);
         command.OnRun(async (parse, console, cancellationToken) =>
         {
-            await using var disks = await LinuxMachineDisks.OpenAsync(paths(parse), cancellationToken);
+            await using var disks = await LinuxHostDisks.OpenAsync(paths(parse), cancellationToken);
             if (!disks.TryOpenExclusively())
             {
                 throw new VolumeException(

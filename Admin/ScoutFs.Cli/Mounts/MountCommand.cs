@@ -46,7 +46,7 @@ internal static class MountCommand
                 + "Taking over from a running holder corrupts the volume.",
                 "On Windows, if the ScoutFs service is running and you are an elevated administrator, the service "
                 + "starts the node. The mount then survives logoff, and is restored after a failure until \"umount\".",
-                NodeProgram.Note,
+                DaemonPath.Note,
             },
         };
         command.Add(options);
@@ -94,12 +94,12 @@ internal static class MountCommand
             {
                 throw new VolumeException(
                     FsError.DeviceBusy,
-                    $"A volume is already mounted at {request.MountPoint}. See: {CliTyping.Program} status "
-                    + CliTyping.Quote(request.MountPoint));
+                    $"A volume is already mounted at {request.MountPoint}. See: {CliQuoting.Program} status "
+                    + CliQuoting.Quote(request.MountPoint));
             }
         }
 
-        MountPlace.RequireUsable(request.MountPoint);
+        MountPointRules.RequireUsable(request.MountPoint);
         await RequireDevicesAsync([request.Meta, request.Data], cancellationToken);
         if (usesService && await ServiceMounts.TryMountAsync(console, request, cancellationToken))
         {

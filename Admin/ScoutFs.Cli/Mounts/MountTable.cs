@@ -115,9 +115,9 @@ internal static class MountTable
         try
         {
             using var process = Process.Start(start)!;
-            string said = await process.StandardError.ReadToEndAsync(cancellationToken);
+            string stderr = await process.StandardError.ReadToEndAsync(cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
-            return process.ExitCode == 0 ? null : said.Trim();
+            return process.ExitCode == 0 ? null : stderr.Trim();
         }
         catch (System.ComponentModel.Win32Exception exception)
         {

@@ -81,7 +81,7 @@ internal static class NodeStart
                 throw new VolumeException(
                     FsError.DeviceBusy,
                     $"The volume on {meta} is already mounted at {status.MountPoint}. Use it there, or unmount it "
-                    + $"first: {CliTyping.Program} umount {CliTyping.Quote(status.MountPoint)}{both}");
+                    + $"first: {CliQuoting.Program} umount {CliQuoting.Quote(status.MountPoint)}{both}");
             }
         }
 
@@ -96,7 +96,7 @@ internal static class NodeStart
     public static async Task<(NodeProcess Process, NodeStartReport Report)> RunAsync(
         CliConsole console, NodeRequest request, CancellationToken cancellationToken)
     {
-        string program = NodeProgram.Find();
+        string program = DaemonPath.Find();
         cancellationToken.ThrowIfCancellationRequested();
 
         // Flush earlier output so that it appears before the progress display.

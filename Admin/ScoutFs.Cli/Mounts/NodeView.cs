@@ -64,8 +64,8 @@ internal static class NodeView
         var grid = new Grid().AddColumn(new GridColumn { NoWrap = true, Padding = new Padding(2, 0) }).AddColumn();
         foreach (var (label, value) in NodeStatusText.RowsOf(status, rates, now))
             _ = grid.AddRow(new Text(label), new Text(value));
-        bool isGood = status.State is NodeState.Mounted or NodeState.Starting && status.Message.Length == 0;
-        var style = new Style(isGood ? Color.Green : Color.Red, decoration: Decoration.Bold);
+        bool isValid = status.State is NodeState.Mounted or NodeState.Starting && status.Message.Length == 0;
+        var style = new Style(isValid ? Color.Green : Color.Red, decoration: Decoration.Bold);
         string title = $"{NodeStatusText.LabelOf(status)} {NodeStatusText.StateOf(status, now)}";
         return new Rows(new Text(title, style), grid, new Text(""));
     }

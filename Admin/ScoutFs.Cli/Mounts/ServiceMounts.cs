@@ -12,7 +12,7 @@ internal static class ServiceMounts
 {
     // The service has its own environment, so these would have no effect on its nodes.
     private static readonly string[] NodeVariables =
-        [NodeProgram.Variable, "SCOUTFS_ALLOW_NO_FENCING", DeadMountProof.CopyVariable];
+        [DaemonPath.Variable, "SCOUTFS_ALLOW_NO_FENCING", DeadMountProof.CopyVariable];
 
     /// <summary>Asks the service to mount a volume, and waits until it is mounted.</summary>
     /// <returns>False if there is no service that this user may use; nothing was done.</returns>

@@ -63,7 +63,7 @@ internal static class UpCommand
                 "A new volume is stored in two sparse image files next to DIR. To remove it, stop \"up\" and delete "
                 + "the images and DIR. Ctrl-C unmounts cleanly and waits while the volume is busy; a second Ctrl-C "
                 + "forces the unmount. After a crash, the next \"up\" recovers the volume automatically.",
-                NodeProgram.Note,
+                DaemonPath.Note,
             },
         };
         command.Add(directory);
@@ -78,8 +78,8 @@ internal static class UpCommand
         });
         command.OnRun((parse, console, cancellationToken) =>
         {
-            int countNodes = parse.GetValue(nodes) ?? 1;
-            string mountPoint = MountPointPath.Resolve(parse.GetValue(directory) ?? DefaultDirectory(countNodes));
+            int nodeCount = parse.GetValue(nodes) ?? 1;
+            string mountPoint = MountPointPath.Resolve(parse.GetValue(directory) ?? DefaultDirectory(nodeCount));
             var images = parse.GetValue(meta) is { } metaPath
                 ? new UpImages(metaPath, parse.GetValue(data)!)
                 : UpImages.Beside(mountPoint);
@@ -89,10 +89,10 @@ internal static class UpCommand
                 IsTakeOver = parse.GetValue(takeOver),
                 IsBound = true,
             };
-            return countNodes == 1
+            return nodeCount == 1
                 ? RunAsync(console, images, request, parse.GetValue(size), cancellationToken)
                 : RunNodesAsync(
-                    console, images with { NodeCount = countNodes }, request, parse.GetValue(size), cancellationToken);
+                    console, images with { NodeCount = nodeCount }, request, parse.GetValue(size), cancellationToken);
         });
         return command;
     }
@@ -116,10 +116,10 @@ internal static class UpCommand
         }
 
         if (OperatingSystem.IsWindows())
-            MountPlace.RequireUsable(request.MountPoint);
+            MountPointRules.RequireUsable(request.MountPoint);
         else
             RequireFreeDirectory(request.MountPoint);
-        _ = NodeProgram.Find();
+        _ = DaemonPath.Find();
         if (!MountPointPath.IsDrive(request.MountPoint))
             MakeDirectory(Path.GetDirectoryName(request.MountPoint)!);
         await images.PrepareAsync(console, sizeBytes, cancellationToken);
@@ -171,7 +171,7 @@ internal static class UpCommand
             RequireFreeDirectory(one.MountPoint);
         }
 
-        _ = NodeProgram.Find();
+        _ = DaemonPath.Find();
         MakeDirectory(Path.GetDirectoryName(request.MountPoint)!);
         await images.PrepareAsync(console, sizeBytes, cancellationToken);
         foreach (string mountPoint in mountPoints)
@@ -185,29 +185,29 @@ internal static class UpCommand
             foreach (string mountPoint in mountPoints)
                 console.Print($"  {mountPoint}");
             console.Print("Changes in one directory are immediately visible in the others. From another terminal:");
-            console.Print($"  cp -r /usr/share/doc {CliTyping.Quote(mountPoints[0])}");
-            console.Print($"  ls {CliTyping.Quote(mountPoints[1])}");
+            console.Print($"  cp -r /usr/share/doc {CliQuoting.Quote(mountPoints[0])}");
+            console.Print($"  ls {CliQuoting.Quote(mountPoints[1])}");
             console.Print(string.Empty);
         }
     }
 
     private static void PrintExamples(CliConsole console, string mountPoint)
     {
-        string quoted = CliTyping.Quote(mountPoint);
+        string quoted = CliQuoting.Quote(mountPoint);
         console.Print("Use it like any other directory. From another terminal, for example:");
         console.Print(
             OperatingSystem.IsWindows() ? $"  copy C:\\Windows\\*.ini {quoted}" : $"  cp -r /usr/share/doc {quoted}");
         console.Print(OperatingSystem.IsWindows() ? $"  dir {quoted}" : $"  df -h {quoted}");
-        console.Print($"  {CliTyping.Program} status {quoted}");
+        console.Print($"  {CliQuoting.Program} status {quoted}");
     }
 
-    private static string DefaultDirectory(int countNodes)
+    private static string DefaultDirectory(int nodeCount)
     {
         if (OperatingSystem.IsWindows())
             return "S:";
         string home = Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
         return home.Length > 0
-            ? Path.Combine(home, countNodes == 1 ? "scoutfs" : "scoutfs-nodes")
+            ? Path.Combine(home, nodeCount == 1 ? "scoutfs" : "scoutfs-nodes")
             : throw new VolumeException(
                 FsError.Invalid, "You have no home directory. Specify a mount point: \"scoutfs up DIR\".");
     }

@@ -115,7 +115,7 @@ internal sealed record UpImages(string Meta, string Data)
         throw new VolumeException(
             FsError.ForeignSignature,
             $"{Meta} {holds}. If you do not need the data on it or on {Data}, format them with: "
-            + $"{CliTyping.Program} mkfs -A -Q 0,127.0.0.1,5000 {CliTyping.Quote(Meta)} {CliTyping.Quote(Data)}");
+            + $"{CliQuoting.Program} mkfs -A -Q 0,127.0.0.1,5000 {CliQuoting.Quote(Meta)} {CliQuoting.Quote(Data)}");
     }
 
     private async Task RequireSlotsAsync(IBlockDevice meta, CancellationToken cancellationToken)

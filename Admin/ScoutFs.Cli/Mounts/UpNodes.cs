@@ -162,7 +162,7 @@ internal sealed class UpNodes : IDisposable
 
     private int Report(int[] exitCodes)
     {
-        string again = $"\"{CliTyping.Program} up --nodes {_nodes.Length} {CliTyping.Quote(_directory)}\"";
+        string again = $"\"{CliQuoting.Program} up --nodes {_nodes.Length} {CliQuoting.Quote(_directory)}\"";
         bool isClean = exitCodes.All(static code => code == 0);
         _console.Note(isClean
             ? $"Unmounted {_directory}. Run {again} to mount it again."

@@ -45,9 +45,9 @@ internal sealed class UpSession
         CliConsole console, NodeProcess process, NodeAdminClient client, string mountPoint, UpImages images)
     {
         _images = images;
-        _again = $"{CliTyping.Program} up {CliTyping.Quote(mountPoint)}";
+        _again = $"{CliQuoting.Program} up {CliQuoting.Quote(mountPoint)}";
         if (images != UpImages.Beside(mountPoint))
-            _again += $" --meta {CliTyping.Quote(images.Meta)} --data {CliTyping.Quote(images.Data)}";
+            _again += $" --meta {CliQuoting.Quote(images.Meta)} --data {CliQuoting.Quote(images.Data)}";
         _console = console;
         _process = process;
         _client = client;

@@ -124,8 +124,8 @@ internal static class CheckCommand
         PrintHidden(console, report.Warnings, report, FindingSeverity.Warning);
         foreach (string note in report.Notes)
             console.Print($"note: {note}");
-        foreach (string sentence in report.NotChecked)
-            console.Print($"not checked: {sentence}");
+        foreach (string message in report.NotChecked)
+            console.Print($"not checked: {message}");
         foreach (var (name, value) in report.Statistics)
             console.Print(string.Create(CultureInfo.InvariantCulture, $"{value,14} {name}"));
         string verdict = report.Result switch
@@ -200,8 +200,8 @@ internal static class CheckCommand
     private static void WriteSentences(Utf8JsonWriter writer, string property, IReadOnlyList<string> sentences)
     {
         writer.WriteStartArray(property);
-        foreach (string sentence in sentences)
-            writer.WriteStringValue(sentence);
+        foreach (string message in sentences)
+            writer.WriteStringValue(message);
         writer.WriteEndArray();
     }
 

@@ -50,13 +50,13 @@ internal static class DisksCommand
         CliConsole console, string? name, bool isJson, CancellationToken cancellationToken)
     {
         var disks = new List<(MachineDisk Disk, IReadOnlyList<DeviceSignature>? Held)>();
-        foreach (var disk in await MachineDisks.FindAsync(name))
+        foreach (var disk in await HostDisks.FindAsync(name))
             disks.Add((disk, await FindHeldAsync(disk, cancellationToken)));
         if (name is not null && disks.Count == 0)
         {
             throw new VolumeException(
                 FsError.DeviceNotFound,
-                $"Disk {name} was not found on this host. Run \"{CliTyping.Program} disks\" to list the disks.");
+                $"Disk {name} was not found on this host. Run \"{CliQuoting.Program} disks\" to list the disks.");
         }
 
         if (isJson)

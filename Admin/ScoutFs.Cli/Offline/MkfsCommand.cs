@@ -174,8 +174,8 @@ internal static class MkfsCommand
         }
 
         images.Keep();
-        NoteWhatIsLeft(console, meta, metaHeld);
-        NoteWhatIsLeft(console, data, dataHeld);
+        WarnOfSignatures(console, meta, metaHeld);
+        WarnOfSignatures(console, data, dataHeld);
         return plan;
     }
 
@@ -199,7 +199,7 @@ internal static class MkfsCommand
     }
 
     // mkfs overwrites only a few blocks, so other tools may still recognize old signatures.
-    private static void NoteWhatIsLeft(CliConsole console, IBlockDevice device, IReadOnlyList<DeviceSignature> found)
+    private static void WarnOfSignatures(CliConsole console, IBlockDevice device, IReadOnlyList<DeviceSignature> found)
     {
         var left = found.Where(signature => !CliSignatures.IsScoutFs(signature)).ToList();
         if (left.Count == 0)

@@ -62,7 +62,7 @@ internal static class PrepareEmptyDataDeviceCommand
         if (data is not null)
             await data.DisposeAsync();
         foreach (var problem in problems)
-            console.Note(problem.Sentence);
+            console.Note(problem.Message);
         if (problems.Count == 0)
         {
             console.Print("All checks passed.");

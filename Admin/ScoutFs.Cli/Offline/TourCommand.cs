@@ -52,7 +52,7 @@ internal static class TourCommand
             "data device. Here they are sparse image files, which use far less space than their size.");
         console.Print($"  META     {sample.Meta}");
         console.Print($"  DATA     {sample.Data}");
-        console.Print($"  scoutfs  {CliTyping.Program}");
+        console.Print($"  scoutfs  {CliQuoting.Program}");
         foreach (var (text, arguments) in Steps)
         {
             console.Print(string.Empty);
@@ -78,7 +78,7 @@ internal static class TourCommand
         console.Print(
             "Use --help with any command for details. The sample is kept, so you can try more, for example:");
         console.Print(
-            $"$ {CliTyping.Program} volume export {CliTyping.Quote(sample.Meta)} {CliTyping.Quote(sample.Data)} /links "
+            $"$ {CliQuoting.Program} volume export {CliQuoting.Quote(sample.Meta)} {CliQuoting.Quote(sample.Data)} /links "
             + "./links");
         return 0;
     }

@@ -111,7 +111,7 @@ internal static class SetupCommand
     {
         // Read first, so that a wrong name changes nothing. The copy does not get the source's owner or ACL.
         byte[]? contents = file is null ? null : File.ReadAllBytes(file);
-        MachineFolder.Secure(Path.GetDirectoryName(target)!, console.Note);
+        HostFolder.Secure(Path.GetDirectoryName(target)!, console.Note);
         if (contents is null)
             return;
         if (File.Exists(target))

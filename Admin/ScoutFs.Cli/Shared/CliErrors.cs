@@ -227,7 +227,7 @@ internal static class CliErrors
             else
                 console.Note($"{root.Description}\n");
             WriteUsage(root, console.Error);
-            if (args.Length > 0 && CliHabits.FindMeant(root, root, args[0]) is { } meant)
+            if (args.Length > 0 && CliSuggestions.FindMeant(root, root, args[0]) is { } meant)
                 console.Note($"\nDid you mean \"{meant}\"?");
             return 1;
         }
@@ -325,7 +325,7 @@ internal static class CliErrors
         if (parse.UnmatchedTokens.Count == 0)
             return [$"a command is missing; choose from {known}"];
         string typed = parse.UnmatchedTokens[0];
-        string? line = CliHabits.FindMeant(root, command, typed);
+        string? line = CliSuggestions.FindMeant(root, command, typed);
         string meant = line is null ? string.Empty : $". Did you mean \"{line}\"?";
         return [$"unrecognized command: '{typed}'; choose from {known}{meant}"];
     }

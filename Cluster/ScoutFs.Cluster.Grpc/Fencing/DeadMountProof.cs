@@ -43,10 +43,10 @@ public sealed class DeadMountProof(
     /// <summary>Judges a holder that an administrator declares dead. Accepts that, unless the holder or its cluster is
     /// evidently still running.</summary>
     /// <exception cref="OperationCanceledException">The check was cancelled.</exception>
-    public async ValueTask<MountVerdict> JudgeTakeOverAsync(ulong rid, CancellationToken cancellationToken)
+    public async ValueTask<MountVerdict> CheckTakeOverAsync(ulong rid, CancellationToken cancellationToken)
     {
         if (records.IsDead(rid, areLocalImages))
-            return await JudgeAsync(rid, cancellationToken);
+            return await EvaluateAsync(rid, cancellationToken);
         string sign = Environment.GetEnvironmentVariable(CopyVariable) == "1" ? ""
             : records.IsRunning(rid) ? $"the process of mount {rid:x16} is still running on this host"
             : _liveNode ??= await FindLiveNodeAsync(cancellationToken);
@@ -60,11 +60,11 @@ public sealed class DeadMountProof(
 
     /// <summary>Judges one holder of the volume.</summary>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
-    public async ValueTask<MountVerdict> JudgeAsync(ulong rid, CancellationToken cancellationToken)
+    public async ValueTask<MountVerdict> EvaluateAsync(ulong rid, CancellationToken cancellationToken)
     {
         if (records.IsDead(rid, areLocalImages))
             return new(true, "its process on this host has exited");
-        string doubt = records.FindDoubtOfReboot(rid) ?? (_activity ??= await FindActivityAsync(cancellationToken));
+        string doubt = records.FindRebootObjection(rid) ?? (_activity ??= await FindActivityAsync(cancellationToken));
         if (doubt.Length == 0)
             return new(true, "this host has rebooted since it was mounted, and nothing writes to the volume");
         Refusal = $" Mount {rid:x16} is not recovered automatically: {doubt}.";
@@ -79,9 +79,9 @@ public sealed class DeadMountProof(
         if (use is not { IsComplete: true })
             return [];
         var unproven = use.Holders.Where(holder => !records.IsDead(holder.Rid, areLocalImages)).ToArray();
-        if (unproven.Length == 0 || unproven.Any(holder => records.FindDoubtOfReboot(holder.Rid) is not null))
+        if (unproven.Length == 0 || unproven.Any(holder => records.FindRebootObjection(holder.Rid) is not null))
             return [];
-        return (await JudgeAsync(unproven[0].Rid, cancellationToken)).IsDead ? unproven : [];
+        return (await EvaluateAsync(unproven[0].Rid, cancellationToken)).IsDead ? unproven : [];
     }
 
     private async Task<string> FindLiveNodeAsync(CancellationToken cancellationToken) =>

@@ -14,8 +14,8 @@ namespace ScoutFs.Cluster.Grpc.Fencing;
 /// <summary>The connections over which a node sends its fence reports, one for each quorum slot. Thread-safe.</summary>
 internal sealed class FenceLines(NodeDialer dialer) : IDisposable
 {
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<QuorumSlot, GrpcChannel> _channels = [];
     private bool _isClosed;
 
@@ -24,7 +24,7 @@ internal sealed class FenceLines(NodeDialer dialer) : IDisposable
     public async Task<FenceReport?> ExchangeAsync(QuorumSlot to, FenceReport report, TimeSpan timeout)
     {
         GrpcChannel? channel;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed || !dialer.MayReach(to))
                 return null;
@@ -53,7 +53,7 @@ internal sealed class FenceLines(NodeDialer dialer) : IDisposable
     public void Close(Func<QuorumSlot, bool> isUnwanted)
     {
         KeyValuePair<QuorumSlot, GrpcChannel>[] closing;
-        lock (_latch)
+        lock (_mutex)
         {
             closing = [.. _channels.Where(entry => isUnwanted(entry.Key))];
             foreach (var (slot, _) in closing)
@@ -67,7 +67,7 @@ internal sealed class FenceLines(NodeDialer dialer) : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
             _isClosed = true;
         Close(static _ => true);
     }

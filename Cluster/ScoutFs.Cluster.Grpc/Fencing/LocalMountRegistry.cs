@@ -49,7 +49,7 @@ public sealed class LocalMountRegistry
     }
 
     /// <summary>The registry of this user on this host.</summary>
-    public static LocalMountRegistry OfMachine() => new(
+    public static LocalMountRegistry ForHost() => new(
         StateDirectory.Prepare("mounts"), BootId.Read(), HostIdentity.Read());
 
     /// <summary>Durably records a mount of this process, before it mounts its volume.</summary>
@@ -98,7 +98,7 @@ public sealed class LocalMountRegistry
     /// <summary>Checks that a mount was made by this host, not by a clone of it, and that its process has
     /// exited.</summary>
     /// <returns>Null if that is certain; otherwise a clause that says why it is not.</returns>
-    public string? FindDoubtOfReboot(ulong rid)
+    public string? FindRebootObjection(ulong rid)
     {
         if (!File.Exists(PathOf(rid)))
             return $"{_directory} has no record of it, so another host or user may be running it";

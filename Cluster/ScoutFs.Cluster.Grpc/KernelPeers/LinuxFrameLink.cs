@@ -137,11 +137,11 @@ internal sealed class LinuxFrameLink : FrameLink
         while (await TryReadAsync(isHalf) is { } result)
         {
             var rest = result.Buffer;
-            bool isGood = TryDeliver(endpoint, ref rest, frame);
+            bool isValid = TryDeliver(endpoint, ref rest, frame);
             bool wasHalf = isHalf;
             isHalf = !rest.IsEmpty;
             _pipe.Input.AdvanceTo(rest.Start, rest.End);
-            if (!isGood)
+            if (!isValid)
                 return;
             if (result.IsCompleted)
             {
@@ -153,7 +153,7 @@ internal sealed class LinuxFrameLink : FrameLink
 
             // A partial frame has a timeout; between frames the peer may be idle indefinitely.
             if (isHalf != wasHalf)
-                Stop.CancelAfter(isHalf ? NetworkTiming.LinuxSilence : Timeout.InfiniteTimeSpan);
+                Stop.CancelAfter(isHalf ? NetworkTiming.LinuxTimeout : Timeout.InfiniteTimeSpan);
         }
     }
 

@@ -16,11 +16,11 @@ internal static class LinuxSockets
     // Windows before version 1703, and so Server 2016, always sends this many and refuses TCP_KEEPCNT.
     private const int FixedWindowsProbes = 10;
 
-    /// <summary>Makes the connection fail when the peer is unresponsive for <see cref="NetworkTiming.LinuxSilence"/>,
+    /// <summary>Makes the connection fail when the peer is unresponsive for <see cref="NetworkTiming.LinuxTimeout"/>,
     /// whether or not data is in flight.</summary>
     public static void Prepare(Socket socket)
     {
-        int silenceSeconds = (int)NetworkTiming.LinuxSilence.TotalSeconds;
+        int silenceSeconds = (int)NetworkTiming.LinuxTimeout.TotalSeconds;
         socket.NoDelay = true;
         socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
         SetKeepAlive(silenceSeconds, (name, number) => socket.SetSocketOption(SocketOptionLevel.Tcp, name, number));

@@ -15,16 +15,16 @@ namespace ScoutFs.Cluster.Grpc.KernelPeers;
 public sealed class QuorumUdpTransport : IDisposable
 {
     // A socket that fails persistently must not keep a CPU busy.
-    private static readonly TimeSpan ErrorPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ErrorBackoff = TimeSpan.FromMilliseconds(100);
 
     // On some operating systems, closing a socket does not wake a thread that is polling it.
     private static readonly TimeSpan ClosePollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly ILogger _log;
     private readonly Func<Socket> _open;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private Socket? _socket;
     private bool _isClosed;
 
@@ -85,7 +85,7 @@ public sealed class QuorumUdpTransport : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isClosed = true;
             _socket?.Dispose();
@@ -95,7 +95,7 @@ public sealed class QuorumUdpTransport : IDisposable
     // Opening fails on a host without IPv4, so it is attempted only once.
     private Socket? Find()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed || _socket is not null)
                 return _socket;
@@ -139,7 +139,7 @@ public sealed class QuorumUdpTransport : IDisposable
             }
             catch (SocketException)
             {
-                Thread.Sleep(ErrorPause);
+                Thread.Sleep(ErrorBackoff);
             }
             catch (ObjectDisposedException)
             {

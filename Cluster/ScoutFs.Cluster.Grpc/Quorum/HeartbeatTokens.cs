@@ -19,8 +19,8 @@ internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> h
     /// <summary>At this age they are ignored again: a leader that can only send datagrams must be replaced.</summary>
     public static readonly TimeSpan Life = TimeSpan.FromSeconds(20);
 
-    // Guarded by _latch: the last authenticated message of each slot.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex: the last authenticated message of each slot.
+    private readonly Lock _mutex = new();
     private readonly (QuorumMessage Message, ulong Token, long At)[] _last =
         new (QuorumMessage, ulong, long)[FormatConstants.QuorumSlots];
 
@@ -29,7 +29,7 @@ internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> h
     /// <param name="token">Its token; 0: none.</param>
     public void Receive(in QuorumMessage message, ulong token)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _last[message.From] = (message, token, time.GetTimestamp());
             hear(message);
@@ -38,9 +38,9 @@ internal sealed class HeartbeatTokens(TimeProvider time, Action<QuorumMessage> h
 
     /// <summary>Handles a datagram.</summary>
     /// <returns>False if it lacks its slot's token and is therefore unauthenticated.</returns>
-    public bool TryHearDatagram(in QuorumMessage message, ulong token)
+    public bool TryAcceptDatagram(in QuorumMessage message, ulong token)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var last = _last[message.From];
             if (token == 0 || token != last.Token)

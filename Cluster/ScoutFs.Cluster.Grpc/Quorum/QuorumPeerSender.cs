@@ -22,9 +22,9 @@ internal sealed class QuorumPeerSender : IDisposable
     private readonly ulong _fsid;
     private readonly NetworkErrorLog _journal;
     private readonly ulong _token = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))) | 1;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private QuorumMessage? _next;
     private long _since;
     private TaskCompletionSource? _sending;
@@ -48,7 +48,7 @@ internal sealed class QuorumPeerSender : IDisposable
     /// <summary>Queues a message behind the one in flight, replacing any that is still waiting.</summary>
     public void Send(in QuorumMessage message)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed)
                 return;
@@ -67,14 +67,14 @@ internal sealed class QuorumPeerSender : IDisposable
     /// <summary>Completes when all queued messages have been delivered or have expired.</summary>
     public Task DrainAsync()
     {
-        lock (_latch)
+        lock (_mutex)
             return _sending?.Task ?? Task.CompletedTask;
     }
 
     /// <summary>Stops sending.</summary>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isClosed = true;
             _next = null;
@@ -113,11 +113,11 @@ internal sealed class QuorumPeerSender : IDisposable
 
     private bool TryTake(out QuorumMessage message, out TimeSpan life)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             // If the slot has never responded, a heartbeat expires as soon as the next one is due.
             bool isProbe = !_hasAnswered && _next?.Kind == QuorumMessageKind.Heartbeat;
-            life = (isProbe ? QuorumMember.HeartbeatInterval : NetworkTiming.MessageLife)
+            life = (isProbe ? QuorumMember.HeartbeatInterval : NetworkTiming.MessageTtl)
                 - Stopwatch.GetElapsedTime(_since);
             if (_next is { } next && life > TimeSpan.Zero)
             {

@@ -13,8 +13,8 @@ namespace ScoutFs.Cluster.Grpc.Quorum;
 /// <remarks>The thread exits with the voter's loop; work posted later runs on the pool. Thread-safe.</remarks>
 internal sealed class VoterThread : SynchronizationContext, IVoterThread
 {
-    // Guarded by _latch, on which the thread waits. A voter has at most two timers.
-    private readonly object _latch = new();
+    // Guarded by _mutex, on which the thread waits. A voter has at most two timers.
+    private readonly object _mutex = new();
     private readonly Queue<(SendOrPostCallback Work, object? State)> _ready = new();
     private readonly List<Alarm> _alarms = [];
     private bool _isOver;
@@ -42,7 +42,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
     }
 
     /// <inheritdoc/>
-    public void RunBeside(Action action)
+    public void RunDetached(Action action)
     {
         var own = Current;
         SetSynchronizationContext(null);
@@ -59,7 +59,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
     /// <inheritdoc/>
     public override void Post(SendOrPostCallback d, object? state)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isOver)
             {
@@ -68,7 +68,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
             }
 
             _ready.Enqueue((d, state));
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
         }
     }
 
@@ -80,10 +80,10 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
     private void RunNext()
     {
         (SendOrPostCallback Work, object? State) next;
-        lock (_latch)
+        lock (_mutex)
         {
             while (RingAlarms() is var pauseMs && !_ready.TryDequeue(out next))
-                _ = Monitor.Wait(_latch, pauseMs);
+                _ = Monitor.Wait(_mutex, pauseMs);
         }
 
         next.Work(next.State);
@@ -105,7 +105,7 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
 
     private void End()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isOver = true;
             while (_ready.TryDequeue(out var left))
@@ -115,14 +115,14 @@ internal sealed class VoterThread : SynchronizationContext, IVoterThread
 
     private void Set(Alarm alarm, TimeSpan delay)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _alarms.Remove(alarm);
             if (delay == Timeout.InfiniteTimeSpan)
                 return;
             alarm.Due = Now + delay;
             _alarms.Add(alarm);
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
         }
     }
 

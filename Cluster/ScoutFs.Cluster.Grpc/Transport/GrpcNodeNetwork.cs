@@ -38,9 +38,9 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     private readonly QuorumUdpTransport _datagrams;
     private readonly HeartbeatTokens _tokens;
     private readonly FenceLines _fenceLines;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly Dictionary<QuorumSlot, QuorumPeerSender> _lines = [];
     private readonly HashSet<IFrameLink> _links = [];
     private NodeListener? _listener;
@@ -102,7 +102,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     public Action<string> FenceRefused { get; set; } = static _ => { };
 
     /// <summary>Takes the fence report of another node and returns this node's; null: it sends none.</summary>
-    public Func<FenceReport, FenceReport>? AnswerFenceReport { get; set; }
+    public Func<FenceReport, FenceReport>? FenceReportHandler { get; set; }
 
     /// <summary>The quorum slot of this node; null: none.</summary>
     public QuorumSlot? OwnSlot => _own;
@@ -130,7 +130,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             new KernelPeerAcceptor(this, _fsid, _journal),
             _journal,
             cancellationToken);
-        HearsLinux = _datagrams.TryListen(slot, HearDatagram);
+        HearsLinux = _datagrams.TryListen(slot, OnDatagram);
         _journal.Log.ListeningForNodes(
             $"{slot.AddressText}:{slot.Port}", _credentials is null ? "without TLS" : "with TLS");
         if (_credentials?.Warning is { Length: > 0 } warning)
@@ -151,7 +151,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         if (_isClosed || !_dialer.MayReach(to))
             return;
         QuorumPeerSender? line;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed)
                 return;
@@ -264,7 +264,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <inheritdoc/>
     public Task DrainAsync()
     {
-        lock (_latch)
+        lock (_mutex)
             return Task.WhenAll(_lines.Values.Select(static line => line.DrainAsync()));
     }
 
@@ -273,7 +273,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     {
         QuorumPeerSender[] lines;
         IFrameLink[] links;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isClosed)
                 return;
@@ -341,7 +341,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <summary>Delivers a message to this node's voter.</summary>
     /// <returns>False if it is invalid.</returns>
-    internal bool TryHear(ReadOnlySpan<byte> datagram)
+    internal bool TryReceive(ReadOnlySpan<byte> datagram)
     {
         if (_isClosed || _receiver is not { } receiver)
             return true;
@@ -354,18 +354,18 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <summary>Registers a connection to be closed with the network; false if the network is already closed.</summary>
     internal bool TryAdd(IFrameLink link)
     {
-        lock (_latch)
+        lock (_mutex)
             return !_isClosed && _links.Add(link);
     }
 
     /// <summary>Unregisters a closed connection.</summary>
     internal void Remove(IFrameLink link)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _links.Remove(link);
     }
 
-    private void HearDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
+    private void OnDatagram(ReadOnlySpan<byte> datagram, IPAddress from)
     {
         const ushort allSlots = (1 << FormatConstants.QuorumSlots) - 1;
         if (_receiver is null && QuorumMessage.TryRead(datagram, _fsid, allSlots, out var early))
@@ -374,7 +374,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             return;
         if (!QuorumMessage.TryRead(datagram, _fsid, receiver.Slots, out var message))
             _journal.Refuse(from.ToString(), DamagedMessage, Counter.QuorumRecvInvalid);
-        else if (!_tokens.TryHearDatagram(message, QuorumMessage.TokenOf(datagram)))
+        else if (!_tokens.TryAcceptDatagram(message, QuorumMessage.TokenOf(datagram)))
             receiver.OnUnprotectedMessage(message);
     }
 

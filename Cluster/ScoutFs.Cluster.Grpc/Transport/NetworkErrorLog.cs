@@ -13,9 +13,9 @@ internal sealed class NetworkErrorLog(ILogger log)
     private const int MaxRemembered = 256;
     private static readonly TimeSpan Quiet = TimeSpan.FromMinutes(1);
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch: when each message was last logged.
+    // Guarded by _mutex: when each message was last logged.
     private readonly Dictionary<(string Address, string Reason), long> _written = [];
 
     /// <summary>The underlying log, for messages that are not errors.</summary>
@@ -46,7 +46,7 @@ internal sealed class NetworkErrorLog(ILogger log)
     private bool IsNews(string address, string reason)
     {
         long now = Environment.TickCount64;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_written.TryGetValue((address, reason), out long last) && now - last < Quiet.TotalMilliseconds)
                 return false;

@@ -17,10 +17,10 @@ internal static class NetworkTiming
     /// <summary>Age at which an undelivered quorum message is dropped.</summary>
     /// <remarks>Longer than the heartbeat interval. Otherwise a busy host would lose all heartbeats, and the first vote
     /// request would expire while its connection is being established.</remarks>
-    public static readonly TimeSpan MessageLife = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan MessageTtl = TimeSpan.FromSeconds(1);
 
     /// <summary>Timeout for an unresponsive kernel-module node; the same as the module's own.</summary>
-    public static readonly TimeSpan LinuxSilence = TimeSpan.FromSeconds(24);
+    public static readonly TimeSpan LinuxTimeout = TimeSpan.FromSeconds(24);
 
     /// <summary>Maximum size of a received message in bytes; nodes send much less.</summary>
     public const int MaxMessageBytes = 1024 * 1024;

@@ -28,7 +28,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
 
         // Unregister before the response ends, because Kestrel then reuses the context.
         using var abort = link.Stopping.UnsafeRegister(static http => ((HttpContext)http!).Abort(), http);
-        if (!await TryHearHelloAsync(requestStream, link))
+        if (!await TryReadHelloAsync(requestStream, link))
             throw new RpcException(new Status(StatusCode.InvalidArgument, "A session begins with a hello."));
         if (!network.AcceptsFence(address, requestStream.Current.Hello.Fence))
         {
@@ -49,7 +49,7 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
     public override Task<QuorumReceipt> Deliver(QuorumDatagram request, ServerCallContext context)
     {
         string address = NodeListener.Greet(context.GetHttpContext());
-        if (!network.TryHear(request.Datagram.Span))
+        if (!network.TryReceive(request.Datagram.Span))
         {
             journal.Refuse(address, GrpcNodeNetwork.DamagedMessage, Counter.QuorumRecvInvalid);
         }
@@ -61,13 +61,13 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
     public override Task<FenceReport> ReportFences(FenceReport request, ServerCallContext context)
     {
         string address = NodeListener.Greet(context.GetHttpContext());
-        if (network.IsClosed || network.AnswerFenceReport is not { } answer)
+        if (network.IsClosed || network.FenceReportHandler is not { } answer)
             throw new RpcException(new Status(StatusCode.Unimplemented, "This node sends no fence reports."));
         return Task.FromResult(
             network.AcceptsFence(address, request.Fence) ? answer(request) : new FenceReport { Fence = network.Fence });
     }
 
-    private async Task<bool> TryHearHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
+    private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)
     {
         try
         {

@@ -57,7 +57,7 @@ internal static class DataPlacement
 
     /// <summary>Records the zones that contain a log tree's free extents.</summary>
     /// <returns>None and the log tree; or a read error.</returns>
-    public static async ValueTask<(FsError Error, LogTrees Log)> NoteZonesAsync(
+    public static async ValueTask<(FsError Error, LogTrees Log)> RecordZonesAsync(
         LeaderTransaction transaction, LogTrees log)
     {
         ulong zoneBlocks = ZoneBlocksOf(transaction.Super.VolumeOptions);

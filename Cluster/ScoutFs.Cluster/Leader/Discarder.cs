@@ -219,10 +219,10 @@ internal sealed class Discarder
 
     private async ValueTask<FsError> DiscardAsync(FreeExtent extent)
     {
-        long countBytes = (long)extent.Count * _blockBytes;
-        var error = await _device.DiscardAsync((long)extent.Start * _blockBytes, countBytes, CancellationToken.None);
+        long byteCount = (long)extent.Count * _blockBytes;
+        var error = await _device.DiscardAsync((long)extent.Start * _blockBytes, byteCount, CancellationToken.None);
         if (error == FsError.None)
-            _ = Interlocked.Add(ref _discardedBytes, countBytes);
+            _ = Interlocked.Add(ref _discardedBytes, byteCount);
         return error;
     }
 

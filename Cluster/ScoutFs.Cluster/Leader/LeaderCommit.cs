@@ -41,7 +41,7 @@ internal sealed class LeaderCommit : IDisposable
     private const int MinCapacity = 300;
 
     // Freed blocks pass through the idle list and the freed tree, which then swaps roles with the avail tree.
-    private const int RoomCommits = 4;
+    private const int RefillCommits = 4;
 
     // Constant after construction.
     private readonly IBlockDevice _meta;
@@ -49,8 +49,8 @@ internal sealed class LeaderCommit : IDisposable
     private readonly PooledBlock _superBlock;
     private readonly ulong? _reservedBlocks;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Queue<TaskCompletionSource<FsError>> _waiting = [];
     private readonly List<TaskCompletionSource<FsError>> _applied = [];
     private bool _isHeld;
@@ -271,7 +271,7 @@ internal sealed class LeaderCommit : IDisposable
         if (_isFrozen)
             error = await CommitAsync(isStarved: false);
         if (error == FsError.None)
-            error = await MakeRoomAsync();
+            error = await MakeSpaceAsync();
         if (error != FsError.None)
         {
             await ReleaseAsync();
@@ -289,7 +289,7 @@ internal sealed class LeaderCommit : IDisposable
         if (!transaction.IsInside)
             return error;
         bool hasChanged = transaction.HasChanged;
-        transaction.OnLeft();
+        transaction.OnReleased();
         if (error != FsError.None || !IsDirty)
         {
             if (error != FsError.None && hasChanged)
@@ -300,7 +300,7 @@ internal sealed class LeaderCommit : IDisposable
 
         Cache.Counters.Add(Counter.ServerCommitQueue);
         var applied = NewTicket();
-        lock (_latch)
+        lock (_mutex)
             _applied.Add(applied);
         await ReleaseAsync();
         return await applied.Task;
@@ -330,14 +330,14 @@ internal sealed class LeaderCommit : IDisposable
         _lists = new ListTransfer(Cache, Writer, _reserving, _extents) { Freed = FreedMeta };
         _trees = new BtreeWriter(Cache, Writer, _reserving);
         _availAtOpen = allocator.AvailableBlocks;
-        _roomAtOpen = allocator.FreeRoomBlocks;
+        _roomAtOpen = allocator.FreedListSlots;
         return FsError.None;
     }
 
     /// <summary>Blocks allocated or freed since the lists were opened, whichever is more. Holder only.</summary>
     public int UsedBlocks() => _allocator is null
         ? 0
-        : Math.Max(_availAtOpen - _allocator.AvailableBlocks, _roomAtOpen - _allocator.FreeRoomBlocks);
+        : Math.Max(_availAtOpen - _allocator.AvailableBlocks, _roomAtOpen - _allocator.FreedListSlots);
 
     /// <summary>The open transaction's allocators and tree writer. Holder only, after
     /// <see cref="OpenAsync"/>.</summary>
@@ -352,7 +352,7 @@ internal sealed class LeaderCommit : IDisposable
     public async ValueTask StopAsync()
     {
         TaskCompletionSource<FsError>? ticket = null;
-        lock (_latch)
+        lock (_mutex)
         {
             _isStopped = true;
             DismissWaiting();
@@ -367,7 +367,7 @@ internal sealed class LeaderCommit : IDisposable
 
         if (ticket is not null)
             _ = await ticket.Task;
-        lock (_latch)
+        lock (_mutex)
             DismissApplied(FsError.Isolated);
         if (_broken.Task.IsCompleted)
             return;
@@ -393,7 +393,7 @@ internal sealed class LeaderCommit : IDisposable
     private ValueTask<FsError> AcquireAsync(CancellationToken cancellationToken)
     {
         TaskCompletionSource<FsError> ticket;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isStopped)
                 return new(FsError.Isolated);
@@ -423,9 +423,9 @@ internal sealed class LeaderCommit : IDisposable
     {
         while (true)
         {
-            lock (_latch)
+            lock (_mutex)
             {
-                bool mayEnter = _applied.Count == 0 || HasRoom();
+                bool mayEnter = _applied.Count == 0 || HasSpace();
                 while (mayEnter && _waiting.TryDequeue(out var next))
                 {
                     if (next.TrySetResult(FsError.None))
@@ -450,7 +450,7 @@ internal sealed class LeaderCommit : IDisposable
     // An assertion failed: the in-memory state cannot be trusted, and nothing more may be written.
     private void Break()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isStopped = true;
             DismissWaiting();
@@ -475,33 +475,33 @@ internal sealed class LeaderCommit : IDisposable
     }
 
     // Whether there is capacity for one more holder and the commit after it.
-    private bool HasRoom()
+    private bool HasSpace()
     {
         int blocks = (int)Math.Clamp(_super.TotalMetaBlocks / 8, MinCapacity, 2 * HoldBlocks);
         int avail = _allocator?.AvailableBlocks ?? (int)_super.ServerMetaAvail[_active].FirstNr.Value - 2;
-        int room = _allocator?.FreeRoomBlocks ?? RoomOf(_super.ServerMetaFreed[_active]);
-        return avail >= blocks && room >= blocks && Writer.RoomBlocks >= blocks;
+        int capacity = _allocator?.FreedListSlots ?? CapacityOf(_super.ServerMetaFreed[_active]);
+        return avail >= blocks && capacity >= blocks && Writer.DirtyCapacity >= blocks;
     }
 
     // A nearly full head block of the freed list is rotated: an empty block is linked in front of it.
-    private static int RoomOf(in AllocListHead freed)
+    private static int CapacityOf(in AllocListHead freed)
     {
-        int room = FormatConstants.ListBlockEntries - (int)freed.FirstNr.Value;
-        bool isRotated = freed.Ref.IsNone || room < ListAllocator.RotateBelowRoom;
-        return (isRotated ? FormatConstants.ListBlockEntries : room) - 2;
+        int capacity = FormatConstants.ListBlockEntries - (int)freed.FirstNr.Value;
+        bool isRotated = freed.Ref.IsNone || capacity < ListAllocator.RotateBelowSlots;
+        return (isRotated ? FormatConstants.ListBlockEntries : capacity) - 2;
     }
 
     // Commits until a holder fits. Each commit refills one list with blocks that an earlier one freed.
-    private async ValueTask<FsError> MakeRoomAsync()
+    private async ValueTask<FsError> MakeSpaceAsync()
     {
-        for (int round = 0; round < RoomCommits; round++)
+        for (int round = 0; round < RefillCommits; round++)
         {
-            if (HasRoom())
+            if (HasSpace())
                 return FsError.None;
             if (!IsDirty)
             {
                 UseFullerLists();
-                if (HasRoom())
+                if (HasSpace())
                     return FsError.None;
                 var opened = await OpenAsync();
                 if (opened != FsError.None)
@@ -513,7 +513,7 @@ internal sealed class LeaderCommit : IDisposable
                 return error;
         }
 
-        return HasRoom() ? FsError.None : FsError.NoSpace;
+        return HasSpace() ? FsError.None : FsError.NoSpace;
     }
 
     // The active pair of lists is not recorded on disk, and startup would also choose the fuller one.
@@ -547,7 +547,7 @@ internal sealed class LeaderCommit : IDisposable
                 Publish();
         }
 
-        lock (_latch)
+        lock (_mutex)
             DismissApplied(error);
         return error;
     }
@@ -662,7 +662,7 @@ internal sealed class LeaderCommit : IDisposable
         _super = _stable.Super;
         Logs = _stable.Logs;
         Clients = _stable.Clients;
-        lock (_latch)
+        lock (_mutex)
             DismissApplied(error);
     }
 

@@ -26,7 +26,7 @@ public sealed record LeaderOptions
     public TimeSpan DiscardDelay { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Maximum delay of a mount's next transaction while its free blocks are discarded.</summary>
-    public TimeSpan DiscardPause { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan DiscardStall { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>Retry interval of a failed farewell.</summary>
     public TimeSpan FarewellRetry { get; init; } = TimeSpan.FromSeconds(1);

@@ -53,7 +53,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
         _commit = commit;
         Recovery = new RecoveryTracker(commit.Stable.Clients.Keys);
         _mergeStart = new LogMergeStart(peers, options, time);
-        _logTrees = new LogTreesService(commit, _mergeStart, new SpaceSharing(peers, time), Recovery, options);
+        _logTrees = new LogTreesService(commit, _mergeStart, new SpaceRebalancer(peers, time), Recovery, options);
         _clients = new MountedClients(commit, peers, Recovery, options, time);
         _logFreeing = new LogTreeFreer(commit, options, time);
         _logMerge = new LogMergeCoordinator(commit, _logFreeing);
@@ -449,7 +449,7 @@ public sealed class LeaderServer : ILeaderRequests, IDisposable
 
     private async ValueTask DiscardWaitingAsync(CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(_options.DiscardPause, _time);
+        using var timeout = new CancellationTokenSource(_options.DiscardStall, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         foreach (var discarding in _discarding.Where(static discarding => discarding.IsWaiting))
             await discarding.RunWaitingAsync(either.Token);

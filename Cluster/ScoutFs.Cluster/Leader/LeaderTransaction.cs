@@ -318,7 +318,7 @@ internal sealed class LeaderTransaction
 
     /// <summary>Reclaims a list. Its blocks become free once this commit is durable (format §8.4).</summary>
     /// <returns>None; NoSpace; or a read error.</returns>
-    public async ValueTask<FsError> GiveListAsync(AllocListHead list)
+    public async ValueTask<FsError> ReclaimListAsync(AllocListHead list)
     {
         if (list.Ref.IsNone)
             return FsError.None;
@@ -338,7 +338,7 @@ internal sealed class LeaderTransaction
     /// <param name="budgetBlocks">Metadata blocks that the move may use.</param>
     /// <param name="keptBlocks">Data blocks to leave in the tree.</param>
     /// <returns>None and the remaining tree; NoSpace; or a read error.</returns>
-    public async ValueTask<(FsError Error, AllocRoot Left)> GiveDataAsync(
+    public async ValueTask<(FsError Error, AllocRoot Left)> FreeDataAsync(
         AllocRoot root, int budgetBlocks, ulong keptBlocks = 0)
     {
         var error = root.TotalLen == 0 ? FsError.None : await OpenAsync();
@@ -371,7 +371,7 @@ internal sealed class LeaderTransaction
     }
 
     /// <summary>Called by <c>LeaderCommit</c> when the hold is released.</summary>
-    internal void OnLeft() => IsInside = false;
+    internal void OnReleased() => IsInside = false;
 
     private async ValueTask<(FsError Error, ItemKey Key, int Length, T Value)> SeekAsync<T>(
         LeaderTree tree, ItemKey from)

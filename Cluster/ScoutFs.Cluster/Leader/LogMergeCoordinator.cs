@@ -245,9 +245,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         if (error == FsError.None)
             error = await AddRangeAsync(transaction, status.Seq, request.Start, request.End);
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(request.MetaAvail);
+            error = await transaction.ReclaimListAsync(request.MetaAvail);
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(request.MetaFreed);
+            error = await transaction.ReclaimListAsync(request.MetaFreed);
         status.NrRequests = status.NrRequests - 1;
         return error == FsError.None
             ? await transaction.ForceAsync(LeaderTree.LogMerge, StatusKey, status)
@@ -306,9 +306,9 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
         transaction.Super.FsRoot = fsRoot;
         if (error != FsError.None)
             return transaction.FailTrees(error);
-        error = await transaction.GiveListAsync(complete.MetaAvail);
+        error = await transaction.ReclaimListAsync(complete.MetaAvail);
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(complete.MetaFreed);
+            error = await transaction.ReclaimListAsync(complete.MetaFreed);
         complete.MetaAvail = default;
         complete.MetaFreed = default;
         return error == FsError.None
@@ -352,7 +352,7 @@ internal sealed class LogMergeCoordinator : ILeaderJobs
                     new LogMergeFreeing { Root = log.ItemRoot, Seq = seq });
             }
 
-            if (error == FsError.None && !log.BloomRef.IsNone && transaction.Allocator.FreeRoomBlocks < 1)
+            if (error == FsError.None && !log.BloomRef.IsNone && transaction.Allocator.FreedListSlots < 1)
                 error = FsError.NoSpace;
             if (error != FsError.None)
                 return (error, Step.Done);

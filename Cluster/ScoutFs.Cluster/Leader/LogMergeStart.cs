@@ -14,8 +14,8 @@ namespace ScoutFs.Cluster.Leader;
 internal sealed class LogMergeStart
 {
     private static readonly ItemKey StatusKey = new(KeyZone.MergeStatus, 0, 0);
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMilliseconds(100);
 
     // Maximum delay of a request while blocks are scarce and a merge may free some.
     private static readonly TimeSpan ScarceWait = TimeSpan.FromSeconds(5);
@@ -55,7 +55,7 @@ internal sealed class LogMergeStart
         LeaderTransaction transaction, ulong rid, CancellationToken cancellationToken)
     {
         long start = _time.GetTimestamp();
-        var pause = FirstPause;
+        var delay = MinBackoff;
         while (true)
         {
             var (error, _) = await transaction.ReadAsync<LogMergeStatus>(LeaderTree.LogMerge, StatusKey);
@@ -67,7 +67,7 @@ internal sealed class LogMergeStart
             };
             if (isHeldBack && _time.GetElapsedTime(start) < ScarceWait)
             {
-                error = await transaction.PauseAsync(LongestPause, _time, cancellationToken);
+                error = await transaction.PauseAsync(MaxBackoff, _time, cancellationToken);
                 if (error != FsError.None)
                     return error;
                 continue;
@@ -96,10 +96,10 @@ internal sealed class LogMergeStart
                 return FsError.None;
             }
 
-            error = await transaction.PauseAsync(pause, _time, cancellationToken);
+            error = await transaction.PauseAsync(delay, _time, cancellationToken);
             if (error != FsError.None)
                 return error;
-            pause = pause * 1.5 < LongestPause ? pause * 1.5 : LongestPause;
+            delay = delay * 1.5 < MaxBackoff ? delay * 1.5 : MaxBackoff;
         }
     }
 

@@ -22,8 +22,8 @@ internal sealed class LogTreeFreer
     private readonly TimeProvider _time;
     private readonly BtreeFreer _worker;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private Task _running = Task.CompletedTask;
     private bool _isRunning;
     private bool _runAgain;
@@ -42,7 +42,7 @@ internal sealed class LogTreeFreer
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _running;
         }
     }
@@ -53,7 +53,7 @@ internal sealed class LogTreeFreer
     /// <summary>Starts the worker, or makes a running worker check again for trees to free.</summary>
     public void Start()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _runAgain = true;
             if (_isRunning)
@@ -67,7 +67,7 @@ internal sealed class LogTreeFreer
     {
         while (true)
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 if (!_runAgain)
                 {
@@ -82,7 +82,7 @@ internal sealed class LogTreeFreer
             if (error is FsError.Isolated or FsError.Corrupt)
             {
                 // The leader is stopping or the tree is unreadable, so its blocks cannot be freed.
-                lock (_latch)
+                lock (_mutex)
                     _isRunning = false;
                 return;
             }
@@ -90,7 +90,7 @@ internal sealed class LogTreeFreer
             if (error == FsError.None)
                 continue;
             await Task.Delay(_options.FarewellRetry, _time, CancellationToken.None);
-            lock (_latch)
+            lock (_mutex)
                 _runAgain = true;
         }
     }

@@ -70,15 +70,15 @@ internal static class LogTreesRelease
     {
         (var error, log) = await RotateSrchAsync(transaction, log, minBlocks: 1);
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(log.MetaFreed);
+            error = await transaction.ReclaimListAsync(log.MetaFreed);
         log.MetaFreed = default;
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(log.MetaAvail);
+            error = await transaction.ReclaimListAsync(log.MetaAvail);
         log.MetaAvail = default;
         if (error == FsError.None)
-            (error, log.DataAvail) = await transaction.GiveDataAsync(log.DataAvail, DataBudgetBlocks);
+            (error, log.DataAvail) = await transaction.FreeDataAsync(log.DataAvail, DataBudgetBlocks);
         if (error == FsError.None && log.DataAvail.TotalLen == 0)
-            (error, log.DataFreed) = await transaction.GiveDataAsync(log.DataFreed, DataBudgetBlocks);
+            (error, log.DataFreed) = await transaction.FreeDataAsync(log.DataFreed, DataBudgetBlocks);
         return (error, log);
     }
 }

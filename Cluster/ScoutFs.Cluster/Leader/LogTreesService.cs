@@ -23,7 +23,7 @@ internal sealed class LogTreesService
 
     private readonly LeaderCommit _commit;
     private readonly LogMergeStart _mergeStart;
-    private readonly SpaceSharing _sharing;
+    private readonly SpaceRebalancer _sharing;
     private readonly RecoveryTracker _recovery;
     private readonly bool _opensAhead;
 
@@ -31,7 +31,7 @@ internal sealed class LogTreesService
     public LogTreesService(
         LeaderCommit commit,
         LogMergeStart mergeStart,
-        SpaceSharing sharing,
+        SpaceRebalancer sharing,
         RecoveryTracker recovery,
         LeaderOptions options)
     {
@@ -142,7 +142,7 @@ internal sealed class LogTreesService
         _opensAhead && !MayHaveLinux() && !MustPause() && _recovery.LocksRecovered.IsCompletedSuccessfully
         && transaction.TryLastLogTrees(rid, out var log) && log.GetTransSeq == log.CommitTransSeq
         && transaction.FreeBlocks > 2 * transaction.ReservedBlocks
-        && !_mergeStart.MayBeDue(transaction, rid) && !SpaceSharing.IsDue(transaction, rid);
+        && !_mergeStart.MayBeDue(transaction, rid) && !SpaceRebalancer.IsDue(transaction, rid);
 
     private async ValueTask<(FsError Error, LogTrees LogTrees)> OpenAsync(LeaderTransaction transaction, ulong rid)
     {
@@ -167,12 +167,12 @@ internal sealed class LogTreesService
         if (log.MetaFreed.TotalNr >= minGivenBlocks)
         {
             if (error == FsError.None)
-                error = await transaction.GiveListAsync(log.MetaFreed);
+                error = await transaction.ReclaimListAsync(log.MetaFreed);
             log.MetaFreed = default;
         }
 
         if (error == FsError.None)
-            (error, log.DataFreed) = await transaction.GiveDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);
+            (error, log.DataFreed) = await transaction.FreeDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);
         bool isDone = log.DataFreed.TotalLen == 0;
         var limits = DataLimits.Of(transaction.Super, MayHaveLinux());
         if (error == FsError.None && isDone)
@@ -190,9 +190,9 @@ internal sealed class LogTreesService
     {
         var error = FsError.None;
         int listBlocks = transaction.MountListBlocks;
-        if (SpaceSharing.HasSurplusMeta(transaction, log))
+        if (SpaceRebalancer.HasSurplusMeta(transaction, log))
         {
-            error = await transaction.GiveListAsync(log.MetaAvail);
+            error = await transaction.ReclaimListAsync(log.MetaAvail);
             log.MetaAvail = default;
         }
 
@@ -204,7 +204,7 @@ internal sealed class LogTreesService
         bool isDue = hasSurplus || log.DataAvail.TotalLen < limits.RefillBelow;
         if (error == FsError.None && hasSurplus)
         {
-            (error, log.DataAvail) = await transaction.GiveDataAsync(
+            (error, log.DataAvail) = await transaction.FreeDataAsync(
                 log.DataAvail, LogTreesRelease.DataBudgetBlocks, keptBlocks: limit);
         }
         else if (error == FsError.None && isDue)
@@ -214,7 +214,7 @@ internal sealed class LogTreesService
         }
 
         if (error == FsError.None && (isDue || IsOtherZoneSize(transaction, log)))
-            (error, log) = await DataPlacement.NoteZonesAsync(transaction, log);
+            (error, log) = await DataPlacement.RecordZonesAsync(transaction, log);
         bool isLow = log.DataAvail.TotalLen < limits.LowBelow;
         log.DataAvail.Flags = isLow ? AllocRoot.FlagLow : 0;
         return (error, log, !isLow || transaction.Super.DataAlloc.TotalLen == 0 || log.DataAvail.TotalLen >= limit);

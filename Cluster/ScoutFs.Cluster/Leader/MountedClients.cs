@@ -24,8 +24,8 @@ internal sealed class MountedClients
     private readonly TimeProvider _time;
     private readonly List<ILeaderJobs> _jobs = [];
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly List<Farewell> _farewells = [];
     private bool _isEvaluating;
     private bool _evaluateAgain;
@@ -96,7 +96,7 @@ internal sealed class MountedClients
     public async ValueTask<FsError> LeaveAsync(ulong rid, CancellationToken cancellationToken)
     {
         var farewell = new Farewell(rid);
-        lock (_latch)
+        lock (_mutex)
             _farewells.Add(farewell);
         await using var registration = cancellationToken.UnsafeRegister(
             static state => ((Farewell)state!).TryEnd(FsError.Cancelled), farewell);
@@ -107,7 +107,7 @@ internal sealed class MountedClients
     /// <summary>Re-evaluates pending farewells after a farewell, greeting, reclaim or lock recovery.</summary>
     public void Evaluate()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _evaluateAgain = true;
             if (_isEvaluating || _farewells.Count == 0)
@@ -121,7 +121,7 @@ internal sealed class MountedClients
     /// <summary>Fails all pending farewells with Isolated, because the leader is stopping.</summary>
     public void Stop()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var farewell in _farewells)
                 farewell.TryEnd(FsError.Isolated);
@@ -134,7 +134,7 @@ internal sealed class MountedClients
         while (true)
         {
             List<Farewell> waiting;
-            lock (_latch)
+            lock (_mutex)
             {
                 _ = _farewells.RemoveAll(farewell => farewell.Ended.IsCompleted);
                 if (!_evaluateAgain || _farewells.Count == 0)
@@ -155,7 +155,7 @@ internal sealed class MountedClients
                 Stop();
             else
                 await Task.Delay(_options.FarewellRetry, _time, CancellationToken.None);
-            lock (_latch)
+            lock (_mutex)
                 _evaluateAgain = true;
         }
     }

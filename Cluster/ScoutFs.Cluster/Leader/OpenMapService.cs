@@ -8,10 +8,10 @@ namespace ScoutFs.Cluster.Leader;
 public interface IOpenMapPort
 {
     /// <summary>Asks a mount which inodes of a group it has open. Does nothing if it has no session.</summary>
-    void AskOpenInodes(ulong rid, in WireOpenInoArgs args);
+    void QueryOpenInodes(ulong rid, in WireOpenInoArgs args);
 
     /// <summary>Responds to a mount's request.</summary>
-    void AnswerOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map);
+    void ReplyOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map);
 }
 
 /// <summary>Finds the inodes of a group that other mounts have open: queries them all and ORs the bitmaps.</summary>
@@ -70,7 +70,7 @@ public sealed class OpenMapService
         {
             _searches.Remove(id, out var search);
             if (search!.Rid != rid)
-                _port.AnswerOpenInodes(search.Rid, search.RequestId, search.Map);
+                _port.ReplyOpenInodes(search.Rid, search.RequestId, search.Map);
         }
 
         for (int left = _held.Count; left > 0; left--)
@@ -94,7 +94,7 @@ public sealed class OpenMapService
     }
 
     /// <summary>Handles a response from a mount; drops unexpected responses.</summary>
-    public void OnAnswer(ulong rid, in WireOpenInoMap answer)
+    public void OnReply(ulong rid, in WireOpenInoMap answer)
     {
         if (!_searches.TryGetValue(answer.Args.RequestId, out var search) || !search.Waiting.Remove(rid))
             return;
@@ -105,7 +105,7 @@ public sealed class OpenMapService
         if (search.Waiting.Count > 0)
             return;
         _searches.Remove(answer.Args.RequestId);
-        _port.AnswerOpenInodes(search.Rid, search.RequestId, search.Map);
+        _port.ReplyOpenInodes(search.Rid, search.RequestId, search.Map);
     }
 
     private void Start(ulong rid, ulong requestId, ulong group)
@@ -115,7 +115,7 @@ public sealed class OpenMapService
         search.Waiting.Remove(rid);
         if (search.Waiting.Count == 0)
         {
-            _port.AnswerOpenInodes(rid, requestId, search.Map);
+            _port.ReplyOpenInodes(rid, requestId, search.Map);
             return;
         }
 
@@ -124,7 +124,7 @@ public sealed class OpenMapService
         foreach (ulong member in _members)
         {
             if (member != rid)
-                _port.AskOpenInodes(member, args);
+                _port.QueryOpenInodes(member, args);
         }
     }
 

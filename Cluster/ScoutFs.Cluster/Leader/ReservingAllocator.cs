@@ -15,7 +15,7 @@ internal sealed class ReservingAllocator(IBlockAllocator inner) : IBlockAllocato
     public int AvailableBlocks => inner.AvailableBlocks - ReserveBlocks;
 
     /// <inheritdoc/>
-    public int FreeRoomBlocks => inner.FreeRoomBlocks - ReserveBlocks;
+    public int FreedListSlots => inner.FreedListSlots - ReserveBlocks;
 
     /// <inheritdoc/>
     public ulong Allocate()
@@ -27,7 +27,7 @@ internal sealed class ReservingAllocator(IBlockAllocator inner) : IBlockAllocato
     /// <inheritdoc/>
     public void Free(ulong blkno)
     {
-        Invariant.Require(FreeRoomBlocks > 0);
+        Invariant.Require(FreedListSlots > 0);
         inner.Free(blkno);
     }
 }

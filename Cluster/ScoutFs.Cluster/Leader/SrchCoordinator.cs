@@ -95,7 +95,7 @@ internal sealed class SrchCoordinator : ILeaderJobs
 
         (error, compact.MetaAvail) = await transaction.FillListAsync(compact.MetaAvail, LogTreesService.MetaTarget);
         if (error == FsError.None)
-            error = await transaction.GiveListAsync(compact.MetaFreed);
+            error = await transaction.ReclaimListAsync(compact.MetaFreed);
         compact.MetaFreed = default;
         if (error == FsError.None)
             error = await transaction.ForceAsync(LeaderTree.Srch, BusyKey(rid, compact.Id), compact);
@@ -191,8 +191,8 @@ internal sealed class SrchCoordinator : ILeaderJobs
         result.Flags = (byte)(result.Flags & KindFlags);
         if (isDone && result.Flags == SrchCompact.FlagDelete)
         {
-            error = await transaction.GiveListAsync(result.MetaAvail);
-            return error == FsError.None ? await transaction.GiveListAsync(result.MetaFreed) : error;
+            error = await transaction.ReclaimListAsync(result.MetaAvail);
+            return error == FsError.None ? await transaction.ReclaimListAsync(result.MetaFreed) : error;
         }
 
         if (isDone)

@@ -55,7 +55,7 @@ public sealed class LockServer
     public int LockCount => _locks.Count;
 
     /// <summary>Number of unexpected responses; they are harmless and ignored.</summary>
-    public long CountStrayAnswers { get; private set; }
+    public long CountStrayReplies { get; private set; }
 
     /// <summary>True while any mount's locks are unknown, during which nothing is granted.</summary>
     public bool IsRecovering => _recovering.Count > 0;
@@ -78,11 +78,11 @@ public sealed class LockServer
 
     /// <summary>Accepts the next batch of a mount's locks, in key order. An empty batch ends its recovery.</summary>
     /// <returns>None; Invalid for a protocol violation, after which the session must be closed.</returns>
-    public FsError OnRecoverAnswer(ulong rid, ReadOnlySpan<WireLock> locks)
+    public FsError OnRecoverReply(ulong rid, ReadOnlySpan<WireLock> locks)
     {
         if (!_recovering.TryGetValue(rid, out var next))
         {
-            CountStrayAnswers++;
+            CountStrayReplies++;
             return FsError.None;
         }
 
@@ -139,11 +139,11 @@ public sealed class LockServer
     /// <param name="rid">The mount.</param>
     /// <param name="answer">Only the key and the new mode are used.</param>
     /// <returns>None; Invalid if the mode is neither the requested one nor null.</returns>
-    public FsError OnInvalidationAnswer(ulong rid, in WireLock answer)
+    public FsError OnInvalidationAck(ulong rid, in WireLock answer)
     {
         if (!_locks.TryGetValue(answer.Key, out var served) || served.Invalidated.Find(rid) is not { } entry)
         {
-            CountStrayAnswers++;
+            CountStrayReplies++;
             return FsError.None;
         }
 

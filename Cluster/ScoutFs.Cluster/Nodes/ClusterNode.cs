@@ -59,7 +59,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
         if (slot is { } own)
-            _voter = new Voter(parts, _leadership, own) { MayStand = MayStandAsync };
+            _voter = new Voter(parts, _leadership, own) { MayCampaign = MayStandAsync };
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
         _connector = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
@@ -210,7 +210,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     /// <returns>The new leader; or null and an error message.</returns>
     public ValueTask<(QuorumLeader? Leader, string Obstacle)> HandOverAsync(
         int? slot, CancellationToken cancellationToken) => _voter is { } voter && IsLeading
-        ? LeaderHandover.RunAsync(_parts, voter, _slot!.Value.Nr, slot, cancellationToken)
+        ? LeaderTransfer.RunAsync(_parts, voter, _slot!.Value.Nr, slot, cancellationToken)
         : new((null, "This node is not the leader."));
 
     /// <summary>Unmounts cleanly: commits everything and has the leader reclaim the mount.</summary>
@@ -342,7 +342,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Super = super,
             Network = network,
             Fencing = fencing,
-            Heard = new HeardVoters(fencing, time),
+            Heard = new VoterLiveness(fencing, time),
             Admission = new LinuxAdmission(shared.Open(), time, options.MountPoint),
             Leader = options.Leader,
             Timing = options.Timing,
@@ -410,8 +410,8 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
     private async ValueTask<bool> MayStandAsync()
     {
         // The volume records a mount from its first greeting until its farewell.
-        if (_channel.Term == 0 || _channel.IsLeaving
-            || await RecordedClients.HasAsync(_meta, _parts.Rid, CancellationToken.None) != false || _channel.IsLeaving)
+        if (_channel.Term == 0 || _channel.IsExiting
+            || await RecordedClients.HasAsync(_meta, _parts.Rid, CancellationToken.None) != false || _channel.IsExiting)
         {
             return true;
         }

@@ -12,7 +12,7 @@ namespace ScoutFs.Cluster.Nodes;
 public sealed class FenceLedger(TimeProvider time)
 {
     /// <summary>A mount with a sign of life within this time cannot be confirmed dead.</summary>
-    public static readonly TimeSpan RecentLife = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan LivenessWindow = TimeSpan.FromSeconds(2);
 
     /// <summary>A running node always shows a sign of life within this time.</summary>
     public static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
@@ -25,8 +25,8 @@ public sealed class FenceLedger(TimeProvider time)
 
     private readonly long _start = time.GetTimestamp();
 
-    // Guarded by _latch. Times count from _start.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex. Times count from _start.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, TimeSpan> _aliveAt = [];
     private readonly HashSet<ulong> _reporters = [];
     private readonly Dictionary<DeathClaim, TimeSpan> _own = [];
@@ -42,7 +42,7 @@ public sealed class FenceLedger(TimeProvider time)
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return [.. _own.Keys.Where(static claim => claim.Kind != DeathClaimKind.TakeOver)];
         }
     }
@@ -53,7 +53,7 @@ public sealed class FenceLedger(TimeProvider time)
     /// <returns>False if nothing changed.</returns>
     public bool Claim(ulong rid, DeathClaimKind kind)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             return kind == DeathClaimKind.Vouch
                 ? !_wronglyVouched.Contains(rid) && _own.TryAdd(new(rid, kind, 0), Now)
@@ -65,14 +65,14 @@ public sealed class FenceLedger(TimeProvider time)
     /// <returns>The number of claims withdrawn.</returns>
     public int Withdraw(Func<DeathClaim, bool> isObsolete)
     {
-        lock (_latch)
+        lock (_mutex)
             return _own.Keys.Where(isObsolete).ToArray().Count(claim => _own.Remove(claim));
     }
 
     /// <summary>Accepts another node's report, which lists all its current claims.</summary>
     public void Receive(ulong source, IEnumerable<DeathClaim> claims)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var now = Now;
             _ = _reporters.Add(source);
@@ -90,7 +90,7 @@ public sealed class FenceLedger(TimeProvider time)
     /// <returns>True if that refutes a claim of this node, which is then withdrawn.</returns>
     public bool OnAlive(ulong rid, TimeSpan age)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var at = Now - age;
             if (!_aliveAt.TryGetValue(rid, out var last) || at > last)
@@ -113,7 +113,7 @@ public sealed class FenceLedger(TimeProvider time)
     /// <summary>Records that this node is or follows a leader, so a majority of the hosts is up.</summary>
     public void OnQuorum()
     {
-        lock (_latch)
+        lock (_mutex)
             _quorumAt ??= Now;
     }
 
@@ -121,14 +121,14 @@ public sealed class FenceLedger(TimeProvider time)
     /// mount alive, and the first <see cref="OnQuorum"/> was less than <paramref name="bootWait"/> ago.</summary>
     public bool MayBeBooting(ulong rid, TimeSpan bootWait)
     {
-        lock (_latch)
+        lock (_mutex)
             return !_aliveAt.ContainsKey(rid) && Now - _quorumAt < bootWait;
     }
 
     /// <summary>The time since a mount's last sign of life; null: this node has never seen one.</summary>
-    public TimeSpan? SilenceOf(ulong rid)
+    public TimeSpan? TimeSinceSeen(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return _aliveAt.TryGetValue(rid, out var at) ? Now - at : null;
     }
 
@@ -136,24 +136,24 @@ public sealed class FenceLedger(TimeProvider time)
     /// a mount that does not report, as that of a kernel-module node, means nothing.</summary>
     public bool IsMissing(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return !_aliveAt.TryGetValue(rid, out var at) || (_reporters.Contains(rid) && Now - at >= Silence);
     }
 
     /// <summary>Whether an administrator has declared a mount dead, and no sign of life contradicts that.</summary>
     public bool IsConfirmed(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             return _own.Keys.Any(claim => claim.Rid == rid && claim.Kind != DeathClaimKind.Vouch)
-                || HasReceived(rid, DeathClaimKind.Confirmation, -RecentLife);
+                || HasReceived(rid, DeathClaimKind.Confirmation, -LivenessWindow);
         }
     }
 
     /// <summary>Whether a host vouches for a mount. Within seconds it is then either dead or proven alive.</summary>
     public bool IsVouchedFor(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             return _own.ContainsKey(new(rid, DeathClaimKind.Vouch, 0))
                 || HasReceived(rid, DeathClaimKind.Vouch, StaleLife);
@@ -163,7 +163,7 @@ public sealed class FenceLedger(TimeProvider time)
     /// <summary>Whether a mount is confirmed dead, or vouched for and silent.</summary>
     public bool IsDead(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return IsConfirmed(rid) || (IsVouchedFor(rid) && Now - _aliveAt.GetValueOrDefault(rid) >= Silence);
     }
 

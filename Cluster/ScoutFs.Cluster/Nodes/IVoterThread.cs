@@ -14,7 +14,7 @@ public interface IVoterThread
     Task RunAsync(Func<Task> voter);
 
     /// <summary>Runs a short action now; its continuations run with the node's other work.</summary>
-    void RunBeside(Action action);
+    void RunDetached(Action action);
 }
 
 /// <summary>Runs a voter on the same threads as the node's other work.</summary>
@@ -25,5 +25,5 @@ internal sealed record SharedVoterThread(TimeProvider Time) : IVoterThread
     public Task RunAsync(Func<Task> voter) => voter();
 
     /// <inheritdoc/>
-    public void RunBeside(Action action) => action();
+    public void RunDetached(Action action) => action();
 }

@@ -24,7 +24,7 @@ internal static class IncompatibleLeader
     {
         if (leader.IsInCluster || parts.Fencing.IsDead(leader.Rid))
             return false;
-        return leader.IsAlone || !parts.Network.HearsLinux
+        return leader.IsStandalone || !parts.Network.HearsLinux
             || !await parts.Admission.MayTalkAsync(leader.Slot.Address, cancellationToken);
     }
 
@@ -39,7 +39,7 @@ internal static class IncompatibleLeader
     {
         if (await FindAsync(snapshot, parts, cancellationToken) is { } foreign)
         {
-            return await DescribeAsync(foreign, parts, cancellationToken) + (foreign.IsAlone
+            return await DescribeAsync(foreign, parts, cancellationToken) + (foreign.IsStandalone
                 ? " " + StandaloneNode.TakeOverAdvice
                 : " If no Linux node is running any more, see docs/how-to/join-a-kernel-cluster.md.");
         }
@@ -65,7 +65,7 @@ internal static class IncompatibleLeader
     public static async ValueTask<string> DescribeAsync(
         QuorumLeader leader, NodeContext parts, CancellationToken cancellationToken)
     {
-        if (leader.IsAlone)
+        if (leader.IsStandalone)
         {
             return $"The volume is mounted in standalone mode, in slot {leader.Slot}, mount {leader.Rid:x16}. "
                 + "Unmount it there first.";

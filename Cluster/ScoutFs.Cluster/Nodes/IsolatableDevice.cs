@@ -70,8 +70,8 @@ internal sealed class IsolatableDevice : IBlockDevice, IAllocatedRanges
         _isolation.TryEnter() ? WatchAsync(_device.FlushAsync(cancellationToken)) : Refused;
 
     /// <inheritdoc/>
-    public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
-        _isolation.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, countBytes, cancellationToken)) : Refused;
+    public ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken) =>
+        _isolation.TryEnter() ? WatchAsync(_device.DiscardAsync(offsetBytes, byteCount, cancellationToken)) : Refused;
 
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>

@@ -10,10 +10,10 @@ internal sealed class IsolationSwitch
 {
     // Interlocked: a request either sees the switch tripped, or is counted before it trips.
     private bool _isTripped;
-    private int _countInFlight;
+    private int _inFlightCount;
 
     /// <summary>The switch has tripped, and all earlier I/O requests have completed.</summary>
-    public bool IsDrained => Volatile.Read(ref _isTripped) && Volatile.Read(ref _countInFlight) == 0;
+    public bool IsDrained => Volatile.Read(ref _isTripped) && Volatile.Read(ref _inFlightCount) == 0;
 
     /// <summary>Called once with an error message, soon after a device has rejected the node.</summary>
     public Action<string> Refused { get; set; } = static _ => { };
@@ -24,7 +24,7 @@ internal sealed class IsolationSwitch
     /// <summary>Admits an I/O request unless the switch has tripped. Call <see cref="Leave"/> on completion.</summary>
     public bool TryEnter()
     {
-        _ = Interlocked.Increment(ref _countInFlight);
+        _ = Interlocked.Increment(ref _inFlightCount);
         if (!Volatile.Read(ref _isTripped))
             return true;
         Leave();
@@ -32,7 +32,7 @@ internal sealed class IsolationSwitch
     }
 
     /// <summary>An admitted request has completed.</summary>
-    public void Leave() => Interlocked.Decrement(ref _countInFlight);
+    public void Leave() => Interlocked.Decrement(ref _inFlightCount);
 
     /// <summary>Handles a device's rejection, which means that the node was fenced: isolates all its devices.</summary>
     public void OnRefusal(string device)

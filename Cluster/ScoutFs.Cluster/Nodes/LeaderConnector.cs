@@ -14,12 +14,12 @@ namespace ScoutFs.Cluster.Nodes;
 internal sealed class LeaderConnector : IDisposable
 {
     // Shorter than the time for which a leader keeps the session of a mount that wrongly considers it lost.
-    private static readonly TimeSpan LostSessionPause = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LostSessionDelay = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan SuccessorPollInterval = TimeSpan.FromSeconds(1);
 
     // After a leadership transfer, the successor is elected almost immediately.
-    private static readonly TimeSpan EagerPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan FastRetry = TimeSpan.FromMilliseconds(20);
     private const int EagerPolls = 15;
 
     private readonly NodeContext _parts;
@@ -70,15 +70,15 @@ internal sealed class LeaderConnector : IDisposable
                 eager = IsLinux || wasShort ? 0 : EagerPolls;
             }
 
-            if ((_channel.IsLeaving || _lostAt is not null) && await IsRecordedAsync(cancellationToken) == false)
+            if ((_channel.IsExiting || _lostAt is not null) && await IsRecordedAsync(cancellationToken) == false)
             {
-                if (_channel.IsLeaving)
+                if (_channel.IsExiting)
                     _channel.EndFarewell();
                 else
                     Fenced("This mount was fenced and is no longer recorded in the volume.");
             }
 
-            _ = await _parts.Time.DelayAsync(eager > 0 ? EagerPause : _parts.Timing.Connect, cancellationToken);
+            _ = await _parts.Time.DelayAsync(eager > 0 ? FastRetry : _parts.Timing.Connect, cancellationToken);
             eager = Math.Max(0, eager - 1);
         }
 
@@ -151,12 +151,12 @@ internal sealed class LeaderConnector : IDisposable
             return "";
         if (await IncompatibleLeader.MayLiveAsync(leader, _parts, cancellationToken))
             return await IncompatibleLeader.DescribeAsync(leader, _parts, cancellationToken);
-        if (leader.IsAlone || _parts.Fencing.IsDead(leader.Rid))
+        if (leader.IsStandalone || _parts.Fencing.IsDead(leader.Rid))
             return "The volume has no leader: the previous one is dead, and a new one is about to be elected.";
 
         // Back off: each greeting for a session that a kernel-module leader has dropped makes that leader restart.
         return leader.Term == _channel.Term && _lostAt is { } lost
-            && _parts.Time.GetElapsedTime(lost) < LostSessionPause
+            && _parts.Time.GetElapsedTime(lost) < LostSessionDelay
             ? "The leader has dropped this mount's session. The mount will be fenced or readmitted soon."
             : "";
     }

@@ -25,8 +25,8 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     private volatile SessionTable? _sessions;
     private volatile string _damage = "";
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly List<Task> _work = [];
     private TimeSpan? _logMergeWait;
 
@@ -72,7 +72,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
         }
 
         server.MayHaveLinux = MayHaveLinux ?? server.MayHaveLinux;
-        lock (_latch)
+        lock (_mutex)
         {
             server.LogMergeWait = _logMergeWait ?? server.LogMergeWait;
             _server = handlers.Leader = server;
@@ -91,7 +91,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     /// <summary>Applies the mount option log_merge_wait_timeout_ms, before or after the start.</summary>
     public void SetLogMergeWait(TimeSpan wait)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _logMergeWait = wait;
             _server?.LogMergeWait = wait;
@@ -123,7 +123,7 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
     public void Track(Task work)
     {
         var guarded = GuardAsync(work);
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _work.RemoveAll(static task => task.IsCompletedSuccessfully);
             _work.Add(guarded);
@@ -160,13 +160,13 @@ internal sealed class LeaderHost(ulong term, TimeProvider time, Counters counter
 
     private List<Task> ListRunningWork()
     {
-        lock (_latch)
+        lock (_mutex)
             return _work.FindAll(static task => !task.IsCompleted);
     }
 
     private void ReportDamage(Corruption fault)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_damage.Length > 0)
                 return;

@@ -26,8 +26,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
     private readonly LeaderHost _host;
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Guarded by _latch: mounts that are being fenced and reclaimed.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex: mounts that are being fenced and reclaimed.
+    private readonly Lock _mutex = new();
     private readonly HashSet<ulong> _leaving = [];
 
     // Used by StartAsync only.
@@ -266,7 +266,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
     /// <summary>Reclaims a mount, after fencing it if a reason is given.</summary>
     private void StartRemoval(ulong rid, FenceReason? reason)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_leaving.Add(rid))
                 return;
@@ -307,7 +307,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
         if (error == FsError.None)
             ReportRecovery($"reclaimed the locks and space of fenced mount {rid:x16}");
-        lock (_latch)
+        lock (_mutex)
             _ = _leaving.Remove(rid);
     }
 

@@ -13,9 +13,9 @@ namespace ScoutFs.Cluster.Nodes;
 internal sealed class Leadership
 {
     private readonly NodeContext _parts;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private LeaderServerStatus _status;
     private LeaderTerm? _term;
     private string? _stopReason;
@@ -44,7 +44,7 @@ internal sealed class Leadership
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _status;
         }
     }
@@ -54,7 +54,7 @@ internal sealed class Leadership
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _term;
         }
     }
@@ -62,14 +62,14 @@ internal sealed class Leadership
     /// <summary>Returns the leader's endpoint for a connection; null if the node is not the leader.</summary>
     public IFrameEndpoint? Accept(InetAddress peer)
     {
-        lock (_latch)
+        lock (_mutex)
             return _status == LeaderServerStatus.Up ? _term!.Sessions!.Accept(peer) : null;
     }
 
     /// <summary>Applies the mount option log_merge_wait_timeout_ms to this term and later ones.</summary>
     public void SetLogMergeWait(TimeSpan wait)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _logMergeWait = wait;
             _term?.Host.SetLogMergeWait(wait);
@@ -80,7 +80,7 @@ internal sealed class Leadership
     public void Start(ulong term)
     {
         LeaderTerm started;
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(_status == LeaderServerStatus.Down);
             _status = LeaderServerStatus.Starting;
@@ -96,7 +96,7 @@ internal sealed class Leadership
     /// <param name="reason">A clause for the log.</param>
     public void Stop(string reason)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_status is LeaderServerStatus.Down or LeaderServerStatus.Stopping)
                 return;
@@ -127,7 +127,7 @@ internal sealed class Leadership
         Become(LeaderServerStatus.Stopping, LeaderServerStatus.Up);
         await term.DisposeAsync();
         string? stopReason;
-        lock (_latch)
+        lock (_mutex)
         {
             _status = LeaderServerStatus.Down;
             _term = null;
@@ -142,7 +142,7 @@ internal sealed class Leadership
 
     private void Become(LeaderServerStatus status, LeaderServerStatus from)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_status != from)
                 return;

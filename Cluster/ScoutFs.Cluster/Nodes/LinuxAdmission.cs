@@ -44,7 +44,7 @@ internal sealed class LinuxAdmission
     private readonly TimeProvider _time;
     private readonly string _mountPoint;
     private readonly AsyncMutex _mutex = new();
-    private readonly Lock _latch = new();
+    private readonly Lock _stateMutex = new();
 
     // Guarded by _mutex.
     private LinuxNodes _nodes = LinuxNodes.None;
@@ -56,7 +56,7 @@ internal sealed class LinuxAdmission
     private volatile bool _hasAllowed;
     private volatile bool _hasRead;
 
-    // Guarded by _latch.
+    // Guarded by _stateMutex.
     private readonly Dictionary<uint, RefusedLinuxNode> _refused = [];
 
     /// <summary>Creates the admission check of a node.</summary>
@@ -76,7 +76,7 @@ internal sealed class LinuxAdmission
         get
         {
             var oldest = _time.GetUtcNow() - Remembered;
-            lock (_latch)
+            lock (_stateMutex)
                 return [.. _refused.Values.Where(node => node.At >= oldest).OrderBy(node => node.Address)];
         }
     }
@@ -182,7 +182,7 @@ internal sealed class LinuxAdmission
 
     private void Remember(RefusedLinuxNode node)
     {
-        lock (_latch)
+        lock (_stateMutex)
         {
             if (_refused.Count >= MaxRemembered && !_refused.ContainsKey(node.Address))
                 _ = _refused.Remove(_refused.Values.MinBy(static node => node.At)!.Address);
@@ -192,7 +192,7 @@ internal sealed class LinuxAdmission
 
     private void Forget(uint address)
     {
-        lock (_latch)
+        lock (_stateMutex)
             _ = _refused.Remove(address);
     }
 }

@@ -32,7 +32,7 @@ internal sealed record NodeContext
     public required IFencing Fencing { get; init; }
 
     /// <summary>Which voters have sent messages.</summary>
-    public required HeardVoters Heard { get; init; }
+    public required VoterLiveness Heard { get; init; }
 
     /// <summary>Decides which kernel-module nodes may have sessions.</summary>
     public required LinuxAdmission Admission { get; init; }

@@ -44,7 +44,7 @@ public sealed class StandaloneNode : IMountedNode
     private ITimer? _heartbeat;
     private string _brokenReason = "";
     private bool _isDown;
-    private volatile bool _isLeaving;
+    private volatile bool _isExiting;
 
     private StandaloneNode(StandaloneOwnership claim, TimeProvider time)
     {
@@ -82,7 +82,7 @@ public sealed class StandaloneNode : IMountedNode
         {
             if (_mount?.UnmountStep is { Length: > 0 } step)
                 return step;
-            if (!_isLeaving)
+            if (!_isExiting)
                 return "";
             var error = Leader.FarewellError;
             return error == FsError.None
@@ -148,9 +148,9 @@ public sealed class StandaloneNode : IMountedNode
         var error = await Mount.UnmountAsync();
         if (error != FsError.None)
             return error;
-        _isLeaving = true;
+        _isExiting = true;
         error = await _channel!.FarewellAsync(CancellationToken.None);
-        _isLeaving = false;
+        _isExiting = false;
         if (error != FsError.None)
         {
             _counters.Add(Counter.ClientFarewellError);

@@ -43,13 +43,13 @@ internal sealed class Voter : IDisposable
     private TimeSpan _lastSent;
     private QuorumMessage? _lastOfLeader;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Queue<QuorumMessage> _messages = new();
     private readonly long[] _heard = new long[FormatConstants.QuorumSlots];
     private TaskCompletionSource? _sleep;
     private bool _isWoken;
-    private bool _isLeaving;
+    private bool _isExiting;
     private int? _successor;
     private bool _isIsolated;
 
@@ -81,7 +81,7 @@ internal sealed class Voter : IDisposable
     public FsError Fault { get; private set; }
 
     /// <summary>Called before each candidacy; it may isolate the node, and then returns false.</summary>
-    public required Func<ValueTask<bool>> MayStand { get; init; }
+    public required Func<ValueTask<bool>> MayCampaign { get; init; }
 
     /// <summary>Takes part in elections until the node unmounts.</summary>
     public Task RunAsync() => _thread.RunAsync(VoteAsync);
@@ -90,7 +90,7 @@ internal sealed class Voter : IDisposable
     public void Receive(in QuorumMessage message)
     {
         _parts.Heard.OnMessage(message.From);
-        lock (_latch)
+        lock (_mutex)
         {
             _heard[message.From] = _parts.Time.GetTimestamp();
             if (_messages.Count == MaxMessages)
@@ -102,13 +102,13 @@ internal sealed class Voter : IDisposable
     }
 
     /// <summary>Queues an unauthenticated message if its slot has a kernel-module member.</summary>
-    public void ReceiveUnauthenticated(in QuorumMessage message) => _ = HearIfGenuineAsync(message);
+    public void ReceiveUnauthenticated(in QuorumMessage message) => _ = ReceiveIfValidAsync(message);
 
     /// <summary>Wakes the loop after a state change.</summary>
     public void Wake()
     {
         TaskCompletionSource? sleep;
-        lock (_latch)
+        lock (_mutex)
         {
             _isWoken = true;
             sleep = _sleep;
@@ -121,7 +121,7 @@ internal sealed class Voter : IDisposable
     /// <summary>Transfers leadership to another slot, if this node is the leader.</summary>
     public void HandOver(int successor)
     {
-        lock (_latch)
+        lock (_mutex)
             _successor = successor;
         Wake();
     }
@@ -129,15 +129,15 @@ internal sealed class Voter : IDisposable
     /// <summary>Leaves the quorum: stops the node's leader, then records that.</summary>
     public void Leave()
     {
-        lock (_latch)
-            _isLeaving = true;
+        lock (_mutex)
+            _isExiting = true;
         Wake();
     }
 
     /// <summary>Stops sending and writing immediately, because the node is isolated.</summary>
     public void Isolate()
     {
-        lock (_latch)
+        lock (_mutex)
             _isIsolated = true;
         Wake();
     }
@@ -163,15 +163,15 @@ internal sealed class Voter : IDisposable
             var message = TakeMessage();
             if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
             {
-                if (await ReadQuorumRecordsAsync() is not null || !await MayStand())
+                if (await ReadQuorumRecordsAsync() is not null || !await MayCampaign())
                     _member.Yield(Now);
                 message = TakeMessage();
             }
 
             bool isLeaving;
             int? successor;
-            lock (_latch)
-                (isLeaving, successor, _successor) = (_isLeaving, _successor, null);
+            lock (_mutex)
+                (isLeaving, successor, _successor) = (_isExiting, _successor, null);
             _member.IneligibleSlots = await FindUnwantedAsync(message);
             var (role, term) = (_member.Role, _member.Term);
             if (successor is { } next)
@@ -205,7 +205,7 @@ internal sealed class Voter : IDisposable
         _parts.Report(new(ClusterEventKind.Candidate, _member.Term, reason));
     }
 
-    private async Task HearIfGenuineAsync(QuorumMessage message)
+    private async Task ReceiveIfValidAsync(QuorumMessage message)
     {
         if (await _linux.IsGenuineAsync(message))
             Receive(message);
@@ -213,7 +213,7 @@ internal sealed class Voter : IDisposable
 
     private QuorumMessage? TakeMessage()
     {
-        lock (_latch)
+        lock (_mutex)
             return _messages.TryDequeue(out var message) ? message : null;
     }
 
@@ -246,7 +246,7 @@ internal sealed class Voter : IDisposable
     {
         Task sleep;
         bool isLeaving;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_messages.Count > 0 || _isWoken)
             {
@@ -254,7 +254,7 @@ internal sealed class Voter : IDisposable
                 return;
             }
 
-            isLeaving = _isLeaving;
+            isLeaving = _isExiting;
 
             _sleep = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             sleep = _sleep.Task;
@@ -269,7 +269,7 @@ internal sealed class Voter : IDisposable
         _ = _timer.Change(left, Timeout.InfiniteTimeSpan);
         await sleep;
         bool hasStalled = Now - _member.Deadline > StallThreshold;
-        lock (_latch)
+        lock (_mutex)
         {
             _isWoken = false;
 
@@ -327,18 +327,18 @@ internal sealed class Voter : IDisposable
             _member.Isolate();
     }
 
-    private void StartLeading(ulong term) => _thread.RunBeside(() => _leadership.Start(term));
+    private void StartLeading(ulong term) => _thread.RunDetached(() => _leadership.Start(term));
 
     private void StopLeading(int? successor)
     {
         bool isLeaving;
-        lock (_latch)
-            isLeaving = _isLeaving;
+        lock (_mutex)
+            isLeaving = _isExiting;
         string reason = Fault != FsError.None ? $"its quorum block cannot be written: {FsErrorTable.TextOf(Fault)}"
             : isLeaving ? "the node is unmounting"
             : successor is { } next ? $"an administrator moved the leader to slot {next}"
             : $"another node started term {_member.Term}";
-        _thread.RunBeside(() => _leadership.Stop(reason));
+        _thread.RunDetached(() => _leadership.Stop(reason));
     }
 
     // A voter that sends continually rechecks the slots in the background, so a hung disk does not block it.
@@ -375,13 +375,13 @@ internal sealed class Voter : IDisposable
     // Whether the slot has sent nothing for a whole heartbeat timeout during which this voter was running.
     private bool IsSilent(QuorumSlot slot)
     {
-        lock (_latch)
+        lock (_mutex)
             return _parts.Time.GetElapsedTime(_heard[slot.Nr]) >= _parts.Timing.Heartbeat;
     }
 
     private bool IsIsolated()
     {
-        lock (_latch)
+        lock (_mutex)
             return _isIsolated;
     }
 }

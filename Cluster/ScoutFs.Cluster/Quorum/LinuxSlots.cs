@@ -22,9 +22,9 @@ public sealed class LinuxSlots : IDisposable
 
     private readonly QuorumRecords _records;
     private readonly TimeProvider _time;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly long?[] _polledAt = new long?[FormatConstants.QuorumSlots];
     private int _members;
     private int _readsInFlight;
@@ -55,7 +55,7 @@ public sealed class LinuxSlots : IDisposable
     /// <summary>Updates the slots from quorum blocks that the caller has read.</summary>
     public void Learn(QuorumSnapshot snapshot)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var (slot, block) in snapshot.Slots)
                 Note(slot.Nr, block);
@@ -78,7 +78,7 @@ public sealed class LinuxSlots : IDisposable
     /// <summary>Starts no more reads; the records are disposed of when the reads in flight complete.</summary>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isClosed = true;
             if (_readsInFlight > 0)
@@ -90,7 +90,7 @@ public sealed class LinuxSlots : IDisposable
 
     private bool TryBeginPoll(int slot, TimeSpan interval)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             bool isKnown = _polledAt[slot] is { } last && _time.GetElapsedTime(last) < interval;
             if (_isClosed || isKnown || _readsInFlight >= FormatConstants.QuorumSlots)
@@ -104,7 +104,7 @@ public sealed class LinuxSlots : IDisposable
     private async Task PollAsync(int slot)
     {
         var (error, block) = await _records.ReadAsync(slot, CancellationToken.None);
-        lock (_latch)
+        lock (_mutex)
         {
             if (error == FsError.None)
                 Note(slot, block);

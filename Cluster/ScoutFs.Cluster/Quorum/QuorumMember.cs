@@ -62,7 +62,7 @@ public sealed class QuorumMember
     private ulong _serverTerm;
     private bool _isServerStopping;
     private bool _isFenceRecorded;
-    private bool _isLeaving;
+    private bool _isExiting;
     private int _successor = -1;
 
     /// <summary>Creates a member that has not started.</summary>
@@ -138,7 +138,7 @@ public sealed class QuorumMember
     {
         if (IsEnded)
             return;
-        if (_isLeaving)
+        if (_isExiting)
         {
             FinishLeaving(server, effects);
             return;
@@ -191,7 +191,7 @@ public sealed class QuorumMember
     /// <param name="effects">Receives the effects.</param>
     public void HandOver(int successor, LeaderServerStatus server, QuorumEffects effects)
     {
-        if (IsEnded || _isLeaving || Role != QuorumRole.Leader || server != LeaderServerStatus.Up)
+        if (IsEnded || _isExiting || Role != QuorumRole.Leader || server != LeaderServerStatus.Up)
             return;
         _successor = successor;
         StopServer(server, effects);
@@ -204,7 +204,7 @@ public sealed class QuorumMember
     {
         if (IsEnded)
             return;
-        _isLeaving = true;
+        _isExiting = true;
         FinishLeaving(server, effects);
     }
 

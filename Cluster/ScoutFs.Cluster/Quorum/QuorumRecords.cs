@@ -33,7 +33,7 @@ public sealed class QuorumRecords : IDisposable
 
     /// <summary>The writer is a standalone mount: other nodes must neither wait for its heartbeats nor fence
     /// it.</summary>
-    public bool IsAlone { get; init; }
+    public bool IsStandalone { get; init; }
 
     /// <summary>Configured slots, ascending.</summary>
     public IReadOnlyList<QuorumSlot> Slots { get; }
@@ -100,7 +100,7 @@ public sealed class QuorumRecords : IDisposable
                 return error;
             if (writeNr is { } expected && Disk.Ref<QuorumBlock>(block.GetSpan()).WriteNr != expected)
                 return FsError.Io;
-            if (!TryChange(block.GetSpan(), rid, kind, term, time, IsAlone))
+            if (!TryChange(block.GetSpan(), rid, kind, term, time, IsStandalone))
                 return FsError.Io;
             error = await SmallBlocks.WriteAsync(_meta, BlknoOf(slot), block.Memory, CancellationToken.None);
             return error == FsError.None ? await _meta.FlushAsync(CancellationToken.None) : error;

@@ -17,7 +17,7 @@ public readonly record struct QuorumLeader(QuorumSlot Slot, ulong Rid, ulong Ter
     public bool IsInCluster { get; init; }
 
     /// <summary>It is a user-mode node in standalone mode.</summary>
-    public bool IsAlone { get; init; }
+    public bool IsStandalone { get; init; }
 }
 
 /// <summary>The contents of a volume's quorum blocks at the time they were read.</summary>
@@ -119,6 +119,6 @@ public sealed record QuorumSnapshot(IReadOnlyList<(QuorumSlot Slot, QuorumBlock 
         new(slot, found.Rid, found.Term, TimeOf(found))
         {
             IsInCluster = found.Pad == QuorumEvent.MarkOf(found.Rid, isAlone: false),
-            IsAlone = found.Pad == QuorumEvent.MarkOf(found.Rid, isAlone: true),
+            IsStandalone = found.Pad == QuorumEvent.MarkOf(found.Rid, isAlone: true),
         };
 }

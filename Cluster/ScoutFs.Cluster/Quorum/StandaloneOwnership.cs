@@ -96,7 +96,7 @@ public sealed class StandaloneOwnership : IDisposable
         var (error, super, _) = await SmallBlocks.ReadSuperAsync(meta, cancellationToken);
         if (error != FsError.None)
             return (error, null, null);
-        var records = new QuorumRecords(meta, super) { IsAlone = true };
+        var records = new QuorumRecords(meta, super) { IsStandalone = true };
         StandaloneOwnership? claim = null;
         try
         {

@@ -8,12 +8,12 @@ namespace ScoutFs.Cluster.Recovery;
 /// <remarks>Thread-safe. The owner fences mounts that are still pending after the recovery timeout.</remarks>
 public sealed class RecoveryTracker
 {
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly SortedSet<ulong> _greetings;
     private readonly SortedSet<ulong> _locks;
 
-    // Completed outside _latch.
+    // Completed outside _mutex.
     private readonly TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _locksRecovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -38,7 +38,7 @@ public sealed class RecoveryTracker
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return [.. _locks];
         }
     }
@@ -48,7 +48,7 @@ public sealed class RecoveryTracker
     public bool OnGreeted(ulong rid)
     {
         bool isPending;
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _greetings.Remove(rid);
             isPending = _locks.Contains(rid);
@@ -61,7 +61,7 @@ public sealed class RecoveryTracker
     /// <summary>A mount has sent all its locks.</summary>
     public void OnLocksRecovered(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _locks.Remove(rid);
         CompleteWhatIsDone();
     }
@@ -69,7 +69,7 @@ public sealed class RecoveryTracker
     /// <summary>Stops waiting for a mount that has been reclaimed.</summary>
     public void Finish(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _greetings.Remove(rid);
             _ = _locks.Remove(rid);
@@ -81,7 +81,7 @@ public sealed class RecoveryTracker
     /// <summary>True while a mount's locks are not all known.</summary>
     public bool AreLocksPending(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return _locks.Contains(rid);
     }
 
@@ -89,7 +89,7 @@ public sealed class RecoveryTracker
     {
         bool areGreeted;
         bool areRecovered;
-        lock (_latch)
+        lock (_mutex)
         {
             areGreeted = _greetings.Count == 0;
             areRecovered = _locks.Count == 0;

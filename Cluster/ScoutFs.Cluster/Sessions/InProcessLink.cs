@@ -16,7 +16,7 @@ namespace ScoutFs.Cluster.Sessions;
 public sealed class InProcessLink
 {
     // Frames that a loop delivers before it yields to other work in its context.
-    private const int FramesPerTurn = 64;
+    private const int FramesPerYield = 64;
 
     private readonly End _mount;
     private readonly End _leader;
@@ -80,7 +80,7 @@ public sealed class InProcessLink
                         break;
                     if (!to.Endpoint.OnFrame(to, frame.AsSpan(0, lengthBytes)))
                         Close();
-                    if (count % FramesPerTurn == 0)
+                    if (count % FramesPerYield == 0)
                         await Task.Yield();
                 }
             }
@@ -107,14 +107,14 @@ public sealed class InProcessLink
     /// <summary>An allocation-free auto-reset event for one waiter.</summary>
     private sealed class Signal : IValueTaskSource
     {
-        private readonly Lock _latch = new();
+        private readonly Lock _mutex = new();
         private ManualResetValueTaskSourceCore<bool> _source = new() { RunContinuationsAsynchronously = true };
         private bool _isSet;
         private bool _isAwaited;
 
         public ValueTask WaitAsync()
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 if (_isSet)
                 {
@@ -130,7 +130,7 @@ public sealed class InProcessLink
 
         public void Set()
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 if (!_isAwaited)
                 {

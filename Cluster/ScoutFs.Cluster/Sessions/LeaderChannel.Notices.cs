@@ -20,7 +20,7 @@ public sealed partial class LeaderChannel : IChangeNotices
     public async Task<bool> SendAsync(ChangeNotice notice)
     {
         PendingCall call;
-        lock (_latch)
+        lock (_mutex)
         {
             // A write under a lock that the mount holds must not wait for an election.
             if (!_session.IsOpen || _link is not { } link || !link.Features.HasFlag(LinkFeatures.Notices))
@@ -34,7 +34,7 @@ public sealed partial class LeaderChannel : IChangeNotices
         return error != FsError.None || response.IsWatched != 0;
     }
 
-    // A new leader may not support the command. Called with _latch held.
+    // A new leader may not support the command. Called with _mutex held.
     private void WithdrawNotices()
     {
         var withdrawn = new List<object>();
@@ -43,7 +43,7 @@ public sealed partial class LeaderChannel : IChangeNotices
             _ = ((PendingCall)call).TrySetResult(FsError.Cancelled);
     }
 
-    private async Task AnswerNoticeAsync(ulong token, WireNotice notice)
+    private async Task AckNoticeAsync(ulong token, WireNotice notice)
     {
         bool isWatched = _recipient is { } recipient
             && await recipient(new ChangeNotice((NoticeKind)notice.Kind, notice.Ino, notice.Size));

@@ -33,15 +33,15 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     private ILockMessages? _locks;
     private IMountMessages? _mount;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly ReliableSession _session;
     private readonly ShareClient _shares;
     private readonly Dictionary<ulong, (ulong Term, ulong Id)> _asked = [];
     private IFrameLink? _link;
     private ulong _lastToken;
     private PendingCall? _farewell;
-    private bool _isLeaving;
+    private bool _isExiting;
     private bool _isIsolated;
     private bool _isResumed;
     private volatile bool _isLedByLinux;
@@ -57,7 +57,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         _counters = counters ?? new Counters();
         _session = ReliableSession.ForMount(_counters);
-        _shares = new ShareClient(_latch, SendShares);
+        _shares = new ShareClient(_mutex, SendShares);
         _fsid = fsid;
         _formatVersion = formatVersion;
         _rid = rid;
@@ -69,7 +69,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _isIsolated;
         }
     }
@@ -79,7 +79,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _session.Term;
         }
     }
@@ -92,7 +92,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _shares.IsServed;
         }
     }
@@ -105,12 +105,12 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     }
 
     /// <summary>True once <see cref="FarewellAsync"/> was called.</summary>
-    public bool IsLeaving
+    public bool IsExiting
     {
         get
         {
-            lock (_latch)
-                return _isLeaving;
+            lock (_mutex)
+                return _isExiting;
         }
     }
 
@@ -120,7 +120,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _isResumed && _link is null;
         }
     }
@@ -148,7 +148,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         Invariant.Require(_locks is not null);
         IFrameLink? old;
         bool isUsed;
-        lock (_latch)
+        lock (_mutex)
         {
             old = _link;
             _link = null;
@@ -156,7 +156,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
             isUsed = !_isIsolated;
             if (isUsed)
             {
-                ulong flags = (_isLeaving ? WireGreeting.FlagFarewell : 0)
+                ulong flags = (_isExiting ? WireGreeting.FlagFarewell : 0)
                     | (_isQuorumMember ? WireGreeting.FlagQuorum : 0);
                 _session.Greet(_fsid, _formatVersion, _rid, flags);
                 _link = link;
@@ -175,7 +175,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     public void Disconnect()
     {
         IFrameLink? link;
-        lock (_latch)
+        lock (_mutex)
             link = _link;
         link?.Close();
     }
@@ -192,7 +192,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     public void EndFarewell()
     {
         PendingCall? farewell;
-        lock (_latch)
+        lock (_mutex)
             farewell = _farewell;
         _ = farewell?.TrySetResult(FsError.None);
     }
@@ -201,14 +201,14 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     /// <returns>None once the leader has reclaimed the mount; Io, Isolated or Cancelled.</returns>
     public async ValueTask<FsError> FarewellAsync(CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
-            _isLeaving = true;
+            _isExiting = true;
             _shares.End();
         }
 
         var farewell = Submit(WireCommand.Farewell);
-        lock (_latch)
+        lock (_mutex)
             _farewell = farewell;
         return await CallAsync(farewell, cancellationToken);
     }
@@ -218,7 +218,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     {
         var abandoned = new List<object>();
         IFrameLink? link;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isIsolated)
                 return;
@@ -319,15 +319,15 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     public void Request(in WireLock request) => Send(WireCommand.Lock, Disk.Bytes(in request), call: null);
 
     /// <inheritdoc/>
-    public void AnswerInvalidation(ulong requestId, in WireLock answer)
+    public void AckInvalidation(ulong requestId, in WireLock answer)
     {
-        lock (_latch)
+        lock (_mutex)
             _shares.Flush();
         Respond(WireCommand.Lock, requestId, Disk.Bytes(in answer));
     }
 
     /// <inheritdoc/>
-    public void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks)
+    public void ReplyToRecovery(ulong requestId, ReadOnlySpan<WireLock> locks)
     {
         Invariant.Require(locks.Length <= WireLockRecover.MaxLocks);
         Span<byte> answer = stackalloc byte[FrameHeader.MaxPayloadBytes];
@@ -344,7 +344,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     int IFrameEndpoint.TakeFrame(IFrameLink link, Span<byte> into)
     {
-        lock (_latch)
+        lock (_mutex)
             return link == _link ? _session.TakeFrame(into) : 0;
     }
 
@@ -354,7 +354,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         ulong token = 0;
         bool isGreeting = false;
         bool isAccepted = false;
-        lock (_latch)
+        lock (_mutex)
         {
             if (link != _link)
                 return false;
@@ -383,7 +383,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
 
     void IFrameEndpoint.OnDisconnected(IFrameLink link)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (link != _link)
                 return;
@@ -394,7 +394,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         Disconnected();
     }
 
-    /// <summary>Validates the greeting response and opens the session. Called with <c>_latch</c> held.</summary>
+    /// <summary>Validates the greeting response and opens the session. Called with <c>_mutex</c> held.</summary>
     private bool TryAccept(IFrameLink link, in ReceivedFrame received)
     {
         if (received.Error != 0 || received.Payload.Length != Disk.SizeOf<WireGreeting>())
@@ -420,7 +420,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return true;
     }
 
-    /// <summary>Handles a share mode response or recall. Called with <c>_latch</c> held.</summary>
+    /// <summary>Handles a share mode response or recall. Called with <c>_mutex</c> held.</summary>
     private bool OnShare(IFrameLink link, in ReceivedFrame received)
     {
         if (!_shares.IsServed || received.Payload.Length != Disk.SizeOf<WireShare>())
@@ -428,7 +428,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         var claim = ShareRows.FromWire(received.Payload);
         if (received.IsResponse)
         {
-            _shares.OnAnswer(received.Id, claim.Bits);
+            _shares.OnReply(received.Id, claim.Bits);
             return true;
         }
 
@@ -438,7 +438,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         return true;
     }
 
-    /// <summary>Queues a share mode request. Called with <c>_latch</c> held.</summary>
+    /// <summary>Queues a share mode request. Called with <c>_mutex</c> held.</summary>
     private ulong SendShares(WireCommand command, ReadOnlySpan<byte> payload)
     {
         ulong id = _session.Request(command, payload, state: null);
@@ -506,7 +506,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
                 Respond(WireCommand.OpenInoMap, token, Disk.Bytes(in map));
                 return true;
             case WireCommand.Notice when payload.Length == Disk.SizeOf<WireNotice>():
-                _ = AnswerNoticeAsync(token, Disk.Ref<WireNotice>(payload));
+                _ = AckNoticeAsync(token, Disk.Ref<WireNotice>(payload));
                 return true;
             default:
                 _counters.Add(Counter.NetUnknownRequest);
@@ -524,7 +524,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     private void Send(WireCommand command, ReadOnlySpan<byte> payload, PendingCall? call)
     {
         IFrameLink? link;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isIsolated)
             {
@@ -542,7 +542,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
     private void Respond(WireCommand command, ulong token, ReadOnlySpan<byte> payload)
     {
         IFrameLink? link;
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_asked.Remove(token, out var asked))
                 return;

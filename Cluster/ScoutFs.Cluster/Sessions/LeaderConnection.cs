@@ -15,8 +15,8 @@ internal sealed class LeaderConnection : IFrameEndpoint
     private readonly SessionTable _table;
     private readonly InetAddress _peer;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private IFrameLink? _link;
     private LeaderSession? _session;
     private FrameHeader _refusal;
@@ -44,7 +44,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
     public int TakeFrame(IFrameLink link, Span<byte> into)
     {
         LeaderSession? session;
-        lock (_latch)
+        lock (_mutex)
         {
             session = _session;
             if (session is null && !_isRefused)
@@ -70,7 +70,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
         LeaderSession? session;
         WireGreeting greeting;
         FrameHeader header;
-        lock (_latch)
+        lock (_mutex)
         {
             _link = link;
             if (_isClosed)
@@ -105,7 +105,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
     public void OnDisconnected(IFrameLink link)
     {
         LeaderSession? session;
-        lock (_latch)
+        lock (_mutex)
         {
             _isClosed = true;
             session = _session;
@@ -140,7 +140,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
         if (error != FsError.None)
             return error;
         bool isClosed;
-        lock (_latch)
+        lock (_mutex)
         {
             _session = session;
             isClosed = _isClosed;
@@ -156,7 +156,7 @@ internal sealed class LeaderConnection : IFrameEndpoint
 
     private void Refuse(ulong greetingId, FsError error)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isRefused = true;
             _refusal = new FrameHeader

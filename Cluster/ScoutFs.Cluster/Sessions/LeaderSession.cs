@@ -18,8 +18,8 @@ internal sealed class LeaderSession
     private readonly SessionTable _table;
     private readonly ulong _term;
 
-    // Guarded by _latch. Lock order: the table's lock, then this one.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex. Lock order: the table's lock, then this one.
+    private readonly Lock _mutex = new();
     private readonly ReliableSession _session;
     private LeaderConnection? _connection;
     private ulong _greetingId;
@@ -43,7 +43,7 @@ internal sealed class LeaderSession
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _hasReceived;
         }
     }
@@ -53,7 +53,7 @@ internal sealed class LeaderSession
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _connection is not null;
         }
     }
@@ -63,7 +63,7 @@ internal sealed class LeaderSession
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _connection?.Features;
         }
     }
@@ -73,7 +73,7 @@ internal sealed class LeaderSession
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _isFarewellAnswered;
         }
     }
@@ -82,7 +82,7 @@ internal sealed class LeaderSession
     public bool Attach(LeaderConnection connection, ulong greetingId, in WireGreeting answer)
     {
         LeaderConnection? old;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_connection is not null && greetingId < _greetingId)
                 return false;
@@ -90,7 +90,7 @@ internal sealed class LeaderSession
             _connection = connection;
             _greetingId = greetingId;
             _session.Disconnect();
-            _session.AnswerGreeting(greetingId, answer);
+            _session.ReplyToGreeting(greetingId, answer);
         }
 
         old?.Close();
@@ -100,7 +100,7 @@ internal sealed class LeaderSession
     /// <summary>Detaches a closed connection; returns false if it was not the current one.</summary>
     public bool Detach(LeaderConnection connection)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_connection != connection)
                 return false;
@@ -114,7 +114,7 @@ internal sealed class LeaderSession
     public void Abandon()
     {
         LeaderConnection? connection;
-        lock (_latch)
+        lock (_mutex)
         {
             connection = _connection;
             _connection = null;
@@ -127,7 +127,7 @@ internal sealed class LeaderSession
     /// <summary>Queues a request to the mount.</summary>
     public void Send(WireCommand command, ReadOnlySpan<byte> payload)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _session.Request(command, payload, state: null);
             _connection?.NotifyFrames();
@@ -137,7 +137,7 @@ internal sealed class LeaderSession
     /// <summary>Queues a response to the mount.</summary>
     public void Respond(WireCommand command, ulong id, FsError error, ReadOnlySpan<byte> payload)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _session.Respond(_term, command, id, WireErrors.ToWire(error), payload);
             _isFarewellAnswered |= command == WireCommand.Farewell && error == FsError.None;
@@ -148,7 +148,7 @@ internal sealed class LeaderSession
     /// <summary>Next frame for a connection.</summary>
     public int TakeFrame(LeaderConnection connection, Span<byte> into)
     {
-        lock (_latch)
+        lock (_mutex)
             return connection == _connection ? _session.TakeFrame(into) : 0;
     }
 
@@ -156,7 +156,7 @@ internal sealed class LeaderSession
     public bool OnFrame(LeaderConnection connection, ReadOnlySpan<byte> frame)
     {
         ReceivedFrame received;
-        lock (_latch)
+        lock (_mutex)
         {
             if (connection != _connection)
                 return false;
@@ -225,12 +225,12 @@ internal sealed class LeaderSession
         switch (received.Command)
         {
             case WireCommand.Lock when IsExactly<WireLock>(received):
-                return _table.OnInvalidationAnswer(Rid, Disk.Ref<WireLock>(payload));
+                return _table.OnInvalidationAck(Rid, Disk.Ref<WireLock>(payload));
             case WireCommand.LockRecover when payload.Length >= Disk.SizeOf<WireLockRecover>():
                 int count = Disk.Ref<WireLockRecover>(payload).Nr;
                 payload = payload[Disk.SizeOf<WireLockRecover>()..];
                 return payload.Length == count * Disk.SizeOf<WireLock>()
-                    && _table.OnRecoverAnswer(Rid, Disk.Slice<WireLock>(payload, 0, count));
+                    && _table.OnRecoverReply(Rid, Disk.Slice<WireLock>(payload, 0, count));
             case WireCommand.SyncLogTrees:
                 return true;
             case WireCommand.OpenInoMap when IsExactly<WireOpenInoMap>(received):

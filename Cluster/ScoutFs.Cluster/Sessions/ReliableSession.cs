@@ -175,7 +175,7 @@ public sealed class ReliableSession
     }
 
     /// <summary>Leader only: queues the greeting response as the first frame of a new connection.</summary>
-    public void AnswerGreeting(ulong greetingId, in WireGreeting answer)
+    public void ReplyToGreeting(ulong greetingId, in WireGreeting answer)
     {
         Invariant.Require(!_isMount);
         SetGreeting(Disk.Bytes(in answer), greetingId, response: true);

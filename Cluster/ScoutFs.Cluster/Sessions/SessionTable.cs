@@ -27,8 +27,8 @@ public sealed class SessionTable
     private readonly TaskCompletionSource _locksKnown =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    // Guarded by _latch, which is taken around a session's latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex, which is taken around a session's latch.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, LeaderSession> _sessions = [];
     private readonly HashSet<ulong> _expected = [];
     private readonly HashSet<ulong> _reclaimed = [];
@@ -72,7 +72,7 @@ public sealed class SessionTable
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _sessions.Count;
         }
     }
@@ -82,7 +82,7 @@ public sealed class SessionTable
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _locks.IsRecovering;
         }
     }
@@ -99,7 +99,7 @@ public sealed class SessionTable
     /// <summary>Registers a mounted client of an earlier leader, whose greeting and locks must be awaited.</summary>
     public void ExpectMount(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _expected.Add(rid);
             _locks.ExpectRecovery(rid);
@@ -111,14 +111,14 @@ public sealed class SessionTable
     /// <summary>True while a mount's locks are unknown, during which its farewell must wait.</summary>
     public bool IsRecoveringLocks(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return _locks.IsRecoveringMount(rid);
     }
 
     /// <summary>Whether a mount is currently connected.</summary>
     public bool IsConnected(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return _sessions.TryGetValue(rid, out var session) && session.IsConnected;
     }
 
@@ -129,7 +129,7 @@ public sealed class SessionTable
     /// <summary>Drops the locks and share modes of a reclaimed mount, and grants the requests they blocked.</summary>
     public void DropLocks(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _reclaimed.Add(rid);
             _shares.Reclaim(rid);
@@ -142,7 +142,7 @@ public sealed class SessionTable
     /// <summary>Removes a mount from the open inode map and from the requests that are waiting for it.</summary>
     public void DropOpenMap(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _openMap.Remove(rid);
             NoteGreeted(rid);
@@ -152,7 +152,7 @@ public sealed class SessionTable
     /// <summary>Asks a mount to commit soon. Does nothing if it has no session.</summary>
     public void SendSyncLogTrees(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             Send(rid, WireCommand.SyncLogTrees, default);
     }
 
@@ -160,7 +160,7 @@ public sealed class SessionTable
     public void Close(ulong rid)
     {
         LeaderSession? session;
-        lock (_latch)
+        lock (_mutex)
         {
             _sessions.Remove(rid, out session);
             _reclaimed.Add(rid);
@@ -174,7 +174,7 @@ public sealed class SessionTable
     public void Stop()
     {
         List<LeaderSession> sessions;
-        lock (_latch)
+        lock (_mutex)
         {
             _isStopped = true;
             sessions = [.. _sessions.Values];
@@ -208,7 +208,7 @@ public sealed class SessionTable
         ulong rid = greeting.Rid;
         bool isFirstContact = greeting.ServerTerm != _term;
         bool isLeaving = (greeting.Flags & WireGreeting.FlagFarewell) != 0;
-        lock (_latch)
+        lock (_mutex)
         {
             bool isNew = !_sessions.TryGetValue(rid, out session);
             if (_isStopped)
@@ -256,7 +256,7 @@ public sealed class SessionTable
     {
         if (!session.Detach(connection))
             return;
-        lock (_latch)
+        lock (_mutex)
             _notices.Skip(session.Rid);
         if (session.IsFarewellAnswered)
             Close(session.Rid);
@@ -265,23 +265,23 @@ public sealed class SessionTable
     /// <summary>Handles a lock request; false: close the connection.</summary>
     internal bool OnLockRequest(ulong rid, ulong requestId, in WireLock request)
     {
-        lock (_latch)
+        lock (_mutex)
             return IsServed(rid) && _locks.OnRequest(rid, requestId, request) == FsError.None;
     }
 
     /// <summary>Handles an invalidation response; false: close the connection.</summary>
-    internal bool OnInvalidationAnswer(ulong rid, in WireLock answer)
+    internal bool OnInvalidationAck(ulong rid, in WireLock answer)
     {
-        lock (_latch)
-            return _locks.OnInvalidationAnswer(rid, answer) == FsError.None;
+        lock (_mutex)
+            return _locks.OnInvalidationAck(rid, answer) == FsError.None;
     }
 
     /// <summary>Handles a lock recovery response; false: close the connection.</summary>
-    internal bool OnRecoverAnswer(ulong rid, ReadOnlySpan<WireLock> locks)
+    internal bool OnRecoverReply(ulong rid, ReadOnlySpan<WireLock> locks)
     {
         FsError error;
-        lock (_latch)
-            error = _locks.OnRecoverAnswer(rid, locks);
+        lock (_mutex)
+            error = _locks.OnRecoverReply(rid, locks);
         ReportRecovered();
         return error == FsError.None;
     }
@@ -289,35 +289,35 @@ public sealed class SessionTable
     /// <summary>Handles a request for the open inode map of a group.</summary>
     internal void OnOpenMapRequest(ulong rid, ulong requestId, ulong group)
     {
-        lock (_latch)
+        lock (_mutex)
             _openMap.Request(rid, requestId, group);
     }
 
     /// <summary>Handles a mount's report of its open inodes.</summary>
     internal void OnOpenInodes(ulong rid, in WireOpenInoMap answer)
     {
-        lock (_latch)
-            _openMap.OnAnswer(rid, answer);
+        lock (_mutex)
+            _openMap.OnReply(rid, answer);
     }
 
     /// <summary>A mount sends a change notice to the others.</summary>
     internal void OnNotice(LeaderSession sender, ulong requestId, in WireNotice notice)
     {
-        lock (_latch)
+        lock (_mutex)
             _notices.Start(sender, requestId, notice, _sessions.Values, areMountsMissing: _expected.Count > 0);
     }
 
     /// <summary>A mount has handled a change notice.</summary>
     internal void OnNoticeResponse(ulong rid, in WireNotice response)
     {
-        lock (_latch)
+        lock (_mutex)
             _notices.OnResponse(rid, response.RelayId, response.IsWatched != 0);
     }
 
     /// <summary>Handles a request for share bits.</summary>
     internal void OnShareRequest(ulong rid, ulong requestId, ShareClaim wanted)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (IsServed(rid))
                 _shares.OnRequest(rid, requestId, wanted);
@@ -327,7 +327,7 @@ public sealed class SessionTable
     /// <summary>Handles a mount's report of its share bits; the payload must be whole rows.</summary>
     internal void OnShareReport(ulong rid, ReadOnlySpan<byte> rows)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!IsServed(rid))
                 return;
@@ -339,7 +339,7 @@ public sealed class SessionTable
     /// <summary>A mount answers a recall of share bits.</summary>
     internal void OnShareRecalled(ulong rid, ShareClaim used)
     {
-        lock (_latch)
+        lock (_mutex)
             _shares.OnRecalled(rid, used);
     }
 
@@ -360,14 +360,14 @@ public sealed class SessionTable
             _openMap.Release();
     }
 
-    /// <summary>Reports the recoveries that ended under <c>_latch</c> to the leader, outside that lock.</summary>
+    /// <summary>Reports the recoveries that ended under <c>_mutex</c> to the leader, outside that lock.</summary>
     private void ReportRecovered()
     {
         while (true)
         {
             ulong rid;
             bool isLast;
-            lock (_latch)
+            lock (_mutex)
             {
                 if (!_recovered.TryDequeue(out var recovered))
                     return;
@@ -392,7 +392,7 @@ public sealed class SessionTable
             session.Respond(command, id, FsError.None, payload);
     }
 
-    /// <summary>Sends the services' messages; always called with <c>_latch</c> held.</summary>
+    /// <summary>Sends the services' messages; always called with <c>_mutex</c> held.</summary>
     private sealed class Port(SessionTable table) : ILockServerPort, IOpenMapPort, IShareServerPort
     {
         public ulong NextSeq() => table.Handlers.NextSeq();
@@ -417,7 +417,7 @@ public sealed class SessionTable
                 table._shares.Release();
         }
 
-        public void AnswerShare(ulong rid, ulong requestId, ShareClaim granted)
+        public void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted)
         {
             var row = ShareRows.ToWire(granted);
             table.Respond(rid, WireCommand.Share, requestId, Disk.Bytes(in row));
@@ -429,10 +429,10 @@ public sealed class SessionTable
             table.Send(rid, WireCommand.Share, Disk.Bytes(in row));
         }
 
-        public void AskOpenInodes(ulong rid, in WireOpenInoArgs args) =>
+        public void QueryOpenInodes(ulong rid, in WireOpenInoArgs args) =>
             table.Send(rid, WireCommand.OpenInoMap, Disk.Bytes(in args));
 
-        public void AnswerOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map) =>
+        public void ReplyOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map) =>
             table.Respond(rid, WireCommand.OpenInoMap, requestId, Disk.Bytes(in map));
     }
 }

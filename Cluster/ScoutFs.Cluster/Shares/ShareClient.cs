@@ -15,9 +15,9 @@ namespace ScoutFs.Cluster.Shares;
 /// <para>The members of <see cref="IShareModes"/> take the lock; all others require it to be held. It is the session's
 /// lock, so that a change and its frame are atomic, also with respect to a change of leader.</para>
 /// </remarks>
-/// <param name="latch">The session's lock.</param>
+/// <param name="mutex">The session's lock.</param>
 /// <param name="send">Queues a request and returns its ID; called with the lock held.</param>
-internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byte>, ulong> send) : IShareModes
+internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byte>, ulong> send) : IShareModes
 {
     /// <summary>Maximum number of closed files whose bits stay cached.</summary>
     public const int IdleLimit = 8192;
@@ -39,7 +39,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     {
         Invariant.Require(claim.Bits != ShareBits.None);
         PendingRequest request;
-        lock (latch)
+        lock (mutex)
         {
             if (_hasEnded)
                 return new(FsError.Isolated);
@@ -60,7 +60,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     /// <inheritdoc/>
     public void AcquireNew(ShareClaim claim)
     {
-        lock (latch)
+        lock (mutex)
         {
             if (_hasEnded)
                 return;
@@ -74,7 +74,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     /// <inheritdoc/>
     public void Release(ShareClaim claim)
     {
-        lock (latch)
+        lock (mutex)
         {
             if (_hasEnded)
                 return;
@@ -85,7 +85,7 @@ internal sealed class ShareClient(Lock latch, Func<WireCommand, ReadOnlySpan<byt
     }
 
     /// <summary>Handles the leader's response to a request.</summary>
-    public void OnAnswer(ulong requestId, ShareBits granted)
+    public void OnReply(ulong requestId, ShareBits granted)
     {
         if (_pending.Remove(requestId, out var request))
             Finish(request, isGranted: granted == request.Bits);

@@ -8,7 +8,7 @@ namespace ScoutFs.Cluster.Shares;
 internal interface IShareServerPort
 {
     /// <summary>Responds to a mount's request with the requested bits, or with none to refuse it.</summary>
-    void AnswerShare(ulong rid, ulong requestId, ShareClaim granted);
+    void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted);
 
     /// <summary>Asks a mount to keep only the bits of a file that it uses.</summary>
     void RecallShare(ulong rid, ShareKey key);
@@ -120,7 +120,7 @@ internal sealed class ShareServer(IShareServerPort port)
         var granted = others.Length == 0 ? request.Bits : ShareBits.None;
         file.Requests.RemoveAt(0);
         file.HolderOf(request.Rid).Bits |= granted;
-        port.AnswerShare(request.Rid, request.Id, new ShareClaim(key, granted));
+        port.ReplyToShare(request.Rid, request.Id, new ShareClaim(key, granted));
     }
 
     private sealed record Request(ulong Rid, ulong Id, ShareBits Bits, bool HasRecalled = false);

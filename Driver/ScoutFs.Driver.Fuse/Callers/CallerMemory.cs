@@ -16,18 +16,18 @@ namespace ScoutFs.Driver.Fuse.Callers;
 /// <param name="process">ID of the process or one of its threads.</param>
 /// <param name="address">Address of the ioctl's structure.</param>
 /// <param name="sent">The bytes that the kernel copied in from there.</param>
-/// <param name="roomBytes">The number of bytes that the kernel can copy out to there.</param>
+/// <param name="bufferBytes">The number of bytes that the kernel can copy out to there.</param>
 /// <param name="threads">Runs the copies between processes.</param>
 /// <param name="interrupted">Canceled when the request is interrupted.</param>
 internal sealed class CallerMemory(
     uint process,
     ulong address,
     ReadOnlyMemory<byte> sent,
-    int roomBytes,
+    int bufferBytes,
     BlockingThreads threads,
     CancellationToken interrupted) : ICallerMemory
 {
-    private readonly byte[] _returned = new byte[roomBytes];
+    private readonly byte[] _returned = new byte[bufferBytes];
     private int _returnedBytes;
 
     /// <summary>The bytes for the kernel to copy out to the structure's address.</summary>
@@ -45,7 +45,7 @@ internal sealed class CallerMemory(
     /// <inheritdoc/>
     public ValueTask<bool> WriteAsync(ulong to, ReadOnlyMemory<byte> source)
     {
-        if (to != address || source.Length > roomBytes)
+        if (to != address || source.Length > bufferBytes)
         {
             var bytes = System.Runtime.InteropServices.MemoryMarshal.AsMemory(source);
             return new(threads.RunAsync(() => Copy(to, bytes, isWrite: true)));

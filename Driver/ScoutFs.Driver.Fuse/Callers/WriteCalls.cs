@@ -52,7 +52,7 @@ internal sealed class WriteCalls
     }
 
     /// <summary>Whether a thread has certainly returned from a call, or has exited.</summary>
-    public bool HasLeft(uint thread, WriteCall call) => TryRead(thread, out var current) && current != call;
+    public bool HasReturned(uint thread, WriteCall call) => TryRead(thread, out var current) && current != call;
 
     /// <summary>Returns the length of a whole call in bytes, or that of its first request if it is unknown.</summary>
     /// <param name="thread">The caller.</param>

@@ -40,7 +40,7 @@ internal sealed class AttributeInvalidator(
 
         // Unless the mount is isolated, the pages have already been dropped.
         if (fs.IsIsolated)
-            _ = pages.GiveBackAsync(inos);
+            _ = pages.FlushAndDropAsync(inos);
 
         // If one worker blocks, another continues with the remaining inodes.
         int next = -1;

@@ -86,11 +86,11 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
         while (!isDone && Stopwatch.GetElapsedTime(start) < Timeout)
         {
             // While the lease keeps the lock on this node, no invalidation can cross a reply.
-            var (_, loan) = await fs.BorrowAsync(ino, LockMode.Read, borrower, default);
+            var (_, lease) = await fs.BorrowAsync(ino, LockMode.Read, borrower, default);
             var refreshed = RefreshAsync(ino, isLocked);
             _ = await Task.WhenAny(refreshed, Task.Delay(LongestLoan));
-            if (loan is not null)
-                fs.EndFetch(loan);
+            if (lease is not null)
+                fs.EndFetch(lease);
             isDone = await refreshed;
         }
     }

@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="fs">The filesystem.</param>
 internal sealed class KernelNames(FileSystem fs)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly HashSet<Entry> _byName = new(new ByName());
 
     // The first entry of each inode; hard links follow in a doubly linked list.
@@ -20,7 +20,7 @@ internal sealed class KernelNames(FileSystem fs)
     /// <summary>A reply gives the kernel an entry; the inode is already in use.</summary>
     public void Add(ulong directory, ReadOnlySpan<byte> name, ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var known = Find(directory, name);
             if (known?.Ino == ino)
@@ -33,14 +33,14 @@ internal sealed class KernelNames(FileSystem fs)
     /// <summary>A reply tells the kernel that a name does not exist.</summary>
     public void Remove(ulong directory, ReadOnlySpan<byte> name)
     {
-        lock (_latch)
+        lock (_mutex)
             Unlink(Find(directory, name));
     }
 
     /// <summary>The kernel moves an entry, or exchanges two.</summary>
     public void Rename(ulong from, ReadOnlySpan<byte> name, ulong to, ReadOnlySpan<byte> newName, bool isExchange)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var source = Find(from, name);
             Unlink(source);
@@ -57,7 +57,7 @@ internal sealed class KernelNames(FileSystem fs)
     public void OnForget(ulong ino)
     {
         // Checked under the lock, or the entry of a concurrent lookup could be dropped.
-        lock (_latch)
+        lock (_mutex)
         {
             if (fs.IsInUse(ino))
                 return;
@@ -69,14 +69,14 @@ internal sealed class KernelNames(FileSystem fs)
     /// <summary>Whether the kernel may have an entry for an inode.</summary>
     public bool Contains(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
             return _byInode.ContainsKey(ino);
     }
 
     /// <summary>Removes and returns one entry of an inode; null if there is none.</summary>
     public (ulong Directory, byte[] Name)? Take(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_byInode.TryGetValue(ino, out var entry))
                 return null;

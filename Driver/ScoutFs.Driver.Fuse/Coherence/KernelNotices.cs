@@ -22,21 +22,21 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
     // Files that no other node has open for reading. Opening one takes the lock, which ends the grant.
     private readonly (ulong Ino, ulong Grant)[] _unwatched = new (ulong, ulong)[1024];
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
     // A notice that timed out. None is sent until it completes, so an unresponsive node delays each node only once.
     private volatile Task _overdue = Task.CompletedTask;
 
     // Interlocked: renames that wait for their notice while the kernel holds their directory locks.
-    private int _countMoves;
+    private int _moveCount;
 
     /// <summary>This node has created a file.</summary>
     /// <param name="ino">Inode number.</param>
-    /// <param name="countGrants"><see cref="FileSystem.GrantCount"/> from before the creation.</param>
-    public void OnCreated(ulong ino, ulong countGrants)
+    /// <param name="grantCount"><see cref="FileSystem.GrantCount"/> from before the creation.</param>
+    public void OnCreated(ulong ino, ulong grantCount)
     {
         ulong grant = fs.WriteGrantOf(ino);
-        if (fs.GrantCount == countGrants)
+        if (fs.GrantCount == grantCount)
             MarkUnwatched(ino, grant);
     }
 
@@ -62,9 +62,9 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
     /// <summary>This node has renamed a directory; returns when the other kernels know.</summary>
     public async ValueTask OnMovedAsync(ulong ino)
     {
-        _ = Interlocked.Increment(ref _countMoves);
+        _ = Interlocked.Increment(ref _moveCount);
         await SendAsync(new ChangeNotice(NoticeKind.Moved, ino));
-        _ = Interlocked.Decrement(ref _countMoves);
+        _ = Interlocked.Decrement(ref _moveCount);
     }
 
     /// <summary>Handles another node's notice; returns whether the file is open for reading here.</summary>
@@ -74,7 +74,7 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
         {
             // Two nodes that rename at the same time would each wait for a directory that the other has locked.
             var followed = Task.Run(() => FollowAsync(notice.Ino));
-            while (!followed.IsCompleted && Volatile.Read(ref _countMoves) == 0)
+            while (!followed.IsCompleted && Volatile.Read(ref _moveCount) == 0)
                 _ = await Task.WhenAny(followed, Task.Delay(LookupRetryMs));
         }
 
@@ -117,13 +117,13 @@ internal sealed class KernelNotices(FileSystem fs, PageCacheCoherence pages, Sel
 
     private bool IsUnwatched(ulong ino, ulong grant)
     {
-        lock (_latch)
+        lock (_mutex)
             return grant != 0 && _unwatched[ino % (ulong)_unwatched.Length] == (ino, grant);
     }
 
     private void MarkUnwatched(ulong ino, ulong grant)
     {
-        lock (_latch)
+        lock (_mutex)
             _unwatched[ino % (ulong)_unwatched.Length] = (ino, grant);
     }
 }

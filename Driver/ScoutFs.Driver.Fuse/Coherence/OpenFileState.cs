@@ -17,10 +17,10 @@ internal sealed class OpenFileState(ulong ino)
 
     private const ulong PageBytes = FormatConstants.SmallBlockBytes;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly List<(ulong From, ulong To)> _unanswered = [];
-    private int _countAsked;
+    private int _readsBegun;
 
     private volatile LockMode _lent;
     private SplitAppend? _append;
@@ -58,7 +58,7 @@ internal sealed class OpenFileState(ulong ino)
 
     /// <summary>The weakest lock mode under which pages were cached since the last full invalidation; Null if none
     /// were.</summary>
-    public LockMode Lent
+    public LockMode LeasedMode
     {
         get => _lent;
         set => _lent = value;
@@ -68,7 +68,7 @@ internal sealed class OpenFileState(ulong ino)
     public bool HasPages => _lent != LockMode.Null;
 
     /// <summary>Changes whenever the kernel begins to wait for more pages.</summary>
-    public int AskedCount => Volatile.Read(ref _countAsked);
+    public int ReadsBegun => Volatile.Read(ref _readsBegun);
 
     /// <summary>Rounds a byte range outward to whole pages.</summary>
     public static (ulong From, ulong To) PagesOf(ulong offset, ulong length)
@@ -79,28 +79,28 @@ internal sealed class OpenFileState(ulong ino)
     }
 
     /// <summary>Records a READ. The kernel keeps its pages locked and empty until the reply.</summary>
-    public void OnAsked((ulong From, ulong To) pages)
+    public void OnReadBegun((ulong From, ulong To) pages)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _unanswered.Add(pages);
-            _countAsked++;
+            _readsBegun++;
         }
     }
 
     /// <summary>Records that a READ will be answered without further waiting.</summary>
-    public void OnAnswered((ulong From, ulong To) pages)
+    public void OnReadReady((ulong From, ulong To) pages)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _unanswered.Remove(pages);
     }
 
     /// <summary>Returns the parts of a range that have no pending READ, in ascending order.</summary>
-    public List<(ulong From, ulong To)> ListAnswered((ulong From, ulong To) pages)
+    public List<(ulong From, ulong To)> ListIdleRanges((ulong From, ulong To) pages)
     {
         var parts = new List<(ulong From, ulong To)>();
         ulong at = pages.From;
-        lock (_latch)
+        lock (_mutex)
         {
             _unanswered.Sort();
             foreach (var (from, to) in _unanswered)

@@ -51,7 +51,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             return FsError.Cancelled;
         }
 
-        if (file.Lent == LockMode.Read)
+        if (file.LeasedMode == LockMode.Read)
             await DropAllAsync(file);
         file.AsyncMutex.Leave();
         return FsError.None;
@@ -70,7 +70,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     {
         var file = Files.FindOpen(ino)!;
         var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
-        file.OnAsked(pages);
+        file.OnReadBegun(pages);
         while (true)
         {
             var (error, read) = await FetchAsync(file, offset, target, isAccess, interrupted);
@@ -87,7 +87,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
 
             if (error == FsError.None)
                 continue;
-            file.OnAnswered(pages);
+            file.OnReadReady(pages);
             return (error, 0);
         }
     }
@@ -100,7 +100,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         _ = await file.AsyncMutex.EnterAsync(CancellationToken.None);
         try
         {
-            if (file.Lent == LockMode.Write)
+            if (file.LeasedMode == LockMode.Write)
                 await DropAllAsync(file);
             return await step();
         }
@@ -120,11 +120,11 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     }
 
     /// <inheritdoc/>
-    public Task GiveBackAsync(LockRange range) => GiveBackAsync(
+    public Task FlushAndDropAsync(LockRange range) => FlushAndDropAsync(
         Enumerable.Range(0, (int)FormatConstants.LockGroupSize).Select(nr => range.Start.First + (ulong)nr));
 
     /// <summary>Makes the kernel write back and drop all pages of the given files.</summary>
-    public async Task GiveBackAsync(IEnumerable<ulong> inos)
+    public async Task FlushAndDropAsync(IEnumerable<ulong> inos)
     {
         try
         {
@@ -142,17 +142,17 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     /// notification may already be blocked on its page, so another thread repeats it without that page.</remarks>
     public async Task DropAsync(OpenFileState file, (ulong From, ulong To) pages)
     {
-        int asked = file.AskedCount;
+        int asked = file.ReadsBegun;
         var dropped = DropAnsweredAsync();
         while (await Task.WhenAny(dropped, Task.Delay(PollMs)) != dropped)
         {
-            if (asked == file.AskedCount)
+            if (asked == file.ReadsBegun)
                 continue;
-            asked = file.AskedCount;
+            asked = file.ReadsBegun;
             dropped = DropAnsweredAsync();
         }
 
-        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListAnswered(pages));
+        Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListIdleRanges(pages));
     }
 
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
@@ -161,7 +161,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         if (await file.AsyncMutex.EnterAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
         var mode = file.WriterCount > 0 ? LockMode.Write : LockMode.Read;
-        var (error, loan) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
+        var (error, lease) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
         int read = 0;
         try
         {
@@ -173,14 +173,14 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             if (error != FsError.None)
                 return (error, 0);
             await Sizes.SettleAsync(file, CancellationToken.None);
-            file.Lent = file.Lent == LockMode.Read ? LockMode.Read : mode;
-            file.OnAnswered(OpenFileState.PagesOf(offset, (ulong)target.Length));
+            file.LeasedMode = file.LeasedMode == LockMode.Read ? LockMode.Read : mode;
+            file.OnReadReady(OpenFileState.PagesOf(offset, (ulong)target.Length));
             return (error, read);
         }
         finally
         {
-            if (loan is not null)
-                fs.EndFetch(loan);
+            if (lease is not null)
+                fs.EndFetch(lease);
             file.AsyncMutex.Leave();
         }
     }
@@ -190,6 +190,6 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         file.DropStartedMs = Environment.TickCount64;
         await DropAsync(file, (0, OpenFileState.End));
         file.DropStartedMs = 0;
-        file.Lent = LockMode.Null;
+        file.LeasedMode = LockMode.Null;
     }
 }

@@ -60,15 +60,15 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (Interlocked.Exchange(ref file.Append, null) is { } split)
         {
             if ((split.Thread, split.Call, split.NextOffset) == (thread, call, wanted.Offset))
-                return await AppendAsync(request, file, call, split.RemainingBytes, split.Loan);
-            if (split.Loan is not null)
-                End(file, split.Loan);
+                return await AppendAsync(request, file, call, split.RemainingBytes, split.Lease);
+            if (split.Lease is not null)
+                End(file, split.Lease);
         }
 
         if (call.Appends ?? hasAppendFlag)
         {
             ulong callBytes = await _calls.MeasureAsync(thread, call, (int)wanted.Length);
-            return await AppendAsync(request, file, call, callBytes, loan: null);
+            return await AppendAsync(request, file, call, callBytes, lease: null);
         }
 
         if (!call.IsKnown && isAtEnd && await PutAtEndAsync(request, file) is { Error: not FsError.Stale } written)
@@ -108,13 +108,13 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         return outcome;
     }
 
-    private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags traits)
+    private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags flags)
     {
         while (await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None)
         {
             try
             {
-                if (await PutLockedAsync(request, file, isAppend: false, traits) is { Error: not FsError.Offline } done)
+                if (await PutLockedAsync(request, file, isAppend: false, flags) is { Error: not FsError.Offline } done)
                     return done;
             }
             finally
@@ -131,18 +131,18 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
     // If a lease is passed in, the caller already holds the file's mutex.
     private async ValueTask<Outcome> AppendAsync(
-        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? loan)
+        FuseRequest request, OpenFileState file, WriteCall call, ulong remainingBytes, PageCacheLease? lease)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; loan is not null || await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None; loan = null)
+        for (; lease is not null || await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None; lease = null)
         {
             SplitAppend? split = null;
             try
             {
                 var refusal = FsError.None;
-                if (needsLoan && loan is null)
-                    (refusal, loan) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
+                if (needsLoan && lease is null)
+                    (refusal, lease) = await fs.BorrowAsync(file.Ino, LockMode.Write, pages, request.Interrupted);
                 if (refusal != FsError.None)
                     return new Outcome(refusal);
                 var outcome = await PutLockedAsync(request, file, isAppend: true, WriteFlags.None);
@@ -151,7 +151,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 if (outcome.Written == wanted.Length && remainingBytes > wanted.Length)
                 {
                     split = new SplitAppend(
-                        request.Header.Pid, call, wanted.Offset + wanted.Length, remainingBytes - wanted.Length, loan);
+                        request.Header.Pid, call, wanted.Offset + wanted.Length, remainingBytes - wanted.Length, lease);
                     Volatile.Write(ref file.Append, split);
                     _ = ExpireAsync(file, split, outcome.SizeBytes);
                 }
@@ -162,7 +162,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             finally
             {
                 if (split is null)
-                    End(file, loan);
+                    End(file, lease);
             }
 
             if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
@@ -174,7 +174,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
     // The kernel has dropped the pages of the range, but it may have read one again and would write that back later.
     private async ValueTask<Outcome> PutLockedAsync(
-        FuseRequest request, OpenFileState file, bool isAppend, WriteFlags traits)
+        FuseRequest request, OpenFileState file, bool isAppend, WriteFlags flags)
     {
         var wanted = request.Arguments<FuseWriteIn>();
         var bytes = request.Payload[..(int)wanted.Length];
@@ -182,7 +182,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
         if (file.HasPages && await fs.GetAttributesAsync(file.Ino, default) is (FsError.None, var before))
             await pages.DropAsync(file, OpenFileState.PagesOf(isAppend ? before.Size : wanted.Offset, wanted.Length));
         var outcome = default(Outcome);
-        for (; outcome.Written < bytes.Length; traits = WriteFlags.None)
+        for (; outcome.Written < bytes.Length; flags = WriteFlags.None)
         {
             var (error, written, item) = await fs.WritePieceAsync(
                 file.Ino,
@@ -190,7 +190,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
                 bytes[outcome.Written..],
                 isAppend,
                 clearsSetId,
-                traits | WriteFlags.NeverWaits,
+                flags | WriteFlags.NeverWaits,
                 request.Interrupted);
             if (error != FsError.None)
                 return outcome.Written > 0 ? outcome : new Outcome(error);
@@ -218,21 +218,21 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             await Task.Delay(PollMs);
             if (!ReferenceEquals(Volatile.Read(ref file.Append), split))
                 return;
-            hasLeft = _calls.HasLeft(split.Thread, split.Call);
+            hasLeft = _calls.HasReturned(split.Thread, split.Call);
         }
 
         // The late rest of a call must not be taken for the start of the next one.
-        var remaining = hasLeft ? null : split with { Loan = null };
+        var remaining = hasLeft ? null : split with { Lease = null };
         if (!ReferenceEquals(Interlocked.CompareExchange(ref file.Append, remaining, split), split))
             return;
-        End(file, split.Loan);
+        End(file, split.Lease);
         await notices.OnExtendedAsync(file.Ino, sizeBytes);
     }
 
-    private void End(OpenFileState file, PageCacheLease? loan)
+    private void End(OpenFileState file, PageCacheLease? lease)
     {
-        if (loan is not null)
-            fs.EndFetch(loan);
+        if (lease is not null)
+            fs.EndFetch(lease);
         file.AsyncMutex.Leave();
     }
 

@@ -205,9 +205,9 @@ internal sealed class FuseMountPoint
             var device = FuseNative.ReceiveHandle(mine);
             if (!device.IsInvalid)
                 return device;
-            string said = helper.StandardError.ReadToEnd().Trim();
+            string stderr = helper.StandardError.ReadToEnd().Trim();
             helper.WaitForExit();
-            throw new FuseException($"Cannot mount on {Directory}. {said}".TrimEnd());
+            throw new FuseException($"Cannot mount on {Directory}. {stderr}".TrimEnd());
         }
     }
 
@@ -242,9 +242,9 @@ internal sealed class FuseMountPoint
     {
         string[] arguments = isForced ? ["-u", "-z", "--", Directory] : ["-u", "--", Directory];
         using var helper = StartHelper(new ProcessStartInfo("fusermount3", arguments) { RedirectStandardError = true });
-        string said = helper.StandardError.ReadToEnd().Trim();
+        string stderr = helper.StandardError.ReadToEnd().Trim();
         helper.WaitForExit();
-        return helper.ExitCode == 0 ? null : said;
+        return helper.ExitCode == 0 ? null : stderr;
     }
 
     private static Process StartHelper(ProcessStartInfo start)

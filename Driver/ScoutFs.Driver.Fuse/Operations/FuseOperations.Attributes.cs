@@ -167,7 +167,7 @@ internal sealed partial class FuseOperations
         ulong ino, ulong size, CancellationToken interrupted)
     {
         var (error, item) = _deferred.Has(ino)
-            ? await _deferred.CutAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
+            ? await _deferred.SetSizeAsync(ino, size, () => _fs.TruncateAsync(ino, size, interrupted))
             : await _fs.TruncateAsync(ino, size, interrupted);
         if (_notices is not null && error == FsError.None)
             await _notices.OnTruncatedAsync(ino, size);

@@ -26,7 +26,7 @@ internal sealed partial class FuseOperations
     {
         var wanted = request.Arguments<FuseReadIn>();
         bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
-        var space = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
+        var space = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
         int used = 0;
         if (wanted.Offset < 2)
         {
@@ -38,7 +38,7 @@ internal sealed partial class FuseOperations
                 return;
             }
 
-            await _fs.NoteAccessAsync(request.Header.Node, request.Interrupted);
+            await _fs.UpdateAtimeAsync(request.Header.Node, request.Interrupted);
             if (wanted.Offset == 0)
                 AddDots(space.Span, ref used, isPlus, request.Header.Node, 1);
             AddDots(space.Span, ref used, isPlus, parent, 2);
@@ -51,7 +51,7 @@ internal sealed partial class FuseOperations
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else
-            request.ReplyRoom(used);
+            request.ReplyBuffered(used);
     }
 
     private async ValueTask<ulong> FindLastPosAsync(FuseRequest request, bool isStart)

@@ -28,7 +28,7 @@ internal sealed partial class FuseOperations
     {
         var wanted = request.Arguments<FuseReadIn>();
         var (ino, thread) = (request.Header.Node, request.Header.Pid);
-        var target = request.RoomFor((int)wanted.Length)[..(int)wanted.Length];
+        var target = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
         bool isDirect = _options.IsShared
             ? (wanted.ReadFlags & FuseReadIn.HasOwner) != 0
             : IsDirect(wanted.FileFlags);
@@ -66,7 +66,7 @@ internal sealed partial class FuseOperations
         }
 
         _ = Interlocked.Add(ref _readBytes, (ulong)read);
-        request.ReplyRoom(read);
+        request.ReplyBuffered(read);
 
         ValueTask<(FsError Error, int Read)> FetchAsync(bool waitsForStaging) => pages is null
             ? _fs.ReadAsync(ino, wanted.Offset, target, waitsForStaging, request.Interrupted, isAccess)
@@ -178,15 +178,15 @@ internal sealed partial class FuseOperations
             bytes = bytes[..await _pages.CountWithinAsync(ino, offset, bytes.Length)];
         if (bytes.IsEmpty)
             return FsError.None;
-        var traits = _mtimeGuard.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
+        var flags = _mtimeGuard.AreOlder(ino) ? WriteFlags.KeepsTime : WriteFlags.None;
         var error = _deferred.Has(ino)
             ? FsError.Offline
-            : await _fs.WriteBackAsync(ino, offset, bytes, traits | WriteFlags.NeverWaits, default);
+            : await _fs.WriteBackAsync(ino, offset, bytes, flags | WriteFlags.NeverWaits, default);
         if (error == FsError.Offline)
         {
-            error = _deferred.TryAdd(ino, offset, bytes, traits)
+            error = _deferred.TryAdd(ino, offset, bytes, flags)
                 ? FsError.None
-                : await _fs.WriteBackAsync(ino, offset, bytes, traits, interrupted);
+                : await _fs.WriteBackAsync(ino, offset, bytes, flags, interrupted);
         }
 
         // After a failed writeback the kernel keeps the pages, and all readers would see them.

@@ -51,9 +51,9 @@ internal sealed partial class FuseOperations
         ReplyFlags(request, item, isExtended, (int)wanted.RoomBytes);
     }
 
-    private static void ReplyFlags(FuseRequest request, in InodeItem item, bool isExtended, int roomBytes)
+    private static void ReplyFlags(FuseRequest request, in InodeItem item, bool isExtended, int bufferBytes)
     {
-        Span<byte> flags = stackalloc byte[Math.Min(roomBytes, 64)];
+        Span<byte> flags = stackalloc byte[Math.Min(bufferBytes, 64)];
         flags.Clear();
         uint immutable = isExtended ? ExtendedImmutable : Immutable;
         _ = BinaryPrimitives.TryWriteUInt32LittleEndian(flags, InodeAccess.IsRetained(item) ? immutable : 0);

@@ -77,9 +77,9 @@ internal sealed partial class FuseOperations
     private static void ReplyResult(FuseRequest request, int result, ReadOnlySpan<byte> returned)
     {
         int headBytes = Unsafe.SizeOf<FuseIoctlOut>();
-        var space = request.RoomFor(headBytes + returned.Length).Span;
+        var space = request.GetBuffer(headBytes + returned.Length).Span;
         MemoryMarshal.Write(space, new FuseIoctlOut { Result = result });
         returned.CopyTo(space[headBytes..]);
-        request.ReplyRoom(headBytes + returned.Length);
+        request.ReplyBuffered(headBytes + returned.Length);
     }
 }

@@ -119,12 +119,12 @@ internal sealed partial class FuseOperations
         uint mode = (wanted.Mode & FileMode.PermissionMask) | FileMode.Regular;
         do
         {
-            ulong countGrants = _notices is null ? 0 : _fs.GrantCount;
+            ulong grantCount = _notices is null ? 0 : _fs.GrantCount;
             await MakeAsync(request, isUnnamed ? default : request.Name, mode, 0, default, wanted.Umask);
             if (request.Errno != 0)
                 continue;
             _pages?.Files.Open(request.EntryNode, AccessOf(request)).IsLinkable = isUnnamed;
-            _notices?.OnCreated(request.EntryNode, countGrants);
+            _notices?.OnCreated(request.EntryNode, grantCount);
             AddOpenOut(request);
         }
         while (_pages is not null && request.Errno == ErrnoMap.Exists && (wanted.Flags & FuseCreateIn.Exclusive) == 0
@@ -193,8 +193,8 @@ internal sealed partial class FuseOperations
         int entryBytes = request.ReplyBytes;
         int bytes = entryBytes + System.Runtime.CompilerServices.Unsafe.SizeOf<FuseOpenOut>();
         var opened = _pages is null ? default : SharedFile(AccessOf(request));
-        System.Runtime.InteropServices.MemoryMarshal.Write(request.RoomFor(bytes).Span[entryBytes..bytes], opened);
-        request.ReplyRoom(bytes);
+        System.Runtime.InteropServices.MemoryMarshal.Write(request.GetBuffer(bytes).Span[entryBytes..bytes], opened);
+        request.ReplyBuffered(bytes);
     }
 
     private async ValueTask MakeAsync(
@@ -283,7 +283,7 @@ internal sealed partial class FuseOperations
             return;
         }
 
-        await _fs.NoteAccessAsync(request.Header.Node, request.Interrupted);
+        await _fs.UpdateAtimeAsync(request.Header.Node, request.Interrupted);
         request.Reply(target);
     }
 }

@@ -248,7 +248,7 @@ internal sealed partial class FuseOperations
         if (request.EntryNode != 0)
             Close(request.EntryNode, 1);
         if (request.Header.Opcode == FuseOpcode.ReadDirPlus && request.Errno == 0)
-            CloseListed(request.RoomFor(request.ReplyBytes).Span[..request.ReplyBytes]);
+            CloseListed(request.GetBuffer(request.ReplyBytes).Span[..request.ReplyBytes]);
     }
 
     /// <summary>Isolates the mount after an internal error in the engine, so that nothing more is written.</summary>

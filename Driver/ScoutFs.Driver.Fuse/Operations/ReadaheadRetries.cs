@@ -21,7 +21,7 @@ internal sealed class ReadaheadRetries
     // The kernel retries immediately. A later read is a new attempt by the application.
     private const int SameReadMs = 100;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<uint, (ulong Ino, ulong Offset, ulong End)> _byThread = [];
     private readonly Dictionary<uint, (ulong Ino, ulong Offset, FsError Error, long Time)> _failures = [];
     private volatile bool _hasAny;
@@ -36,7 +36,7 @@ internal sealed class ReadaheadRetries
     public bool IsWanted(uint thread, ulong ino, ulong offset, uint length)
     {
         ulong end = offset + length;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_byThread.Remove(thread, out var refused) && refused.Ino == ino
                 && refused.Offset <= offset && end <= refused.End)
@@ -58,7 +58,7 @@ internal sealed class ReadaheadRetries
     {
         if (!_hasAny)
             return false;
-        lock (_latch)
+        lock (_mutex)
         {
             bool wasRefused = _byThread.Remove(thread);
             _hasAny = _byThread.Count > 0;
@@ -69,7 +69,7 @@ internal sealed class ReadaheadRetries
     /// <summary>Records that the agent failed the recall for a single-page read.</summary>
     public void AddFailure(uint thread, ulong ino, ulong offset, FsError error)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_failures.Count >= MaxThreads)
                 _failures.Clear();
@@ -84,7 +84,7 @@ internal sealed class ReadaheadRetries
         error = FsError.None;
         if (!_hasFailures)
             return false;
-        lock (_latch)
+        lock (_mutex)
         {
             bool isFound = _failures.Remove(thread, out var failure);
             _hasFailures = _failures.Count > 0;

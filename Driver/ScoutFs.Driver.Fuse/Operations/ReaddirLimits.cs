@@ -14,14 +14,14 @@ internal sealed class ReaddirLimits
 {
     private const int MaxDirectories = 4096;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, ulong> _lastPositions = new(MaxDirectories);
 
     /// <summary>Finds the last position of a listing in progress.</summary>
     /// <returns>False if none is recorded.</returns>
     public bool TryFind(ulong directory, out ulong lastPos)
     {
-        lock (_latch)
+        lock (_mutex)
             return _lastPositions.TryGetValue(directory, out lastPos);
     }
 
@@ -31,7 +31,7 @@ internal sealed class ReaddirLimits
     /// <returns>Its last position.</returns>
     public ulong Begin(ulong directory, ulong nextPos)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_lastPositions.Count >= MaxDirectories)
                 _lastPositions.Clear();

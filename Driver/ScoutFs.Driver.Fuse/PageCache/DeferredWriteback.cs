@@ -27,12 +27,12 @@ internal sealed class DeferredWriteback
     private readonly FileSystem _fs;
     private readonly SelfMountFiles _files;
     private readonly PendingWriteOverlay _pendingWrites;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, DeferredFile> _deferred = [];
 
     // The error of each file whose deferred writes were lost, kept until the next fsync reports it.
     private readonly Dictionary<ulong, FsError> _losses = [];
-    private volatile int _countLosses;
+    private volatile int _lossCount;
     private volatile int _count;
     private long _bytes;
     private ulong _lastWaiter;
@@ -60,7 +60,7 @@ internal sealed class DeferredWriteback
     {
         if (_count == 0)
             return false;
-        lock (_latch)
+        lock (_mutex)
             return _deferred.ContainsKey(ino);
     }
 
@@ -68,11 +68,11 @@ internal sealed class DeferredWriteback
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The bytes; copied.</param>
-    /// <param name="traits">Flags of the write.</param>
+    /// <param name="flags">Flags of the write.</param>
     /// <returns>False if the queue is full or the mount has ended.</returns>
-    public bool TryAdd(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits)
+    public bool TryAdd(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags flags)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isOver || _bytes + bytes.Length > MaxBytes)
                 return false;
@@ -80,12 +80,12 @@ internal sealed class DeferredWriteback
             var write = _pendingWrites.Add(ino, offset, bytes.ToArray());
             if (_deferred.TryGetValue(ino, out var file))
             {
-                file.Writes.Add((write, traits));
+                file.Writes.Add((write, flags));
                 return true;
             }
 
             file = new DeferredFile(ino);
-            file.Writes.Add((write, traits));
+            file.Writes.Add((write, flags));
             _deferred.Add(ino, file);
             _count++;
             Watchers.Begun();
@@ -102,12 +102,12 @@ internal sealed class DeferredWriteback
     /// <summary>Returns and clears the error with which deferred writes of a file were lost, or None.</summary>
     public FsError TakeLoss(ulong ino)
     {
-        if (_countLosses == 0)
+        if (_lossCount == 0)
             return FsError.None;
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _losses.Remove(ino, out var error);
-            _countLosses = _losses.Count;
+            _lossCount = _losses.Count;
             return error;
         }
     }
@@ -122,7 +122,7 @@ internal sealed class DeferredWriteback
         if (_count == 0)
             return FsError.None;
         DeferredFile? file;
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_deferred.TryGetValue(ino, out file))
                 return FsError.None;
@@ -143,7 +143,7 @@ internal sealed class DeferredWriteback
         {
             if (isAlone)
             {
-                lock (_latch)
+                lock (_mutex)
                     file.Waiter = 0;
             }
         }
@@ -156,7 +156,7 @@ internal sealed class DeferredWriteback
         while (true)
         {
             Task ended;
-            lock (_latch)
+            lock (_mutex)
             {
                 if (!_deferred.TryGetValue(ino, out var file))
                     return true;
@@ -175,7 +175,7 @@ internal sealed class DeferredWriteback
     {
         if (_count == 0)
             return 0;
-        lock (_latch)
+        lock (_mutex)
             return _deferred.TryGetValue(ino, out var file) ? file.Waiter : 0;
     }
 
@@ -184,12 +184,12 @@ internal sealed class DeferredWriteback
     /// <param name="size">The new size.</param>
     /// <param name="resize">Changes the size.</param>
     /// <returns>The result of <paramref name="resize"/>.</returns>
-    public async ValueTask<(FsError Error, InodeItem Item)> CutAsync(
+    public async ValueTask<(FsError Error, InodeItem Item)> SetSizeAsync(
         ulong ino, ulong size, Func<ValueTask<(FsError Error, InodeItem Item)>> resize)
     {
         DeferredFile? file;
         Task? idle = null;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_deferred.TryGetValue(ino, out file))
                 idle = file.PauseAsync();
@@ -199,7 +199,7 @@ internal sealed class DeferredWriteback
             return await resize();
         await idle!;
         var (error, item) = await resize();
-        lock (_latch)
+        lock (_mutex)
         {
             for (int i = file.Writes.Count - 1; i >= 0 && error == FsError.None; i--)
                 CutAt(size, file, i);
@@ -212,19 +212,19 @@ internal sealed class DeferredWriteback
     /// <summary>Keeps the deferred writes of a file from replacing an mtime that an application has just set.</summary>
     public void KeepTime(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_deferred.TryGetValue(ino, out var file))
                 return;
             for (int i = 0; i < file.Writes.Count; i++)
-                file.Writes[i] = (file.Writes[i].Write, file.Writes[i].Traits | WriteFlags.KeepsTime);
+                file.Writes[i] = (file.Writes[i].Write, file.Writes[i].Flags | WriteFlags.KeepsTime);
         }
     }
 
     /// <summary>Called when the mount ends. Writes that still wait for a recall are lost.</summary>
-    public void GiveUp()
+    public void Abandon()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isOver = true;
             foreach (var file in _deferred.Values)
@@ -256,7 +256,7 @@ internal sealed class DeferredWriteback
         catch (Exception failure)
         {
             _fs.Isolate($"Internal error during mmap writeback: {failure.Message}");
-            lock (_latch)
+            lock (_mutex)
             {
                 foreach (var (write, _) in file.Writes)
                     _pendingWrites.Remove(write);
@@ -270,10 +270,10 @@ internal sealed class DeferredWriteback
         while (true)
         {
             PendingWrite? next = null;
-            var traits = WriteFlags.None;
+            var flags = WriteFlags.None;
             Task resumed;
             CancellationToken stop;
-            lock (_latch)
+            lock (_mutex)
             {
                 resumed = file.WaitForResumeAsync();
                 if (resumed.IsCompleted)
@@ -284,7 +284,7 @@ internal sealed class DeferredWriteback
                         return;
                     }
 
-                    (next, traits) = file.Writes[0];
+                    (next, flags) = file.Writes[0];
                 }
 
                 stop = _isOver ? new CancellationToken(canceled: true) : file.Stop.Token;
@@ -296,15 +296,15 @@ internal sealed class DeferredWriteback
                 continue;
             }
 
-            var error = await _fs.WriteBackAsync(file.Ino, next.Offset, next.Bytes, traits, stop);
-            lock (_latch)
+            var error = await _fs.WriteBackAsync(file.Ino, next.Offset, next.Bytes, flags, stop);
+            lock (_mutex)
             {
                 if (error == FsError.Cancelled && !_isOver)
                     continue;
                 file.Writes.RemoveAt(0);
                 _bytes -= next.Bytes.Length;
                 if (error != FsError.None && _losses.TryAdd(file.Ino, error))
-                    _countLosses = _losses.Count;
+                    _lossCount = _losses.Count;
             }
 
             _pendingWrites.Remove(next);
@@ -321,7 +321,7 @@ internal sealed class DeferredWriteback
         Watchers.Ended();
     }
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private sealed class DeferredFile(ulong ino)
     {
         private int _pauses;
@@ -332,7 +332,7 @@ internal sealed class DeferredWriteback
 
         public ulong Ino { get; } = ino;
 
-        public List<(PendingWrite Write, WriteFlags Traits)> Writes { get; } = [];
+        public List<(PendingWrite Write, WriteFlags Flags)> Writes { get; } = [];
 
         public CancellationTokenSource Stop { get; private set; } = new();
 

@@ -38,7 +38,7 @@ internal sealed class InFlightWrites
     {
         var change = new Change(Interlocked.Increment(ref _lastId), ino, offset, bytes, isOfPages);
         var group = _groups[ino % GroupCount];
-        lock (group.Latch)
+        lock (group.SyncRoot)
         {
             foreach (var other in group.Changes)
             {
@@ -56,7 +56,7 @@ internal sealed class InFlightWrites
     public void End(ulong ino, long id)
     {
         var group = _groups[ino % GroupCount];
-        lock (group.Latch)
+        lock (group.SyncRoot)
         {
             int index = 0;
             while (group.Changes[index].Id != id)
@@ -78,7 +78,7 @@ internal sealed class InFlightWrites
 
     private sealed class Group
     {
-        public readonly Lock Latch = new();
+        public readonly Lock SyncRoot = new();
         public readonly List<Change> Changes = [];
     }
 

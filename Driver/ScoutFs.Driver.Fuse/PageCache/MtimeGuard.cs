@@ -27,7 +27,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
     private const int ExpectedMs = 600_000;
     private const int UnexpectedMs = 2000;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
     // When each file's mtime was set.
     private readonly Dictionary<ulong, long> _times = [];
@@ -39,7 +39,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
     public void Add(ulong ino)
     {
         long now = Environment.TickCount64;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_times.Count >= MaxFiles)
                 _times.Clear();
@@ -56,7 +56,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
     public bool AreOlder(ulong ino)
     {
         long now = Environment.TickCount64;
-        lock (_latch)
+        lock (_mutex)
         {
             _expectedUntilMs = now + ExpectedMs;
             return _times.TryGetValue(ino, out long time) && now - time < UnexpectedMs;
@@ -69,7 +69,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
         {
             await Task.Delay(BatchMs);
             long now = Environment.TickCount64;
-            lock (_latch)
+            lock (_mutex)
             {
                 if (_times.Count == 0)
                 {
@@ -82,7 +82,7 @@ internal sealed class MtimeGuard(SelfMountFiles files)
             }
 
             _ = await Task.WhenAny(files.WriteOutAsync([.. _batch]), Task.Delay(TimeoutMs));
-            lock (_latch)
+            lock (_mutex)
             {
                 foreach (ulong ino in _batch)
                 {

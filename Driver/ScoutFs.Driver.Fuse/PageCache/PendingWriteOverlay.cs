@@ -12,7 +12,7 @@ namespace ScoutFs.Driver.Fuse.PageCache;
 /// </remarks>
 internal sealed class PendingWriteOverlay
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, List<PendingWrite>> _byIno = [];
     private volatile int _count;
 
@@ -23,7 +23,7 @@ internal sealed class PendingWriteOverlay
     public PendingWrite Add(ulong ino, ulong offset, ReadOnlyMemory<byte> bytes)
     {
         var write = new PendingWrite(ino, offset, bytes);
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_byIno.TryGetValue(ino, out var writes))
                 _byIno.Add(ino, writes = []);
@@ -37,7 +37,7 @@ internal sealed class PendingWriteOverlay
     /// <summary>Unregisters a write that the engine has accepted or rejected.</summary>
     public void Remove(PendingWrite write)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var writes = _byIno[write.Ino];
             _ = writes.Remove(write);
@@ -53,7 +53,7 @@ internal sealed class PendingWriteOverlay
     {
         if (_count == 0)
             return null;
-        lock (_latch)
+        lock (_mutex)
             return _byIno.TryGetValue(ino, out var writes) ? [.. writes] : null;
     }
 
@@ -68,7 +68,7 @@ internal sealed class PendingWriteOverlay
     {
         if (before is null && _count == 0)
             return true;
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var write in before ?? [])
             {

@@ -105,9 +105,9 @@ internal sealed class SelfMountFiles
         int thread = Libc.CurrentThread();
         _holds[thread] = hold;
         if (hold.Range is var (offset, length))
-            FuseNative.AskForHole(handle, offset, length);
+            FuseNative.PunchHole(handle, offset, length);
         else
-            FuseNative.AskForData(handle);
+            FuseNative.SeekToData(handle);
         _ = _holds.TryRemove(thread, out _);
         hold.After?.Invoke(handle);
     }

@@ -18,10 +18,10 @@ namespace ScoutFs.Driver.Fuse.Protocol;
 internal sealed class FuseNotifier(SafeFileHandle? device)
 {
     private readonly BlockingThreads _threads = new(sharesHandles: false, (int)(device?.DangerousGetHandle() ?? 0));
-    private int _countInFlight;
+    private int _inFlightCount;
 
     /// <summary>A notification is in flight.</summary>
-    public bool IsBusy => Volatile.Read(ref _countInFlight) > 0;
+    public bool IsBusy => Volatile.Read(ref _inFlightCount) > 0;
 
     /// <summary>Sends a notification about no inode, which only an unmount in progress can block.</summary>
     /// <param name="interval">Time between checks.</param>
@@ -113,7 +113,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         MemoryMarshal.Write(target, new FuseOutHeader { Length = (uint)(bytes + unreadableBytes), Error = kind });
         MemoryMarshal.Write(target[headerBytes..], in body);
         tail.CopyTo(target[(bytes - tail.Length)..]);
-        _ = Interlocked.Increment(ref _countInFlight);
+        _ = Interlocked.Increment(ref _inFlightCount);
         try
         {
             return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0
@@ -126,7 +126,7 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         }
         finally
         {
-            _ = Interlocked.Decrement(ref _countInFlight);
+            _ = Interlocked.Decrement(ref _inFlightCount);
         }
     }
 }

@@ -17,11 +17,11 @@ namespace ScoutFs.Driver.Fuse.Protocol;
     Justification = "A source without a timer holds no resources, and may be canceled after its request ends.")]
 internal abstract class FuseRequest
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly byte[] _arguments = new byte[MaxArgumentBytes];
     private CancellationTokenSource _interrupt = new();
 
-    // Guarded by _latch: the unique ID of the request in flight, or 0, and whether it was interrupted.
+    // Guarded by _mutex: the unique ID of the request in flight, or 0, and whether it was interrupted.
     private ulong _unique;
     private bool _isInterrupted;
     private ulong _lastSeen;
@@ -63,14 +63,14 @@ internal abstract class FuseRequest
         ReplyBytes = 0;
         HasNoReply = false;
         EntryNode = 0;
-        lock (_latch)
+        lock (_mutex)
             _unique = header.Unique;
     }
 
     /// <summary>Ends the request, so that later interrupts do not affect it.</summary>
     public void End()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _unique = 0;
             if (!_isInterrupted)
@@ -85,14 +85,14 @@ internal abstract class FuseRequest
     /// <summary>Whether the given request is in flight in this object. Thread-safe.</summary>
     public bool Is(ulong unique)
     {
-        lock (_latch)
+        lock (_mutex)
             return _unique == unique;
     }
 
     /// <summary>Whether the current request was already in flight at the previous call. Thread-safe.</summary>
     public bool HasLasted(out ulong unique)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             bool hasLasted = _unique != 0 && _unique == _lastSeen;
             unique = _lastSeen = _unique;
@@ -105,7 +105,7 @@ internal abstract class FuseRequest
     public bool TryDescribe(out ProgramRequest request)
     {
         request = default;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_unique == 0)
                 return false;
@@ -125,7 +125,7 @@ internal abstract class FuseRequest
     /// <summary>Cancels the given request if it is still in flight in this object. Thread-safe.</summary>
     public bool Interrupt(ulong unique)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             // 0 means no request. Callers that interrupt every request object may pass it.
             if (_unique == 0 || _unique != unique)
@@ -154,7 +154,7 @@ internal abstract class FuseRequest
 
     /// <summary>Returns the buffer for the reply's payload, aligned for direct I/O.</summary>
     /// <param name="bytes">Required size, at most the maximum transfer size.</param>
-    public abstract Memory<byte> RoomFor(int bytes);
+    public abstract Memory<byte> GetBuffer(int bytes);
 
     /// <summary>Replies with an error; None is success without a payload.</summary>
     public void Reply(FsError error) => Fail(ErrnoMap.Of(error));
@@ -172,11 +172,11 @@ internal abstract class FuseRequest
     {
         Errno = 0;
         ReplyBytes = Unsafe.SizeOf<T>();
-        MemoryMarshal.Write(RoomFor(ReplyBytes).Span, value);
+        MemoryMarshal.Write(GetBuffer(ReplyBytes).Span, value);
     }
 
-    /// <summary>Replies with the bytes that were written to <see cref="RoomFor"/>.</summary>
-    public void ReplyRoom(int bytes)
+    /// <summary>Replies with the bytes that were written to <see cref="GetBuffer"/>.</summary>
+    public void ReplyBuffered(int bytes)
     {
         Errno = 0;
         ReplyBytes = bytes;
@@ -185,8 +185,8 @@ internal abstract class FuseRequest
     /// <summary>Replies with a copy of the bytes.</summary>
     public void Reply(ReadOnlySpan<byte> bytes)
     {
-        bytes.CopyTo(RoomFor(bytes.Length).Span);
-        ReplyRoom(bytes.Length);
+        bytes.CopyTo(GetBuffer(bytes.Length).Span);
+        ReplyBuffered(bytes.Length);
     }
 
     /// <summary>Marks the request as one that has no reply.</summary>

@@ -16,13 +16,13 @@ internal sealed class FuseTransferBuffers
     private const int BufferBytes = HeadBytes + FuseWire.MaxTransferBytes + 4096;
     private const int MaxIdle = 64;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Stack<Memory<byte>> _idle = new();
 
     /// <summary>Rents a buffer, which is not cleared.</summary>
     public Memory<byte> Rent()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_idle.TryPop(out var buffer))
                 return buffer;
@@ -36,7 +36,7 @@ internal sealed class FuseTransferBuffers
     {
         if (buffer.IsEmpty)
             return;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_idle.Count < MaxIdle)
                 _idle.Push(buffer);

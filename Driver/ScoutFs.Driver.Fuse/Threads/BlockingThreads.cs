@@ -23,7 +23,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
     [ThreadStatic]
     private static SharedFdThread? _companionOfThread;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly List<Worker> _idle = [];
 
     /// <summary>A helper thread that can use the calling worker's descriptors while the worker is blocked.</summary>
@@ -41,7 +41,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
     {
         if (!sharesHandles)
             CompletionThread.Require();
-        lock (_latch)
+        lock (_mutex)
         {
             if (_idle.Count > 0)
             {
@@ -85,7 +85,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
             do
             {
                 worker.Next();
-                lock (_latch)
+                lock (_mutex)
                     _idle.Add(worker);
             }
             while (worker.Wake.Wait(IdleTime) || !Leave(worker));
@@ -97,7 +97,7 @@ internal sealed class BlockingThreads(bool sharesHandles = true, int kept = 0)
     // A worker that is no longer in the idle list has been assigned a call and is about to be woken.
     private bool Leave(Worker worker)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_idle.Remove(worker))
                 return true;

@@ -8,7 +8,7 @@ namespace ScoutFs.Driver.Fuse.Threads;
 /// <remarks>Any thread may submit work, but only one item at a time.</remarks>
 internal sealed class SharedFdThread
 {
-    private readonly object _latch = new();
+    private readonly object _mutex = new();
     private (Action Work, TaskCompletionSource Done)? _next;
     private bool _isOver;
 
@@ -19,10 +19,10 @@ internal sealed class SharedFdThread
     public Task RunAsync(Action work)
     {
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_latch)
+        lock (_mutex)
         {
             _next = (work, done);
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
         }
 
         return done.Task;
@@ -31,10 +31,10 @@ internal sealed class SharedFdThread
     /// <summary>Stops the thread; called when its owner exits.</summary>
     public void End()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isOver = true;
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
         }
     }
 
@@ -56,10 +56,10 @@ internal sealed class SharedFdThread
 
     private (Action Work, TaskCompletionSource Done)? Take()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             while (_next is null && !_isOver)
-                _ = Monitor.Wait(_latch);
+                _ = Monitor.Wait(_mutex);
             var next = _next;
             _next = null;
             return next;

@@ -29,13 +29,13 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
     private readonly SafeFileHandle _device;
     private readonly Timer _timer;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
     // Interlocked.
     private long _lastMs;
     private int _strides;
 
-    // Written under _latch.
+    // Written under _mutex.
     private volatile bool _isAwake;
     private bool _isDisposed;
 
@@ -79,7 +79,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isDisposed = true;
             _timer.Dispose();
@@ -89,7 +89,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
     private void KeepAwake()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isAwake || _isDisposed)
                 return;
@@ -101,7 +101,7 @@ internal sealed unsafe class CpuLatencyRequest : IDisposable
 
     private void Poll()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isDisposed)
                 return;

@@ -75,7 +75,7 @@ internal sealed partial class FuseConnection : IDisposable
     /// <summary>Cancels background work after the kernel has closed the connection.</summary>
     public void EndWaits()
     {
-        _operations.Parked.GiveUp();
+        _operations.Parked.Abandon();
         _operations.AtimeRefresher.End();
     }
 

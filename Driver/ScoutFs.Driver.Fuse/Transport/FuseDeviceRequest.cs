@@ -43,7 +43,7 @@ internal sealed class FuseDeviceRequest(FuseTransferBuffers buffers) : FuseReque
     }
 
     /// <inheritdoc/>
-    public override Memory<byte> RoomFor(int bytes)
+    public override Memory<byte> GetBuffer(int bytes)
     {
         if (bytes <= SmallBytes && _largeReply.IsEmpty)
             return _smallReply[FuseTransferBuffers.HeadBytes..];

@@ -27,8 +27,8 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     private readonly List<SafeFileHandle> _channels = [];
     private FusePollScheduler? _pollScheduler;
 
-    // Guarded by _latch. _all holds every request object ever created, so that an INTERRUPT can find its target.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex. _all holds every request object ever created, so that an INTERRUPT can find its target.
+    private readonly Lock _mutex = new();
     private readonly List<FuseDeviceRequest> _all = [];
     private readonly Stack<FuseDeviceRequest> _idle = new();
 
@@ -58,7 +58,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             Answer(request);
         }
 
-        GiveBack(request);
+        Relinquish(request);
         _buffers.Return(ref buffer);
     }
 
@@ -125,7 +125,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
             request = TakeIdle();
         }
 
-        GiveBack(request);
+        Relinquish(request);
         _buffers.Return(ref buffer);
 
         // The connection is closed, so cancel all pending requests.
@@ -139,7 +139,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     {
         await task;
         Answer(request);
-        GiveBack(request);
+        Relinquish(request);
         _connection.Leave();
     }
 
@@ -233,7 +233,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
 
     private FuseDeviceRequest TakeIdle()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_idle.TryPop(out var request))
                 return request;
@@ -243,22 +243,22 @@ internal sealed partial class FuseDeviceTransport : IDisposable
         }
     }
 
-    private void GiveBack(FuseDeviceRequest request)
+    private void Relinquish(FuseDeviceRequest request)
     {
         request.Release();
-        lock (_latch)
+        lock (_mutex)
             _idle.Push(request);
     }
 
     private FuseRequest[] List()
     {
-        lock (_latch)
+        lock (_mutex)
             return [.. _all];
     }
 
     private FuseRequest? Find(ulong unique)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var request in _all)
             {
@@ -272,7 +272,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
 
     private void InterruptAll()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var request in _all)
                 _ = request.Interrupt(request.Header.Unique);

@@ -23,9 +23,9 @@ internal sealed class FuseInterruptions
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private readonly Func<ulong, FuseRequest?> _find;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch: the requests to poll, each with the number of polls that did not find it.
+    // Guarded by _mutex: the requests to poll, each with the number of polls that did not find it.
     private readonly Dictionary<ulong, int> _noted = [];
     private bool _isPolling;
 
@@ -36,7 +36,7 @@ internal sealed class FuseInterruptions
     /// <summary>Records that the caller of a request received a signal.</summary>
     public void Add(ulong unique)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _noted[unique] = 0;
             if (_isPolling)
@@ -78,11 +78,11 @@ internal sealed class FuseInterruptions
         while (true)
         {
             ulong[] uniques;
-            lock (_latch)
+            lock (_mutex)
                 uniques = [.. _noted.Keys];
             foreach (ulong unique in uniques)
                 CheckCaller(unique);
-            lock (_latch)
+            lock (_mutex)
             {
                 if (_noted.Count == 0)
                 {
@@ -99,7 +99,7 @@ internal sealed class FuseInterruptions
     {
         var request = _find(unique);
         bool isOver = request is not null && IsCallerDying(request) && request.Interrupt(unique);
-        lock (_latch)
+        lock (_mutex)
         {
             // A request that disappears after it was found has completed. One that was never found may still be unread.
             int polls = request is null ? _noted[unique] + 1 : MaxPollsForUnknown;

@@ -22,14 +22,14 @@ internal sealed class FusePollScheduler
 
     private readonly bool _canSpin;
 
-    // Guarded by _latch, on which threads wait: the number of sleeping threads, and of pending wakeups.
-    private readonly object _latch = new();
+    // Guarded by _mutex, on which threads wait: the number of sleeping threads, and of pending wakeups.
+    private readonly object _mutex = new();
     private int _sleepers;
     private int _calls;
     private volatile bool _hasEnded;
 
     // The monitor thread waits on this while the transport is idle.
-    private readonly object _watchLatch = new();
+    private readonly object _watchMutex = new();
 
     // Interlocked flags: a poller exists; the poller is blocked in poll(2); the monitor thread is awake.
     private int _isTaken;
@@ -122,14 +122,14 @@ internal sealed class FusePollScheduler
     /// <summary>Wakes all threads, because no more requests will arrive.</summary>
     public void End()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _hasEnded = true;
-            Monitor.PulseAll(_latch);
+            Monitor.PulseAll(_mutex);
         }
 
-        lock (_watchLatch)
-            Monitor.Pulse(_watchLatch);
+        lock (_watchMutex)
+            Monitor.Pulse(_watchMutex);
     }
 
     // After a transfer, records whether a second thread would have helped, or was woken for nothing.
@@ -149,8 +149,8 @@ internal sealed class FusePollScheduler
         _ = Interlocked.Exchange(ref _isDozing, 0);
         if (Interlocked.Exchange(ref _isWatched, 1) == 0)
         {
-            lock (_watchLatch)
-                Monitor.Pulse(_watchLatch);
+            lock (_watchMutex)
+                Monitor.Pulse(_watchMutex);
         }
 
         // The wait was shorter than the maximum spin time, so spinning would have paid off.
@@ -161,13 +161,13 @@ internal sealed class FusePollScheduler
 
     private void Sleep()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _ = Interlocked.Increment(ref _sleepers);
 
             // Check _isTaken: a poller that left before it could see this sleeper has not woken it.
             while (!_hasEnded && _calls == 0 && Volatile.Read(ref _isTaken) != 0)
-                _ = Monitor.Wait(_latch);
+                _ = Monitor.Wait(_mutex);
             _calls = Math.Max(_calls - 1, 0);
             _ = Interlocked.Decrement(ref _sleepers);
         }
@@ -177,12 +177,12 @@ internal sealed class FusePollScheduler
     {
         if (Volatile.Read(ref _isTaken) != 0 || Volatile.Read(ref _sleepers) == 0)
             return;
-        lock (_latch)
+        lock (_mutex)
         {
             if (_calls >= _sleepers)
                 return;
             _calls++;
-            Monitor.Pulse(_latch);
+            Monitor.Pulse(_mutex);
         }
     }
 
@@ -190,10 +190,10 @@ internal sealed class FusePollScheduler
     {
         while (!_hasEnded)
         {
-            lock (_watchLatch)
+            lock (_watchMutex)
             {
                 while (!_hasEnded && Volatile.Read(ref _isWatched) == 0)
-                    _ = Monitor.Wait(_watchLatch);
+                    _ = Monitor.Wait(_watchMutex);
             }
 
             (long found, long empty) = (-1, -1);

@@ -53,7 +53,7 @@ internal sealed unsafe class FuseRingRequest : FuseRequest
     }
 
     /// <inheritdoc/>
-    public override Memory<byte> RoomFor(int bytes) => _payload;
+    public override Memory<byte> GetBuffer(int bytes) => _payload;
 
     /// <summary>Writes the reply's header; the payload is already in place.</summary>
     public void FinishReply()

@@ -26,8 +26,8 @@ internal sealed partial class FuseRingTransport : IDisposable
     private Timer? _killTimer;
     private volatile bool _isRefused;
 
-    // Guarded by _latch, on which the threads wait for the decision to start or exit.
-    private readonly object _latch = new();
+    // Guarded by _mutex, on which the threads wait for the decision to start or exit.
+    private readonly object _mutex = new();
     private bool? _isStarted;
 
     private FuseRingTransport(FuseConnection connection) => _connection = connection;
@@ -118,19 +118,19 @@ internal sealed partial class FuseRingTransport : IDisposable
 
     private void Decide(bool isStarted)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _isStarted ??= isStarted;
-            Monitor.PulseAll(_latch);
+            Monitor.PulseAll(_mutex);
         }
     }
 
     private bool WaitForStart()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             while (_isStarted is null)
-                _ = Monitor.Wait(_latch);
+                _ = Monitor.Wait(_mutex);
             return _isStarted.Value;
         }
     }

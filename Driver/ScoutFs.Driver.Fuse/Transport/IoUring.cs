@@ -87,7 +87,7 @@ internal sealed unsafe class IoUring : IDisposable
     public byte* AddCommand(byte opcode, int handle, ulong tag)
     {
         while (_unsubmitted > _commandMask)
-            MakeRoom();
+            MakeSpace();
         uint index = _tail & _commandMask;
         byte* command = _commands + (index * CommandBytes);
         new Span<byte>(command, CommandBytes).Clear();
@@ -135,7 +135,7 @@ internal sealed unsafe class IoUring : IDisposable
     }
 
     // The kernel rejects submissions while the completion queue overflows.
-    private void MakeRoom()
+    private void MakeSpace()
     {
         int errno = Submit(waitFor: 0);
         if (!IsPassing(errno))

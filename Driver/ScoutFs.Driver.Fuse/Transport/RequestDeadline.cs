@@ -25,7 +25,7 @@ internal sealed class RequestDeadline
     private const int MinSec = 15;
     private const int PollMs = 1000;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, (FuseRequest Request, long SinceMs)> _waiting = [];
     private readonly List<(FuseRequest Request, ulong Unique)> _late = [];
     private bool _isPolling;
@@ -64,7 +64,7 @@ internal sealed class RequestDeadline
     /// <summary>Starts tracking a pending request.</summary>
     public void Add(FuseRequest request)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _waiting[request.Header.Unique] = (request, Environment.TickCount64);
             if (_isPolling)
@@ -78,7 +78,7 @@ internal sealed class RequestDeadline
     /// <summary>Stops tracking a request that has completed.</summary>
     public void Remove(FuseRequest request)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _waiting.Remove(request.Header.Unique);
     }
 
@@ -88,7 +88,7 @@ internal sealed class RequestDeadline
         {
             await Task.Delay(PollMs);
             long now = Environment.TickCount64;
-            lock (_latch)
+            lock (_mutex)
             {
                 if (_waiting.Count == 0)
                 {

@@ -28,7 +28,7 @@ internal static class ExtendedAttributes
     public static ReadOnlySpan<byte> NameOf(ReadOnlySpan<byte> xattrName) => xattrName[Prefix.Length..];
 
     /// <summary>Whether an xattr is exposed as an EA. The private xattrs of Samba and this front end are not.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> xattrName)
+    public static bool Matches(ReadOnlySpan<byte> xattrName)
     {
         if (!xattrName.StartsWith(Prefix))
             return false;
@@ -61,7 +61,7 @@ internal static class ExtendedAttributes
                 return NtStatus.EaListInconsistent;
             var name = list.Slice(HeaderBytes, nameBytes);
             byte[] xattrName = XattrNameOf(name);
-            if (!IsOne(xattrName) || name.Contains((byte)0))
+            if (!Matches(xattrName) || name.Contains((byte)0))
                 return NtStatus.InvalidEaName;
 
             // If a name is repeated, the last entry wins.

@@ -22,7 +22,7 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
     private static readonly byte[] DeviceName = "user.$LXDEV"u8.ToArray();
 
     /// <summary>Whether an xattr name is one of the WSL attributes.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> xattrName) =>
+    public static bool Matches(ReadOnlySpan<byte> xattrName) =>
         ExtendedAttributes.AreEqual(xattrName, UidName) || ExtendedAttributes.AreEqual(xattrName, GidName)
         || ExtendedAttributes.AreEqual(xattrName, ModeName) || ExtendedAttributes.AreEqual(xattrName, DeviceName);
 
@@ -35,7 +35,7 @@ internal readonly record struct LinuxAttributes(uint? Uid, uint? Gid, uint? Mode
         for (int i = attributes.Count - 1; i >= 0; i--)
         {
             var (name, value) = attributes[i];
-            if (!IsOne(name))
+            if (!Matches(name))
                 continue;
             attributes.RemoveAt(i);
             if (value.Length == 0)

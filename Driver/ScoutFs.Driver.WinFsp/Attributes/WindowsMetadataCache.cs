@@ -37,7 +37,7 @@ internal sealed class WindowsMetadataCache
     /// <param name="ino">Inode number.</param>
     /// <param name="item">The inode, just read.</param>
     /// <param name="cancellationToken">Ends a wait.</param>
-    public ValueTask<(FsError Error, WindowsMetadata Traits)> GetAsync(
+    public ValueTask<(FsError Error, WindowsMetadata Metadata)> GetAsync(
         ulong ino, in InodeItem item, CancellationToken cancellationToken) =>
         Find(ino, item) is { } known ? new((FsError.None, known)) : ReadAsync(ino, item, cancellationToken);
 
@@ -54,7 +54,7 @@ internal sealed class WindowsMetadataCache
 
     /// <summary>Whether an overwrite removes the xattr of this name.</summary>
     public static bool IsExtra(ReadOnlySpan<byte> name) =>
-        StreamNames.IsOne(name) || ExtendedAttributes.IsOne(name) || NeededEas.XattrName.SequenceEqual(name);
+        StreamNames.Matches(name) || ExtendedAttributes.Matches(name) || NeededEas.XattrName.SequenceEqual(name);
 
     /// <summary>Keeps an entry valid across an inode change that did not affect the xattrs, owner or group.</summary>
     /// <param name="ino">Inode number.</param>
@@ -81,10 +81,10 @@ internal sealed class WindowsMetadataCache
     }
 
     /// <summary>Caches an inode's metadata, which must be complete.</summary>
-    public void Keep(WindowsMetadata traits) =>
-        Volatile.Write(ref _slots[(int)traits.Ino & (_slots.Length - 1)], traits);
+    public void Keep(WindowsMetadata metadata) =>
+        Volatile.Write(ref _slots[(int)metadata.Ino & (_slots.Length - 1)], metadata);
 
-    private async ValueTask<(FsError Error, WindowsMetadata Traits)> ReadAsync(
+    private async ValueTask<(FsError Error, WindowsMetadata Metadata)> ReadAsync(
         ulong ino, InodeItem item, CancellationToken cancellationToken)
     {
         var (error, xattrs) = await _fs.ListXattrsAsync(ino, cancellationToken, IsInterpreted);
@@ -96,7 +96,7 @@ internal sealed class WindowsMetadataCache
         foreach (var xattr in xattrs)
         {
             hasExtras |= IsExtra(xattr.Name);
-            if (ExtendedAttributes.IsOne(xattr.Name) && !LinuxAttributes.IsOne(xattr.Name))
+            if (ExtendedAttributes.Matches(xattr.Name) && !LinuxAttributes.Matches(xattr.Name))
                 eaBytes += ExtendedAttributes.SizeOf(xattr.Name, xattr.ValueBytes);
             if (ReparsePoint.LinkDataXattrName.SequenceEqual(xattr.Name))
                 linkDataBytes = xattr.ValueBytes;
@@ -105,7 +105,7 @@ internal sealed class WindowsMetadataCache
         byte[] accessAcl = ValueOf(xattrs, PosixAcl.AccessName) ?? [];
         byte[] defaultAcl = ValueOf(xattrs, PosixAcl.DefaultName) ?? [];
         byte[]? dos = ValueOf(xattrs, DosAttributes.XattrName) ?? ValueOf(xattrs, DosAttributes.TrustedXattrName);
-        var traits = new WindowsMetadata(ino, item.Mode)
+        var metadata = new WindowsMetadata(ino, item.Mode)
         {
             Version = item.Version,
             AccessAcl = accessAcl,
@@ -121,8 +121,8 @@ internal sealed class WindowsMetadataCache
             EaBytes = eaBytes,
             LinkDataBytes = (ushort)linkDataBytes,
         };
-        Keep(traits);
-        return (FsError.None, traits);
+        Keep(metadata);
+        return (FsError.None, metadata);
     }
 
     private static bool IsInterpreted(byte[] name) => PosixAcl.AccessName.SequenceEqual(name)

@@ -29,7 +29,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     public ChangeNotifier(FileSystemHost host)
     {
         _host = host;
-        _task = Task.Run(TellAsync);
+        _task = Task.Run(NotifyAsync);
     }
 
     /// <summary>Reports a modified file.</summary>
@@ -55,7 +55,7 @@ internal sealed class ChangeNotifier : IAsyncDisposable
     private void Add(string path, NotifyAction action, NotifyFilter filter) =>
         _ = _changes.Writer.TryWrite(new NotifyInfo { FileName = path, Action = action, Filter = filter });
 
-    private async Task TellAsync()
+    private async Task NotifyAsync()
     {
         while (await _changes.Reader.WaitToReadAsync())
         {

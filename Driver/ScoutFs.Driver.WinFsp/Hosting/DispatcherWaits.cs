@@ -7,7 +7,7 @@ namespace ScoutFs.Driver.WinFsp.Hosting;
 /// <summary>Blocks WinFsp dispatcher threads for requests that must complete synchronously.</summary>
 /// <remarks>Every wait has a timeout, and the number of blocked threads is limited: the remaining threads must serve
 /// requests that a blocked one may depend on. Thread-safe.</remarks>
-internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, int most)
+internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, int max)
 {
     private int _waiting;
     private long _begun;
@@ -30,7 +30,7 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
     /// background.</summary>
     public void WaitFor(Task work)
     {
-        bool mayWait = Interlocked.Increment(ref _waiting) <= most;
+        bool mayWait = Interlocked.Increment(ref _waiting) <= max;
 #pragma warning disable VSTHRD002 // Windows continues once this thread returns; the engine uses other threads.
         _ = mayWait && work.Wait(limit);
 #pragma warning restore VSTHRD002
@@ -93,7 +93,7 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
     private T Wait<T>(Task<T> answer, CancellationTokenSource source, ulong ino)
     {
         bool isCounted = ino != 0 && requests.TryBegin(ino);
-        source.CancelAfter(Interlocked.Increment(ref _waiting) <= most ? limit : TimeSpan.Zero);
+        source.CancelAfter(Interlocked.Increment(ref _waiting) <= max ? limit : TimeSpan.Zero);
         try
         {
 #pragma warning disable VSTHRD002 // WinFsp needs the result on this thread; the engine uses other threads.

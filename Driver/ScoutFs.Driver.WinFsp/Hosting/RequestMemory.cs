@@ -25,7 +25,7 @@ internal sealed unsafe class RequestMemory : MemoryManager<byte>
     }
 
     /// <summary>Returns the instance to the pool. The memory must not be used afterwards.</summary>
-    public void GiveBack()
+    public void Relinquish()
     {
         _address = null;
         _length = 0;

@@ -12,7 +12,7 @@ internal static class RequestObjectPool<T>
 {
     private const int MaxShared = 1024;
 
-    private static readonly Lock Latch = new();
+    private static readonly Lock SyncRoot = new();
     private static readonly Stack<T> Shared = new();
 
     // Read without the lock, because the shared stack is usually empty.
@@ -28,7 +28,7 @@ internal static class RequestObjectPool<T>
         _own = null;
         if (own is not null || _countShared == 0)
             return own;
-        lock (Latch)
+        lock (SyncRoot)
         {
             _ = Shared.TryPop(out own);
             _countShared = Shared.Count;
@@ -45,7 +45,7 @@ internal static class RequestObjectPool<T>
             return;
         }
 
-        lock (Latch)
+        lock (SyncRoot)
         {
             if (Shared.Count < MaxShared)
                 Shared.Push(spare);

@@ -158,23 +158,23 @@ internal static class ReparsePoint
             path = path.Length > 1 || prefix.Length > 0 ? path[1..] : ".";
         }
 
-        var room = new byte[Encoding.UTF8.GetMaxByteCount(prefix.Length + path.Length)];
-        int used = Encoding.UTF8.GetBytes(prefix, room);
+        var buffer = new byte[Encoding.UTF8.GetMaxByteCount(prefix.Length + path.Length)];
+        int used = Encoding.UTF8.GetBytes(prefix, buffer);
         bool isDrive = !isRelative;
         foreach (string part in path.Split('\\'))
         {
-            if (used > 0 && room[used - 1] != '/')
-                room[used++] = (byte)'/';
+            if (used > 0 && buffer[used - 1] != '/')
+                buffer[used++] = (byte)'/';
             int bytes = part is "" or "." or ".." || isDrive
-                ? Encoding.UTF8.GetBytes(part, room.AsSpan(used))
-                : map.Encode(part, room.AsSpan(used));
+                ? Encoding.UTF8.GetBytes(part, buffer.AsSpan(used))
+                : map.Encode(part, buffer.AsSpan(used));
             if (bytes == 0 && part.Length > 0)
                 return NtStatus.IoReparseDataInvalid;
             used += bytes;
             isDrive = false;
         }
 
-        target = room[..used];
+        target = buffer[..used];
         return used is 0 or >= FormatConstants.MaxSymlinkBytes ? NtStatus.IoReparseDataInvalid : NtStatus.Success;
     }
 

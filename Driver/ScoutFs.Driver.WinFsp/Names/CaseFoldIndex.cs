@@ -11,7 +11,7 @@ internal sealed class CaseFoldIndex
 {
     private const int EntryBytes = sizeof(uint) + sizeof(ulong);
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private uint[] _hashes = new uint[16];
 
     // 0 marks a free slot. Positions begin at 2.
@@ -19,20 +19,20 @@ internal sealed class CaseFoldIndex
     private ulong _nextPos;
 
     /// <summary>Held while reading the directory to extend the index.</summary>
-    public AsyncMutex Turn { get; } = new();
+    public AsyncMutex FillLock { get; } = new();
 
     /// <summary>All names below this position are indexed; 0 if the directory has not been read yet.</summary>
     public ulong NextPos
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _nextPos;
         }
 
         set
         {
-            lock (_latch)
+            lock (_mutex)
                 _nextPos = value;
         }
     }
@@ -55,7 +55,7 @@ internal sealed class CaseFoldIndex
     /// <summary>Adds a name.</summary>
     public void Add(ulong hash, ulong pos, int nameBytes)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (Count >= _hashes.Length / 4 * 3)
                 Grow();
@@ -69,7 +69,7 @@ internal sealed class CaseFoldIndex
     /// none.</summary>
     public ulong FindAfter(ulong hash, ulong pos)
     {
-        lock (_latch)
+        lock (_mutex)
             return FindAfterLocked(hash, pos);
     }
 
@@ -78,14 +78,14 @@ internal sealed class CaseFoldIndex
     /// nothing is indexed.</returns>
     public ulong FindPlace(ulong hash)
     {
-        lock (_latch)
+        lock (_mutex)
             return FindAfterLocked(hash, 0) == 0 ? _nextPos : 0;
     }
 
     /// <summary>Empties the index, either to rebuild it or permanently because the directory is too large.</summary>
     public void Clear(bool isTooLarge)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _hashes = new uint[16];
             _positions = new ulong[16];

@@ -24,7 +24,7 @@ internal sealed class CaseFoldIndexCache
     private readonly UpcaseTable _upcase;
     private readonly int _maxEntries;
     private readonly long _budgetBytes;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, LinkedListNode<(ulong Directory, CaseFoldIndex Index)>> _indexes = [];
 
     // Most recently used first.
@@ -58,7 +58,7 @@ internal sealed class CaseFoldIndexCache
     public void Add(ulong directory, ulong pos, ReadOnlySpan<byte> name)
     {
         // A concurrent reader of the directory finds the name itself.
-        if (Find(directory) is not { } index || !index.Turn.TryEnter())
+        if (Find(directory) is not { } index || !index.FillLock.TryEnter())
             return;
         if (index.NextPos == pos && index.Count < _maxEntries)
         {
@@ -66,7 +66,7 @@ internal sealed class CaseFoldIndexCache
             index.NextPos = pos + 1;
         }
 
-        index.Turn.Leave();
+        index.FillLock.Leave();
         if (index.Bytes != index.CountedBytes)
             Account(directory, index);
     }
@@ -74,7 +74,7 @@ internal sealed class CaseFoldIndexCache
     /// <summary>Returns a directory's index, which may lack the newest names; null if there is none.</summary>
     public CaseFoldIndex? Find(ulong directory)
     {
-        lock (_latch)
+        lock (_mutex)
             return _indexes.TryGetValue(directory, out var node) && node.Value.Index.NextPos != 0
                 ? node.Value.Index
                 : null;
@@ -93,7 +93,7 @@ internal sealed class CaseFoldIndexCache
             return (FsError.None, null);
         if (IsComplete(index, item))
             return (FsError.None, index);
-        if (await index.Turn.EnterAsync(cancellationToken) != FsError.None)
+        if (await index.FillLock.EnterAsync(cancellationToken) != FsError.None)
             return (FsError.Cancelled, null);
         try
         {
@@ -104,7 +104,7 @@ internal sealed class CaseFoldIndexCache
         }
         finally
         {
-            index.Turn.Leave();
+            index.FillLock.Leave();
             Account(directory, index);
         }
     }
@@ -158,7 +158,7 @@ internal sealed class CaseFoldIndexCache
 
     private CaseFoldIndex Use(ulong directory)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_indexes.TryGetValue(directory, out var node))
             {
@@ -179,7 +179,7 @@ internal sealed class CaseFoldIndexCache
     // A caller that is filling an evicted index keeps using it privately.
     private void Account(ulong directory, CaseFoldIndex index)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_indexes.TryGetValue(directory, out var node) || node.Value.Index != index)
                 return;

@@ -8,7 +8,7 @@ internal static class DeviceNames
     private const int NumberedUnits = 4;
 
     /// <summary>Whether a name is reserved.</summary>
-    public static bool IsOne(ReadOnlySpan<char> name)
+    public static bool Matches(ReadOnlySpan<char> name)
     {
         int dot = name.IndexOf('.');
         var stem = (dot < 0 ? name : name[..dot]).TrimEnd(' ');

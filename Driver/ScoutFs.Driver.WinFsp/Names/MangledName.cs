@@ -27,8 +27,8 @@ internal static class MangledName
         if (dot <= 0 || spelling.Length - dot > MaxExtensionUnits)
             dot = spelling.Length;
         var extension = spelling[dot..];
-        int room = FormatConstants.MaxNameBytes - tildes - (number.Length - first) - extension.Length;
-        var stem = spelling[..Math.Min(dot, room)];
+        int capacity = FormatConstants.MaxNameBytes - tildes - (number.Length - first) - extension.Length;
+        var stem = spelling[..Math.Min(dot, capacity)];
 
         // Do not split a surrogate pair.
         if (stem.Length < dot && char.IsHighSurrogate(stem[^1]))

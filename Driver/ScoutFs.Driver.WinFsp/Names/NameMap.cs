@@ -63,18 +63,18 @@ internal sealed class NameMap
             name = name[..^VerbatimMark.Length];
         while (!name.IsEmpty)
         {
-            bool isSound = Rune.DecodeFromUtf8(name, out var rune, out int bytes) == OperationStatus.Done;
+            bool isValid = Rune.DecodeFromUtf8(name, out var rune, out int bytes) == OperationStatus.Done;
             bool isLast = name.Length == bytes && !isVerbatim;
-            char mapped = isSound ? MapToPrivate(rune.Value, isLast) : '\0';
+            char mapped = isValid ? MapToPrivate(rune.Value, isLast) : '\0';
             if (mapped != 0)
             {
                 target[units++] = mapped;
             }
-            else if (isSound && (!rune.IsBmp || MapFromPrivate((char)rune.Value, isLast) == 0))
+            else if (isValid && (!rune.IsBmp || MapFromPrivate((char)rune.Value, isLast) == 0))
             {
                 units += rune.EncodeToUtf16(target[units..]);
             }
-            else if (!isSound && IsLoneSurrogate(name))
+            else if (!isValid && IsLoneSurrogate(name))
             {
                 target[units++] = SurrogateAt(name);
                 bytes = SurrogateBytes;
@@ -122,11 +122,11 @@ internal sealed class NameMap
                 continue;
             }
 
-            bool isSound = Rune.DecodeFromUtf16(spelling[i..], out var rune, out int units) == OperationStatus.Done;
+            bool isValid = Rune.DecodeFromUtf16(spelling[i..], out var rune, out int units) == OperationStatus.Done;
             int written = SurrogateBytes;
-            if (isSound ? !rune.TryEncodeToUtf8(target[bytes..], out written) : !TryPutSurrogate(unit, target[bytes..]))
+            if (isValid ? !rune.TryEncodeToUtf8(target[bytes..], out written) : !TryPutSurrogate(unit, target[bytes..]))
                 return 0;
-            hasEscapes |= !isSound || unit == PrivateArea;
+            hasEscapes |= !isValid || unit == PrivateArea;
             bytes += written;
             i += units;
         }

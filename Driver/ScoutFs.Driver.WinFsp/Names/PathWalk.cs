@@ -74,7 +74,7 @@ internal static class PathParts
 /// <para>WinFsp looks every path up twice on one thread, to check access and to open. Each thread therefore keeps its
 /// last result, which is valid until anything on the volume changes.</para>
 /// </remarks>
-internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataCache traits)
+internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataCache metadata)
 {
     private const int KeptDirectories = 1024;
 
@@ -231,7 +231,7 @@ internal sealed class PathWalk(FileSystem fs, NameLookup names, WindowsMetadataC
                 return (error == FsError.NotFound ? NtStatus.ObjectPathNotFound : StatusMap.Of(error), null);
             if (!InodeAccess.IsDirectory(item))
                 return (InodeAccess.IsSymlink(item) ? NtStatus.Reparse : NtStatus.ObjectPathNotFound, null);
-            (error, var known) = await traits.GetAsync(ino, item, cancellationToken);
+            (error, var known) = await metadata.GetAsync(ino, item, cancellationToken);
             if (error != FsError.None)
                 return (StatusMap.Of(error), null);
             if (!known.ReparseData.IsEmpty)

@@ -19,7 +19,7 @@ internal static class StreamNames
     private static ReadOnlySpan<byte> Suffix => ":$DATA"u8;
 
     /// <summary>Whether an xattr is a stream.</summary>
-    public static bool IsOne(ReadOnlySpan<byte> xattrName) =>
+    public static bool Matches(ReadOnlySpan<byte> xattrName) =>
         (xattrName.Length > Prefix.Length && xattrName.StartsWith(Prefix))
         || (xattrName.Length > TrustedPrefix.Length && xattrName.StartsWith(TrustedPrefix));
 

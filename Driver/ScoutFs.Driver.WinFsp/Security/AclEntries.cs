@@ -114,9 +114,9 @@ internal ref struct AclEntries
     }
 
     /// <summary>Builds an ACL.</summary>
-    public ref struct Builder(Span<byte> room)
+    public ref struct Builder(Span<byte> buffer)
     {
-        private readonly Span<byte> _room = room;
+        private readonly Span<byte> _buffer = buffer;
         private int _used = HeaderBytes;
         private ushort _count;
 
@@ -125,7 +125,7 @@ internal ref struct AclEntries
         {
             if (rights == AccessRights.None)
                 return;
-            var entry = _room.Slice(_used, EntryHeaderBytes + sid.Length);
+            var entry = _buffer.Slice(_used, EntryHeaderBytes + sid.Length);
             entry[0] = type;
             entry[1] = flags;
             BinaryPrimitives.WriteUInt16LittleEndian(entry[2..], (ushort)entry.Length);
@@ -138,11 +138,11 @@ internal ref struct AclEntries
         /// <summary>The ACL.</summary>
         public readonly ReadOnlySpan<byte> Build()
         {
-            _room[..HeaderBytes].Clear();
-            _room[0] = Revision;
-            BinaryPrimitives.WriteUInt16LittleEndian(_room[2..], (ushort)_used);
-            BinaryPrimitives.WriteUInt16LittleEndian(_room[4..], _count);
-            return _room[.._used];
+            _buffer[..HeaderBytes].Clear();
+            _buffer[0] = Revision;
+            BinaryPrimitives.WriteUInt16LittleEndian(_buffer[2..], (ushort)_used);
+            BinaryPrimitives.WriteUInt16LittleEndian(_buffer[4..], _count);
+            return _buffer[.._used];
         }
     }
 }

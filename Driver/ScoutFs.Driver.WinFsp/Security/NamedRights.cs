@@ -20,14 +20,14 @@ internal sealed class NamedRights
     private readonly List<Entry> _entries = [];
 
     // Principals with their own entry in the POSIX ACL. Root needs none, because it bypasses permission checks.
-    private readonly HashSet<PosixParty> _listed = [PosixParty.User(0)];
+    private readonly HashSet<AclSubject> _listed = [AclSubject.User(0)];
 
     private NamedRights()
     {
     }
 
     /// <summary>Users and groups that get an entry of their own, besides the owner and the file's group.</summary>
-    public List<PosixParty> Parties { get; } = [];
+    public List<AclSubject> Parties { get; } = [];
 
     /// <summary>Whether the ACL has no applicable entries.</summary>
     public bool IsEmpty => _entries.Count == 0;
@@ -39,7 +39,7 @@ internal sealed class NamedRights
     /// <param name="group">Its group on Linux.</param>
     /// <param name="maxParties">Maximum number of named users and groups.</param>
     public static NamedRights OfFile(
-        SecurityParts parts, IdMap ids, PosixParty owner, PosixParty group, int maxParties)
+        SecurityParts parts, IdMap ids, AclSubject owner, AclSubject group, int maxParties)
     {
         var rights = new NamedRights();
         foreach (var entry in AclEntries.Of(parts.Dacl))
@@ -53,9 +53,9 @@ internal sealed class NamedRights
             bool isGroup = !entry.Sid.IsEmpty && entry.Sid.SequenceEqual(parts.Group);
             named = named with { IsListed = (isOwner || isGroup) && named.User is not null && named.Group is not null };
             if (isOwner && ids.UserOf(entry.Sid) is { } uid)
-                named = named with { User = PosixParty.User(uid) };
+                named = named with { User = AclSubject.User(uid) };
             if (isGroup && ids.GroupOf(entry.Sid) is { } gid)
-                named = named with { Group = PosixParty.Group(gid) };
+                named = named with { Group = AclSubject.Group(gid) };
             rights._entries.Add(named);
         }
 
@@ -75,25 +75,25 @@ internal sealed class NamedRights
                 continue;
             var named = Name(entry, ids);
             if (entry.Sid.SequenceEqual(Sid.CreatorOwner))
-                named = named with { User = PosixParty.Creator };
+                named = named with { User = AclSubject.Creator };
             else if (entry.Sid.SequenceEqual(Sid.CreatorGroup))
-                named = named with { Group = PosixParty.CreatorsGroup };
+                named = named with { Group = AclSubject.CreatorsGroup };
             bool isForAll = inherits == AclEntry.InheritsAll && (entry.Flags & InheritsToOneLevel) == 0;
             rights._entries.Add(named.IsDenial || isForAll ? named : named with { Rights = AccessRights.None });
         }
 
-        rights.List(PosixParty.Creator, PosixParty.CreatorsGroup, maxParties);
+        rights.List(AclSubject.Creator, AclSubject.CreatorsGroup, maxParties);
         return rights;
     }
 
     /// <summary>Returns the rights that a principal is guaranteed to have.</summary>
-    public AccessRights Of(PosixParty party) => Of(party, party, entry => MayMean(entry, party));
+    public AccessRights Of(AclSubject party) => Of(party, party, entry => MayMean(entry, party));
 
     /// <summary>Returns the rights that a principal is guaranteed to have on files that it creates in a
     /// directory.</summary>
     /// <param name="party">The principal's entry in the directory's own ACL.</param>
-    public AccessRights OfCreator(PosixParty party) => Of(
-        party, PosixParty.Creator, entry => party.Tag != PosixAclEntry.TagUser || entry.MayBeGroup);
+    public AccessRights OfCreator(AclSubject party) => Of(
+        party, AclSubject.Creator, entry => party.Tag != PosixAclEntry.TagUser || entry.MayBeGroup);
 
     /// <summary>Converts an access mask to rwx bits.</summary>
     public static uint ToPermissions(AccessRights rights)
@@ -105,7 +105,7 @@ internal sealed class NamedRights
     }
 
     // For each right, the first entry that mentions it decides.
-    private AccessRights Of(PosixParty party, PosixParty alias, Func<Entry, bool> mayMean)
+    private AccessRights Of(AclSubject party, AclSubject alias, Func<Entry, bool> mayMean)
     {
         var given = AccessRights.None;
         var decided = AccessRights.None;
@@ -123,7 +123,7 @@ internal sealed class NamedRights
     }
 
     // Linux matches a principal against its own POSIX entry first, so it never falls through to a later class.
-    private bool MayMean(Entry entry, PosixParty party)
+    private bool MayMean(Entry entry, AclSubject party)
     {
         if (party.Tag == PosixAclEntry.TagUser)
             return entry.MayBeGroup;
@@ -133,7 +133,7 @@ internal sealed class NamedRights
         return isOtherUser || (entry.Group is { } group ? !_listed.Contains(group) : entry.MayBeGroup);
     }
 
-    private void List(PosixParty owner, PosixParty group, int maxParties)
+    private void List(AclSubject owner, AclSubject group, int maxParties)
     {
         _ = _listed.Add(owner);
         _ = _listed.Add(group);
@@ -163,14 +163,14 @@ internal sealed class NamedRights
         return new Entry(
             isDenial,
             rights,
-            uid is null ? null : PosixParty.User(uid.Value),
-            gid is null ? null : PosixParty.Group(gid.Value),
+            uid is null ? null : AclSubject.User(uid.Value),
+            gid is null ? null : AclSubject.Group(gid.Value),
             isForAll);
     }
 
     /// <summary>An ACE, with its trustee mapped to Linux IDs.</summary>
     private readonly record struct Entry(
-        bool IsDenial, AccessRights Rights, PosixParty? User, PosixParty? Group, bool IsForAll)
+        bool IsDenial, AccessRights Rights, AclSubject? User, AclSubject? Group, bool IsForAll)
     {
         /// <summary>The trustee could be a user or a group, but is the file's owner or group, so it needs no named
         /// entry.</summary>
@@ -182,6 +182,6 @@ internal sealed class NamedRights
         /// <summary>The trustee may be a group.</summary>
         public bool MayBeGroup => Group is not null || User is null;
 
-        public bool Names(PosixParty party) => User == party || Group == party;
+        public bool Names(AclSubject party) => User == party || Group == party;
     }
 }

@@ -96,25 +96,25 @@ internal static class NtAcl
         var passedOn = isDirectory ? PosixAcl.EntriesOf(defaultAcl) : default;
         const int mostPerEntry = 24;
         const int counts = 16;
-        byte[] room = new byte[
+        byte[] buffer = new byte[
             SystemHeaderBytes + (2 * counts) + ((access.Length + passedOn.Length) * mostPerEntry)];
-        BinaryPrimitives.WriteUInt32LittleEndian(room, FirstPointer);
-        BinaryPrimitives.WriteUInt32LittleEndian(room.AsSpan(4), isDirectory ? SecondPointer : 0);
-        BinaryPrimitives.WriteUInt64LittleEndian(room.AsSpan(8), item.Uid);
-        BinaryPrimitives.WriteUInt64LittleEndian(room.AsSpan(16), item.Gid);
-        BinaryPrimitives.WriteUInt32LittleEndian(room.AsSpan(24), item.Mode);
+        BinaryPrimitives.WriteUInt32LittleEndian(buffer, FirstPointer);
+        BinaryPrimitives.WriteUInt32LittleEndian(buffer.AsSpan(4), isDirectory ? SecondPointer : 0);
+        BinaryPrimitives.WriteUInt64LittleEndian(buffer.AsSpan(8), item.Uid);
+        BinaryPrimitives.WriteUInt64LittleEndian(buffer.AsSpan(16), item.Gid);
+        BinaryPrimitives.WriteUInt32LittleEndian(buffer.AsSpan(24), item.Mode);
         int at = SystemHeaderBytes;
-        Describe(access, room, ref at);
+        Describe(access, buffer, ref at);
         if (isDirectory)
-            Describe(passedOn, room, ref at);
-        return room[..at];
+            Describe(passedOn, buffer, ref at);
+        return buffer[..at];
     }
 
-    private static void Describe(ReadOnlySpan<PosixAclEntry> entries, Span<byte> room, ref int at)
+    private static void Describe(ReadOnlySpan<PosixAclEntry> entries, Span<byte> buffer, ref int at)
     {
-        BinaryPrimitives.WriteInt32LittleEndian(room[at..], entries.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(buffer[at..], entries.Length);
         at = Align(at + sizeof(int));
-        BinaryPrimitives.WriteInt32LittleEndian(room[at..], entries.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(buffer[at..], entries.Length);
         at += 2 * sizeof(int);
         foreach (ref readonly var entry in entries)
         {
@@ -128,17 +128,17 @@ internal static class NtAcl
                 PosixAclEntry.TagOther => 5,
                 _ => 6,
             };
-            BinaryPrimitives.WriteUInt16LittleEndian(room[at..], tag);
-            BinaryPrimitives.WriteUInt16LittleEndian(room[(at + 2)..], tag);
+            BinaryPrimitives.WriteUInt16LittleEndian(buffer[at..], tag);
+            BinaryPrimitives.WriteUInt16LittleEndian(buffer[(at + 2)..], tag);
             at += sizeof(int);
             if (entry.Tag == PosixAclEntry.TagUser || entry.Tag == PosixAclEntry.TagGroup)
             {
                 at = Align(at);
-                BinaryPrimitives.WriteUInt64LittleEndian(room[at..], entry.Id);
+                BinaryPrimitives.WriteUInt64LittleEndian(buffer[at..], entry.Id);
                 at += sizeof(ulong);
             }
 
-            BinaryPrimitives.WriteUInt32LittleEndian(room[at..], entry.Perm);
+            BinaryPrimitives.WriteUInt32LittleEndian(buffer[at..], entry.Perm);
             at += sizeof(uint);
         }
     }

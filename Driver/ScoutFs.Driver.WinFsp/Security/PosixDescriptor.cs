@@ -37,8 +37,8 @@ internal static class PosixDescriptor
         byte[] group = ids.SidOfGroup(item.Gid);
         bool isDirectory = InodeAccess.IsDirectory(item);
         int aclEntries = PosixAcl.EntriesOf(accessAcl).Length + PosixAcl.EntriesOf(defaultAcl).Length;
-        byte[] room = new byte[FixedBytes + (aclEntries * BytesPerAclEntry)];
-        var entries = new AclEntries.Builder(room);
+        byte[] buffer = new byte[FixedBytes + (aclEntries * BytesPerAclEntry)];
+        var entries = new AclEntries.Builder(buffer);
         bool isSticky = (item.Mode & Sticky) != 0;
         AddClasses(ref entries, item.Mode, accessAcl, isDirectory, isSticky, 0, owner, group, ids);
         if (isDirectory)

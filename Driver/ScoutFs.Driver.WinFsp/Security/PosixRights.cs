@@ -37,9 +37,9 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
         // A null DACL grants full access to all users.
         if ((parts.Control & SecurityParts.HasDacl) == 0 || parts.Dacl.IsEmpty)
             return new PosixRights(uid, gid, 0x1ff);
-        var (owner, group) = (PosixParty.User(uid), PosixParty.Group(gid));
+        var (owner, group) = (AclSubject.User(uid), AclSubject.Group(gid));
         var named = NamedRights.OfFile(parts, ids, owner, group, MaxNamed);
-        PosixParty[] parties = [owner, group, PosixParty.Others, .. named.Parties];
+        AclSubject[] parties = [owner, group, AclSubject.Others, .. named.Parties];
         var given = Array.ConvertAll(parties, named.Of);
         byte[] acl = ToAcl(parties, Array.ConvertAll(given, NamedRights.ToPermissions));
         var rights = new PosixRights(uid, gid, PosixAcl.ToMode(acl, 0))
@@ -64,21 +64,21 @@ internal readonly record struct PosixRights(uint Uid, uint Gid, uint Permissions
         (NamedRights.ToPermissions(rights) & 2) != 0 && (rights & AccessRights.DeleteChild) == 0;
 
     // A default ACL has a single owner entry, so it gets the intersection of the rights of all possible creators.
-    private static byte[]? ToDefaultAcl(NamedRights named, PosixParty[] makers)
+    private static byte[]? ToDefaultAcl(NamedRights named, AclSubject[] makers)
     {
         if (named.IsEmpty)
             return null;
         uint ofMaker = 7;
-        foreach (var maker in makers.Length > 0 ? makers : [PosixParty.Others])
+        foreach (var maker in makers.Length > 0 ? makers : [AclSubject.Others])
             ofMaker &= NamedRights.ToPermissions(named.OfCreator(maker));
-        PosixParty[] parties = [PosixParty.Creator, PosixParty.CreatorsGroup, PosixParty.Others, .. named.Parties];
+        AclSubject[] parties = [AclSubject.Creator, AclSubject.CreatorsGroup, AclSubject.Others, .. named.Parties];
         uint[] permissions = Array.ConvertAll(parties, party => NamedRights.ToPermissions(named.Of(party)));
         permissions[0] = ofMaker;
         return ToAcl(parties, permissions);
     }
 
     // The first three parties are the owner, the group and others.
-    private static byte[] ToAcl(PosixParty[] parties, uint[] permissions)
+    private static byte[] ToAcl(AclSubject[] parties, uint[] permissions)
     {
         var entries = new List<PosixAclEntry>(parties.Length + 1)
         {

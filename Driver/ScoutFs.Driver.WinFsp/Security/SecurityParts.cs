@@ -50,7 +50,7 @@ internal readonly ref struct SecurityParts
         if (bytes.Length < HeaderBytes || bytes[0] != 1)
             return false;
         ushort control = BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]);
-        bool isSound = TryTake(bytes, 4, shiftBytes, out var owner) & TryTake(bytes, 8, shiftBytes, out var group)
+        bool isValid = TryTake(bytes, 4, shiftBytes, out var owner) & TryTake(bytes, 8, shiftBytes, out var group)
             & TryTake(bytes, 12, shiftBytes, out var sacl) & TryTake(bytes, 16, shiftBytes, out var dacl);
         parts = new SecurityParts
         {
@@ -62,7 +62,7 @@ internal readonly ref struct SecurityParts
         };
 
         // Every component that is present must be well formed.
-        return isSound && parts.Owner.IsEmpty == owner.IsEmpty && parts.Group.IsEmpty == group.IsEmpty
+        return isValid && parts.Owner.IsEmpty == owner.IsEmpty && parts.Group.IsEmpty == group.IsEmpty
             && parts.Sacl.IsEmpty == sacl.IsEmpty && parts.Dacl.IsEmpty == dacl.IsEmpty;
     }
 

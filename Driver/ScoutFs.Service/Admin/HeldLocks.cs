@@ -25,7 +25,7 @@ internal static class HeldLocks
             held =
             [
                 .. mount.Locks.All.Where(static one => one.Mode != LockMode.Null)
-                    .Select(static one => (one.Range, one.Mode, one.CountUsers, one.IsWantedElsewhere)),
+                    .Select(static one => (one.Range, one.Mode, one.CountUsers, one.IsContended)),
             ];
         }
 

@@ -31,12 +31,12 @@ internal static class ArchiveFailure
 
     /// <summary>Creates the exception that fails a call.</summary>
     /// <param name="error">The error.</param>
-    /// <param name="sentence">The error message.</param>
+    /// <param name="message">The error message.</param>
     /// <param name="number">The Linux errno, if this call does not use the default mapping.</param>
-    public static RpcException Of(FsError error, string sentence, int? number = null)
+    public static RpcException Of(FsError error, string message, int? number = null)
     {
         string errno = (number ?? ErrnoMap.Of(error)).ToString(CultureInfo.InvariantCulture);
-        return new RpcException(new Status(CodeOf(error), sentence), new Metadata { { ErrnoTrailer, errno } });
+        return new RpcException(new Status(CodeOf(error), message), new Metadata { { ErrnoTrailer, errno } });
     }
 
     /// <summary>Returns the Linux errno in the trailers of a failure, or 0.</summary>

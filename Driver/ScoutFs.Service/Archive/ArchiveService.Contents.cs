@@ -96,7 +96,7 @@ internal sealed partial class ArchiveService
         {
             var (error, names) = await volume.Fs.ListXattrsAsync(request.Ino, volume.Cancelled);
             ArchiveFailure.Require(error);
-            foreach (var some in names.Chunk(PieceEntries))
+            foreach (var some in names.Chunk(BatchEntries))
             {
                 var piece = new XattrNamesPiece();
                 piece.Names.AddRange(some.Select(static name => ToBytes(name.Name)));

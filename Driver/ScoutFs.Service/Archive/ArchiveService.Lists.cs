@@ -20,8 +20,8 @@ namespace ScoutFs.Service.Archive;
 /// <content>Volume state and listing calls.</content>
 internal sealed partial class ArchiveService
 {
-    private const int PieceEntries = 4096;
-    private const int PieceLinks = 64;
+    private const int BatchEntries = 4096;
+    private const int BatchLinks = 64;
     private const int MaxPathBytes = 1 << 16;
 
     // Large, because each batch of a search scans the same srch files again.
@@ -82,7 +82,7 @@ internal sealed partial class ArchiveService
             for (ulong at = request.Offset; at < end && !isLast; at = extents[^1].End * block)
             {
                 (var error, isLast) = await volume.Fs.ListExtentsAsync(
-                    request.Ino, at, end - at, extents, PieceEntries, volume.Cancelled);
+                    request.Ino, at, end - at, extents, BatchEntries, volume.Cancelled);
                 ArchiveFailure.Require(error);
                 if (extents.Count == 0)
                     break;
@@ -125,14 +125,14 @@ internal sealed partial class ArchiveService
             while (request.IsUncommitted)
             {
                 ArchiveFailure.Require(
-                    await volume.Fs.WalkUncommittedInodesAsync(index, at, entries, PieceEntries, volume.Cancelled));
+                    await volume.Fs.WalkUncommittedInodesAsync(index, at, entries, BatchEntries, volume.Cancelled));
                 if (entries.Count == 0)
                     return;
                 at = After(entries[^1]);
                 var open = new InodesPiece { Next = ToPlace(at) };
                 open.Inodes.AddRange(entries.Select(ToPlace));
                 await responseStream.WriteAsync(open, volume.Cancelled);
-                if (entries.Count < PieceEntries)
+                if (entries.Count < BatchEntries)
                     return;
             }
 
@@ -145,7 +145,7 @@ internal sealed partial class ArchiveService
                 while (isNews)
                 {
                     ArchiveFailure.Require(await volume.Fs.WalkInodesAsync(
-                        index, at, end, entries, PieceEntries, volume.Cancelled));
+                        index, at, end, entries, BatchEntries, volume.Cancelled));
 
                     // A short batch does not imply the end: it can precede an error that the next call reports.
                     at = entries.Count > 0 ? After(entries[^1]) : new IndexedInode(end.Seq + 1, 0);
@@ -183,7 +183,7 @@ internal sealed partial class ArchiveService
             for (ulong position = 0; ; position = entries[^1].Pos + 1)
             {
                 var (error, isEnd) = await volume.Fs.ListAsync(
-                    request.Ino, position, entries, PieceEntries, volume.Cancelled);
+                    request.Ino, position, entries, BatchEntries, volume.Cancelled);
                 ArchiveFailure.Require(error);
                 var piece = new DirectoryPiece();
                 piece.Entries.AddRange(entries.Select(static entry => new DirectoryItem
@@ -242,7 +242,7 @@ internal sealed partial class ArchiveService
                     name, at, last, inos, PortionInos, volume.Cancelled);
                 ArchiveFailure.Require(
                     error, "Only xattrs with the \"srch\" tag are searchable, such as scoutfs.srch.NAME.");
-                foreach (ulong[] some in inos.Chunk(PieceEntries))
+                foreach (ulong[] some in inos.Chunk(BatchEntries))
                     await responseStream.WriteAsync(new FoundPiece { Inos = { some } }, volume.Cancelled);
                 if (inos.Count == 0 || inos[^1] == ulong.MaxValue)
                     break;
@@ -283,7 +283,7 @@ internal sealed partial class ArchiveService
             var at = ToName(request.First);
             while (true)
             {
-                ArchiveFailure.Require(await volume.Fs.ListTotalsAsync(at, totals, PieceEntries, volume.Cancelled));
+                ArchiveFailure.Require(await volume.Fs.ListTotalsAsync(at, totals, BatchEntries, volume.Cancelled));
                 if (totals.Count == 0)
                     break;
                 var piece = new TotalsPiece();
@@ -316,7 +316,7 @@ internal sealed partial class ArchiveService
             while (true)
             {
                 ArchiveFailure.Require(
-                    await volume.Fs.ListXattrIndexAsync(at, last, places, PieceEntries, volume.Cancelled),
+                    await volume.Fs.ListXattrIndexAsync(at, last, places, BatchEntries, volume.Cancelled),
                     "The first index key is greater than the last.");
                 if (places.Count == 0)
                     break;
@@ -343,12 +343,12 @@ internal sealed partial class ArchiveService
             var at = default(QuotaRulePosition);
             while (true)
             {
-                (var error, at) = await volume.Fs.ListQuotaRulesAsync(at, rules, PieceEntries, volume.Cancelled);
+                (var error, at) = await volume.Fs.ListQuotaRulesAsync(at, rules, BatchEntries, volume.Cancelled);
                 ArchiveFailure.Require(error);
                 if (rules.Count == 0)
                     break;
                 var piece = new QuotaRulesPiece();
-                piece.Rules.AddRange(rules.Select(static rule => QuotaRuleForm.Format(rule)));
+                piece.Rules.AddRange(rules.Select(static rule => QuotaRuleCodec.Format(rule)));
                 await responseStream.WriteAsync(piece, volume.Cancelled);
             }
         });
@@ -368,7 +368,7 @@ internal sealed partial class ArchiveService
                 var requests = (waits.Count > 0 ? volume.FrontEnd.ListRequests(inos) : [])
                     .GroupBy(static request => request.Ino)
                     .ToDictionary(static group => group.Key, static group => group.ToList());
-                foreach (var some in waits.Chunk(PieceEntries))
+                foreach (var some in waits.Chunk(BatchEntries))
                 {
                     lastId = Math.Max(lastId, some.Max(static wait => wait.Id));
                     var piece = new WaitingPiece();
@@ -431,7 +431,7 @@ internal sealed partial class ArchiveService
         while (!isEnd)
         {
             (var error, isEnd) = await volume.Fs.ListLinksAsync(
-                ino, directory, position, links, PieceLinks, volume.Cancelled);
+                ino, directory, position, links, BatchLinks, volume.Cancelled);
             ArchiveFailure.Require(error);
             if (links.Count > 0)
                 (directory, position) = Next(links[^1].Directory, links[^1].Pos);

@@ -13,15 +13,15 @@ internal sealed partial class ArchiveService
         ChangeAsync(context, volume => volume.UseAsync(request.Ino, async _ =>
         {
             var error = await volume.FrontEnd.LinkAsync(request.Ino, request.Path.Memory, volume.Cancelled);
-            string? sentence = error switch
+            string? message = error switch
             {
                 FsError.Exists => "The new name already exists.",
                 FsError.NotFound => "The parent directory of the new name does not exist.",
                 FsError.NotPermitted => "Directories and files under retention cannot be hard-linked.",
                 _ => null,
             };
-            if (sentence is not null)
-                throw ArchiveFailure.Of(error, sentence);
+            if (message is not null)
+                throw ArchiveFailure.Of(error, message);
             ArchiveFailure.Require(error);
             return new CreateLinkReply();
         }));

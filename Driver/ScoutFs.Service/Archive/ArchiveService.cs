@@ -128,7 +128,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
             ArchiveFailure.Require(await volume.Fs.SyncAsync(volume.Cancelled));
 
             // The index and the totals then show these changes immediately.
-            ArchiveFailure.Require(await volume.Fs.ForgetWeakReadsAsync(volume.Cancelled));
+            ArchiveFailure.Require(await volume.Fs.InvalidateWeakReadsAsync(volume.Cancelled));
             return new SyncReply();
         });
 
@@ -273,7 +273,7 @@ internal sealed partial class ArchiveService(VolumeNode node, TimeProvider time)
     private Task<QuotaRuleReply> ChangeRuleAsync(QuotaRule rule, bool isAdded, ServerCallContext context) =>
         ChangeAsync(context, async volume =>
         {
-            var error = await volume.Fs.ChangeQuotaRuleAsync(QuotaRuleForm.Parse(rule), isAdded, volume.Cancelled);
+            var error = await volume.Fs.ChangeQuotaRuleAsync(QuotaRuleCodec.Parse(rule), isAdded, volume.Cancelled);
             if (error is FsError.Exists or FsError.NotFound)
                 throw ArchiveFailure.Of(error, isAdded ? "The rule already exists." : "There is no such rule.");
             ArchiveFailure.Require(error, "The rule is inconsistent: a selecting name must have the project, user or "

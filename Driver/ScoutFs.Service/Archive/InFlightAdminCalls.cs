@@ -8,7 +8,7 @@ namespace ScoutFs.Service.Archive;
 /// may write to the volume. Thread-safe.</summary>
 internal sealed class InFlightAdminCalls : IDisposable
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _inFlightCount;
@@ -23,7 +23,7 @@ internal sealed class InFlightAdminCalls : IDisposable
     /// <summary>Registers a call; returns false if the volume is being unmounted.</summary>
     public bool TryBegin()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_isClosed)
                 _inFlightCount++;
@@ -34,7 +34,7 @@ internal sealed class InFlightAdminCalls : IDisposable
     /// <summary>Unregisters a call.</summary>
     public void End()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (--_inFlightCount == 0 && _isClosed)
                 _ended.SetResult();
@@ -44,7 +44,7 @@ internal sealed class InFlightAdminCalls : IDisposable
     /// <summary>Rejects new calls, cancels those in flight and waits for them.</summary>
     public async Task CloseAsync()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_isClosed && _inFlightCount == 0)
                 _ended.SetResult();

@@ -20,9 +20,9 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
     private const ulong BlockBytes = FormatConstants.SmallBlockBytes;
     private const int MaxExtents = 256;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly Dictionary<(ulong Ino, ulong Offset, ulong End), Task<FsError>> _running = [];
 
     /// <summary>Starts a recall of a range, or joins the one in progress for the same range.</summary>
@@ -34,7 +34,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
     public Task<FsError> RequestAsync(FileSystem fs, ulong ino, ulong offset, ulong end)
     {
         var range = (ino, offset, end);
-        lock (_latch)
+        lock (_mutex)
         {
             if (_running.TryGetValue(range, out var running))
                 return running;
@@ -54,7 +54,7 @@ internal sealed class RequestedRecalls(InFlightAdminCalls calls)
         }
         finally
         {
-            lock (_latch)
+            lock (_mutex)
                 _ = _running.Remove(range);
             calls.End();
         }

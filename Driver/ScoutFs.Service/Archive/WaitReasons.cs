@@ -16,16 +16,16 @@ internal sealed class WaitReasons(TimeProvider time)
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(3);
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly Dictionary<ulong, (string Reason, long Since)> _reasons = [];
     private long _swept = time.GetTimestamp();
 
     /// <summary>Sets the reason of a file; an empty one removes it.</summary>
     public void Set(ulong ino, string reason)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (reason.Length == 0)
                 _ = _reasons.Remove(ino);
@@ -45,7 +45,7 @@ internal sealed class WaitReasons(TimeProvider time)
     /// <summary>The reason for the waits of a file; empty when there is none.</summary>
     public string Find(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
             return FindOwn(ino) ?? FindOwn(AllFiles) ?? "";
     }
 

@@ -132,7 +132,7 @@ internal static class ClusterMount
     // If several slots match this host, as in a test setup, each node must specify its slot.
     private static int? SlotOfMachine(IReadOnlyList<QuorumSlot> slots)
     {
-        var own = MachineAddresses.All();
+        var own = HostAddresses.All();
         var matching = slots.Where(slot => own.Contains(slot.AddressText)).ToArray();
         return matching.Length == 1 ? matching[0].Nr : null;
     }

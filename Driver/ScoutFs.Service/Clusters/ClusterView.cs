@@ -66,7 +66,7 @@ internal static class ClusterView
         if (await node.FindSignOfLifeAsync(rid, cancellationToken) is { Length: > 0 } sign)
             throw new NodeException($"Mount {rid:x16} is alive: {sign}. Unmount it on its host.");
         if (responders.Any(reply => reply.Report.Rid == rid || reply.Report.Connected.Contains(rid))
-            || fences.Ledger.SilenceOf(rid) < FenceLedger.RecentLife)
+            || fences.Ledger.TimeSinceSeen(rid) < FenceLedger.LivenessWindow)
         {
             throw new NodeException(
                 $"Mount {rid:x16} is alive: it has just been in contact with this node or the leader. Unmount it on "

@@ -45,7 +45,7 @@ internal static class StoredOptions
     {
         var added = stored.Without(ClusterSettings.Split(lists));
         string program = added.Fence == "program"
-            ? $"fence_program={StateDirectory.FenceProgramBeside(configurationFile)}"
+            ? $"fence_program={StateDirectory.DefaultFenceProgram(configurationFile)}"
             : "";
         try
         {

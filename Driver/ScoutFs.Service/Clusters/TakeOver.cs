@@ -35,7 +35,7 @@ internal static class TakeOver
         if (await StandaloneOwnership.InspectAsync(meta, cancellationToken) is not { Use: { } use })
             return false;
         var linux = use.Quorum.Slots.Where(static slot => QuorumSnapshot.HasLinux(slot.Block)).ToArray();
-        bool isStandalone = use.Quorum.TryFindLeader(out var leader) && leader.IsAlone;
+        bool isStandalone = use.Quorum.TryFindLeader(out var leader) && leader.IsStandalone;
         if (linux.Length > 0 && (network.OwnSlot is null || !network.HearsLinux))
         {
             log.TakeOverIgnored("without a quorum slot and its UDP port, this node cannot hear kernel-module nodes");

@@ -26,7 +26,7 @@ internal sealed record MountConfiguration
     public IReadOnlyList<string> OptionLists { get; init; } = [];
 
     /// <summary>The host's configuration. The default certificates and fence program are beside it.</summary>
-    public string ConfigurationFile { get; init; } = SettingsFiles.MachineFile;
+    public string ConfigurationFile { get; init; } = SettingsFiles.HostFile;
 
     /// <summary>The administrator asserts that all previous holders of the volume are dead.</summary>
     public bool IsTakeOver { get; init; }

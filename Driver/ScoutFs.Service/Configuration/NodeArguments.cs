@@ -64,7 +64,7 @@ internal sealed class NodeArguments
 
     private readonly Option<string?> _config = new("--config")
     {
-        Description = $"Configuration file of the host. Default: {SettingsFiles.MachineFile}.",
+        Description = $"Configuration file of the host. Default: {SettingsFiles.HostFile}.",
         HelpName = "PATH",
     };
 
@@ -207,7 +207,7 @@ internal sealed class NodeArguments
             MountPoint = mountPoint,
             Options = options,
             OptionLists = lists,
-            ConfigurationFile = ConfigurationFile(parse) ?? SettingsFiles.MachineFile,
+            ConfigurationFile = ConfigurationFile(parse) ?? SettingsFiles.HostFile,
             IsTakeOver = parse.GetValue(_takeOver),
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,

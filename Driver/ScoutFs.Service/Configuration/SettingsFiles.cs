@@ -15,10 +15,10 @@ namespace ScoutFs.Service.Configuration;
 internal static class SettingsFiles
 {
     /// <summary>Path of the host's configuration file.</summary>
-    public static string MachineFile => StateDirectory.ConfigurationFile;
+    public static string HostFile => StateDirectory.ConfigurationFile;
 
     /// <summary>Reads and validates both.</summary>
-    /// <param name="machineFile">Given by the user, so it must exist; null: <see cref="MachineFile"/>, if there is
+    /// <param name="machineFile">Given by the user, so it must exist; null: <see cref="HostFile"/>, if there is
     /// one.</param>
     /// <exception cref="NodeException">The configuration is invalid.</exception>
     /// <exception cref="UntrustedPathException">Unprivileged accounts can change the host's file.</exception>
@@ -27,7 +27,7 @@ internal static class SettingsFiles
         var files = new List<string> { Path.Combine(AppContext.BaseDirectory, "appsettings.json") };
         if (machineFile is not null && !File.Exists(machineFile))
             throw new NodeException($"There is no configuration file {machineFile}.", ExitCodes.Usage);
-        string file = Path.GetFullPath(machineFile ?? MachineFile);
+        string file = Path.GetFullPath(machineFile ?? HostFile);
         if (File.Exists(file))
         {
             // appsettings.json is part of the program, and as trusted as the program's other files.

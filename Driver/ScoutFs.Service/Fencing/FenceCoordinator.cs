@@ -41,8 +41,8 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     private readonly ILogger _log;
     private readonly CancellationTokenSource _stop = new();
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, Work> _works = [];
     private readonly HashSet<ulong> _dead = [];
     private readonly Dictionary<ulong, (long At, IReadOnlyList<FenceWait> Waits)> _reported = [];
@@ -89,7 +89,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 Evict(Retention);
                 return
@@ -108,7 +108,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         get
         {
             var waits = Waits.Where(wait => NeedsFence(wait)
-                && (wait.IsWanted || !(Ledger.SilenceOf(wait.Request.Rid) < FenceLedger.RecentLife))).ToArray();
+                && (wait.IsWanted || !(Ledger.TimeSinceSeen(wait.Request.Rid) < FenceLedger.LivenessWindow))).ToArray();
             if (waits.Length == 0 || Agent.IsAutomatic)
                 return waits;
             var missing = _holders.Where(holder => holder.IsClient && Ledger.IsMissing(holder.Rid)).Select(holder =>
@@ -123,7 +123,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         get
         {
             FenceWait[] reported;
-            lock (_latch)
+            lock (_mutex)
             {
                 reported = [.. _reported.Values.Where(report => _time.GetElapsedTime(report.At) < FenceLedger.Lease)
                     .SelectMany(static report => report.Waits)];
@@ -153,7 +153,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         foreach (var holder in holders)
         {
             bool isDead = _records.IsDead(holder.Rid, _areLocalImages)
-                || (TrustsHostIdentity && _records.FindDoubtOfReboot(holder.Rid) is null);
+                || (TrustsHostIdentity && _records.FindRebootObjection(holder.Rid) is null);
             if (isDead && Ledger.Claim(holder.Rid, DeathClaimKind.Vouch))
                 _log.Vouching(holder.Rid);
         }
@@ -162,7 +162,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     /// <summary>Records the <see cref="OwnPending"/> of another node.</summary>
     public void OnReported(ulong source, IReadOnlyList<FenceWait> waits)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (waits.Count == 0)
                 _ = _reported.Remove(source);
@@ -174,7 +174,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     /// <summary>Records proof that a mount can never write to the devices again.</summary>
     public void MarkDead(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _dead.Add(rid);
     }
 
@@ -194,7 +194,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
     /// <inheritdoc/>
     public void OnFollowing()
     {
-        lock (_latch)
+        lock (_mutex)
             Evict(TimeSpan.Zero);
         Ledger.OnQuorum();
         Expire(DeathClaimKind.TakeOver);
@@ -218,7 +218,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         }
         finally
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 work.RequestCount--;
                 work.LastRequestAt = _time.GetTimestamp();
@@ -241,14 +241,14 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
 
     private bool IsKnownDead(ulong rid)
     {
-        lock (_latch)
+        lock (_mutex)
             return _dead.Contains(rid);
     }
 
     private Work Begin(FenceRequest request)
     {
         Work? work;
-        lock (_latch)
+        lock (_mutex)
         {
             Evict(Retention);
             if (!_works.TryGetValue(request.Rid, out work))
@@ -268,7 +268,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         return work;
     }
 
-    // The caller holds _latch.
+    // The caller holds _mutex.
     private void Evict(TimeSpan age)
     {
         foreach (var (rid, work) in _works.ToArray())
@@ -308,7 +308,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
             RecordResult(work, answer);
         }
 
-        lock (_latch)
+        lock (_mutex)
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
         string proof = IsKnownDead(rid) ? $"proven by fence={Agent.Name} or by a reboot of this host"
@@ -367,7 +367,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
 
     private bool ShouldContinue(Work work, bool isTrying)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             work.IsRunning = isTrying || (work.RequestCount > 0 && !_stop.IsCancellationRequested);
             return work.IsRunning;

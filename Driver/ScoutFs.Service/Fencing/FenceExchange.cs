@@ -19,7 +19,7 @@ namespace ScoutFs.Service.Fencing;
 /// <remarks>Thread-safe. It only reads the metadata device, and stops when the network is closed.</remarks>
 internal sealed class FenceExchange : IAsyncDisposable
 {
-    // A live node must report within FenceLedger.RecentLife during an incident, and FenceLedger.Silence otherwise.
+    // A live node must report within FenceLedger.LivenessWindow during an incident, and FenceLedger.Silence otherwise.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan IdleInterval = TimeSpan.FromSeconds(2);
 
@@ -51,7 +51,7 @@ internal sealed class FenceExchange : IAsyncDisposable
         _network = network;
         _meta = meta;
         _time = time;
-        network.AnswerFenceReport = report =>
+        network.FenceReportHandler = report =>
         {
             Receive(report);
             return CreateReport();

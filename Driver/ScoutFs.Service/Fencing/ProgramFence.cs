@@ -74,7 +74,7 @@ internal sealed class ProgramFence : IFenceAgent
     {
         // Otherwise this host would power itself off after every boot.
         string address = request.AddressText;
-        if (!MachineAddresses.Others().Contains(address))
+        if (!HostAddresses.Others().Contains(address))
             return RunAsync(request, cancellationToken);
         return Task.FromResult(
             new FenceResult(false, $"{address} is this host, so {_path} is not run against it."));
@@ -121,11 +121,11 @@ internal sealed class ProgramFence : IFenceAgent
 
         // A child process may still be running and holding the output pipes open.
         timeout.CancelAfter(LastOutput);
-        string said = await errors is { Length: > 0 } error ? error : await output;
+        string stderr = await errors is { Length: > 0 } error ? error : await output;
         return new FenceResult(
             false,
             string.Create(CultureInfo.InvariantCulture, $"{_path} exited with status {process.ExitCode}")
-            + (said.Length > 0 ? $": {said}" : "."));
+            + (stderr.Length > 0 ? $": {stderr}" : "."));
     }
 
     private string? FindDistrust()

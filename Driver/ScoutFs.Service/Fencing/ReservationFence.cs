@@ -101,7 +101,7 @@ internal sealed class ReservationFence : IFenceAgent
             {
                 for (int i = 0; i < _disks.Length; i++)
                 {
-                    var answer = await Task.Run(_disks[i].Look, cancellationToken);
+                    var answer = await Task.Run(_disks[i].Poll, cancellationToken);
                     if (answer.State == ReservationState.Lost)
                     {
                         isolate(answer.Text);

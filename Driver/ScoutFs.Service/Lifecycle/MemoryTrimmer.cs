@@ -16,7 +16,7 @@ internal sealed class MemoryTrimmer : IDisposable
     private static readonly TimeSpan Idle = TimeSpan.FromSeconds(30);
 
     private readonly long _limitBytes;
-    private readonly Func<ulong> _countOperations;
+    private readonly Func<ulong> _operationCount;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private ulong _operations;
@@ -25,12 +25,12 @@ internal sealed class MemoryTrimmer : IDisposable
 
     /// <summary>Monitors the process until disposed.</summary>
     /// <param name="limitBytes">The memory limit.</param>
-    /// <param name="countOperations">Returns the request count; the daemon is idle while it does not change.</param>
+    /// <param name="operationCount">Returns the request count; the daemon is idle while it does not change.</param>
     /// <param name="time">Clock.</param>
-    public MemoryTrimmer(long limitBytes, Func<ulong> countOperations, TimeProvider time)
+    public MemoryTrimmer(long limitBytes, Func<ulong> operationCount, TimeProvider time)
     {
         _limitBytes = limitBytes;
-        _countOperations = countOperations;
+        _operationCount = operationCount;
         _time = time;
         _lastWork = _lastCollection = time.GetTimestamp();
         _timer = time.CreateTimer(_ => Poll(), null, Interval, Interval);
@@ -53,7 +53,7 @@ internal sealed class MemoryTrimmer : IDisposable
 
     private void Poll()
     {
-        ulong operations = _countOperations();
+        ulong operations = _operationCount();
         if (operations != _operations)
         {
             _operations = operations;

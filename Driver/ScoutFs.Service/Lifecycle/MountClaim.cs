@@ -74,7 +74,7 @@ internal sealed class MountClaim(
         }
         else
         {
-            var addresses = MachineAddresses.Others();
+            var addresses = HostAddresses.Others();
             var options = new StandaloneNodeOptions
             {
                 Rid = Rid,
@@ -111,7 +111,7 @@ internal sealed class MountClaim(
         }
 
         Volatile.Write(ref _node, node);
-        node.Mount.AddLoop(token => new SpaceWatch(plan.Meta, plan.Data, log).RunAsync(node.Fs, time, token));
+        node.Mount.AddLoop(token => new SpaceMonitor(plan.Meta, plan.Data, log).RunAsync(node.Fs, time, token));
         if (_fences is not null)
             node.Mount.AddLoop(token => _fences.Agent.WatchAsync(node.Mount.Isolate, token));
         _recovered.ForEach(records.Forget);
@@ -223,8 +223,8 @@ internal sealed class MountClaim(
         VolumeHolder holder, DeadMountProof proof, CancellationToken cancellationToken)
     {
         var verdict = plan.IsTakeOver
-            ? await proof.JudgeTakeOverAsync(holder.Rid, cancellationToken)
-            : await proof.JudgeAsync(holder.Rid, cancellationToken);
+            ? await proof.CheckTakeOverAsync(holder.Rid, cancellationToken)
+            : await proof.EvaluateAsync(holder.Rid, cancellationToken);
         if (!verdict.IsDead)
             return false;
         log.TakingOver(holder.ToString(), verdict.Reason);
@@ -239,7 +239,7 @@ internal sealed class MountClaim(
     {
         foreach (var holder in await proof.FindRebootedAsync(cancellationToken))
         {
-            log.TakingOver(holder.ToString(), (await proof.JudgeAsync(holder.Rid, cancellationToken)).Reason);
+            log.TakingOver(holder.ToString(), (await proof.EvaluateAsync(holder.Rid, cancellationToken)).Reason);
             fences.MarkDead(holder.Rid);
         }
 

@@ -145,7 +145,7 @@ internal sealed class ShutdownSequence(
 
     /// <summary>Commits and releases the volume. Once forced, it always returns within seconds.</summary>
     /// <returns>An empty string, or why the volume is still marked in use.</returns>
-    public async Task<string> LeaveVolumeAsync(bool isClosed, CancellationToken force)
+    public async Task<string> ReleaseVolumeAsync(bool isClosed, CancellationToken force)
     {
         var node = claim.Node!;
         var leaving = Task.Run(() => LeaveAsync(node, isClosed), CancellationToken.None);

@@ -53,7 +53,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     private NodeOptions _options;
     private Space _space = new();
     private readonly CancellationTokenSource _forceLeaving = new();
-    private DeviceWatch? _watch;
+    private DeviceMonitor? _watch;
     private RawBlockDevice[] _devices = [];
     private IFrontEnd? _frontEnd;
 
@@ -173,7 +173,7 @@ internal sealed class VolumeNode : IAsyncDisposable
             }
             catch
             {
-                _ = await _shutdown.LeaveVolumeAsync(isClosed: true, cancellationToken);
+                _ = await _shutdown.ReleaseVolumeAsync(isClosed: true, cancellationToken);
                 throw;
             }
 
@@ -224,7 +224,7 @@ internal sealed class VolumeNode : IAsyncDisposable
         _log.Leaving(_plan.MountPoint);
         bool hasNoCalls = await _shutdown.CloseAsync(Calls);
         bool isClosed = await _shutdown.CloseAsync(frontEnd) && hasNoCalls;
-        string failure = await _shutdown.LeaveVolumeAsync(isClosed, leaveNow.Token);
+        string failure = await _shutdown.ReleaseVolumeAsync(isClosed, leaveNow.Token);
         if (failure.Length == 0)
             _log.Left();
         else
@@ -385,7 +385,7 @@ internal sealed class VolumeNode : IAsyncDisposable
     private async Task ClaimUnlessRemovedAsync(
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
-        _watch = new DeviceWatch(FindLoss, reason => Mount?.Isolate(reason), _forceLeaving.Cancel, _log);
+        _watch = new DeviceMonitor(FindLoss, reason => Mount?.Isolate(reason), _forceLeaving.Cancel, _log);
         _watch.Start([meta, data], _ended.Task, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _forceLeaving.Token);
         try
@@ -415,9 +415,9 @@ internal sealed class VolumeNode : IAsyncDisposable
             }
 
             string reason = FsErrorTable.TextOf(error);
-            string trouble = RawBlockDevice.TroubleOf(_devices);
-            _log.CommitFailed(trouble.Length > 0 ? $"{reason}.{trouble}" : reason);
-            _state.SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{trouble}");
+            string errors = RawBlockDevice.ErrorsOf(_devices);
+            _log.CommitFailed(errors.Length > 0 ? $"{reason}.{errors}" : reason);
+            _state.SetMessage($"Changes cannot be committed ({reason}); retrying every few seconds.{errors}");
         };
         node.Mount.Isolated += OnIsolated;
         if (node.IsolationReason is { Length: > 0 } already)

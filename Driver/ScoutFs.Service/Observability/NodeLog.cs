@@ -60,7 +60,7 @@ internal sealed class NodeLog : IDisposable
         {
             throw new NodeException(
                 $"The log {FilePath} cannot be written: {exception.Message} Set logging.directory in "
-                + $"{SettingsFiles.MachineFile}.",
+                + $"{SettingsFiles.HostFile}.",
                 ExitCodes.Failed,
                 exception);
         }

@@ -58,9 +58,9 @@ internal sealed class MountSupervisor
             string? reason = await ServeAsync(stop, force);
             if (reason is null || stop.IsCancellationRequested || FirstMount?.TrySetResult(new(reason)) == true)
                 return;
-            var pause = backoff.Next();
-            _log.VolumeFailed(_volume, reason, pause);
-            if (!await _time.DelayAsync(pause, stop))
+            var delay = backoff.Next();
+            _log.VolumeFailed(_volume, reason, delay);
+            if (!await _time.DelayAsync(delay, stop))
                 return;
         }
     }

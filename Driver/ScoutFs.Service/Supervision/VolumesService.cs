@@ -23,7 +23,7 @@ internal sealed class VolumesService(
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        log.ServiceStarting(settings.Volumes.Count, configuration ?? SettingsFiles.MachineFile);
+        log.ServiceStarting(settings.Volumes.Count, configuration ?? SettingsFiles.HostFile);
         var volumes = new SupervisedVolumes(StartNode, settings.UnmountTimeout, time, log, stoppingToken, force);
         foreach (var (name, volume) in settings.Volumes)
             volumes.Add(name, volume.MountPoint);

@@ -68,7 +68,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
             MountPoint = isForAll ? $@"\\.\{plan.MountPoint}" : plan.MountPoint,
             IsShared = plan.Options.IsCluster,
             SendsNotifications = WinFspInstallation.Release is { HasFixes: true },
-            DomainSid = MachineDomain.FindSid(),
+            DomainSid = HostDomain.FindSid(),
             ReadDirectory = DomainDirectory.ReadAsync,
         };
         try

@@ -69,8 +69,8 @@ internal static class HostFirmware
             using var device = File.OpenHandle(
                 GenerationDevice, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
             byte[] id = new byte[GenerationBytes];
-            bool isRead = Kernel32.DeviceIoControl(device, ReadGeneration, id, out int countBytes);
-            return isRead && countBytes == id.Length && id.AsSpan().ContainsAnyExcept((byte)0)
+            bool isRead = Kernel32.DeviceIoControl(device, ReadGeneration, id, out int byteCount);
+            return isRead && byteCount == id.Length && id.AsSpan().ContainsAnyExcept((byte)0)
                 ? Convert.ToHexString(id).ToLowerInvariant()
                 : "";
         }

@@ -15,11 +15,11 @@ public static class StateDirectory
 
     /// <summary>The configuration file of this host.</summary>
     public static string ConfigurationFile => OperatingSystem.IsWindows()
-        ? OfMachine("scoutfs.json")
+        ? ForHost("scoutfs.json")
         : "/etc/scoutfs/scoutfs.json";
 
     /// <summary>The fence program of a host whose mount options name none.</summary>
-    public static string FenceProgramBeside(string configurationFile) => System.IO.Path.Combine(
+    public static string DefaultFenceProgram(string configurationFile) => System.IO.Path.Combine(
         System.IO.Path.GetDirectoryName(configurationFile)!, OperatingSystem.IsWindows() ? "fence.exe" : "fence");
 
     /// <summary>Returns a subdirectory of <see cref="Path"/>, after creating it if that is possible.</summary>
@@ -48,7 +48,7 @@ public static class StateDirectory
     }
 
     /// <summary>On Windows, a path in the host-wide folder that administrators and the service use.</summary>
-    public static string OfMachine(string name) => In(Environment.SpecialFolder.CommonApplicationData, name);
+    public static string ForHost(string name) => In(Environment.SpecialFolder.CommonApplicationData, name);
 
     private static string In(Environment.SpecialFolder folder, string name) =>
         System.IO.Path.Combine(Environment.GetFolderPath(folder), "ScoutFs", name);
@@ -59,7 +59,7 @@ public static class StateDirectory
         {
             // Only administrators can access the host-wide folder.
             return Environment.IsPrivilegedProcess
-                ? OfMachine(name)
+                ? ForHost(name)
                 : In(Environment.SpecialFolder.LocalApplicationData, name);
         }
 

@@ -42,7 +42,7 @@ internal sealed class PathRules(bool isWindows, Func<string, PathEntry?> read)
         var names = new Stack<string>();
         PushNames(names, rest);
         List<PathEntry> chain = [read(root) ?? throw new DirectoryNotFoundException($"{root} does not exist.")];
-        int countLinks = 0;
+        int linkCount = 0;
         while (names.TryPop(out string? name))
         {
             var parent = chain[^1];
@@ -74,7 +74,7 @@ internal sealed class PathRules(bool isWindows, Func<string, PathEntry?> read)
                 return faults;
             }
 
-            if (++countLinks > MaxLinks)
+            if (++linkCount > MaxLinks)
                 throw new IOException($"{root}{rest} has too many levels of symbolic links.");
             if (entry.LinkTarget.StartsWith(Separator))
                 chain.RemoveRange(1, chain.Count - 1);

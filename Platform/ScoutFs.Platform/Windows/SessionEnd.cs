@@ -20,7 +20,7 @@ public sealed class SessionEnd : IDisposable
     private readonly Action _unmount;
     private readonly bool _isServiceSession;
     private readonly TaskCompletionSource _done = new();
-    private int _countEvents;
+    private int _eventCount;
 
     /// <summary>Creates a handler that is not registered.</summary>
     /// <param name="unmount">Starts a forced unmount; called at most once.</param>
@@ -64,7 +64,7 @@ public sealed class SessionEnd : IDisposable
     {
         try
         {
-            if (Interlocked.Increment(ref _countEvents) == 1 && !_done.Task.IsCompleted)
+            if (Interlocked.Increment(ref _eventCount) == 1 && !_done.Task.IsCompleted)
                 _unmount();
         }
         catch (ObjectDisposedException)

@@ -84,7 +84,7 @@ internal static class SessionWindow
 
     [DllImport("user32", EntryPoint = "GetMessageW")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]
-    private static extern int GetMessage([Out] byte[] message, nint window, uint least, uint most);
+    private static extern int GetMessage([Out] byte[] message, nint window, uint min, uint max);
 
     [DllImport("user32", EntryPoint = "DefWindowProcW")]
     [DefaultDllImportSearchPaths(DllImportSearchPath.System32)]

@@ -33,7 +33,7 @@ internal sealed class OddFileTests
     {
         using var store = await MakeCatalogueAsync(
             """{"ino":2,"seq":1,"time":1}""", line, """{"ino":4,"seq":1,"time":1}""");
-        var said = new List<CatalogueDamage>();
+        var said = new List<CatalogueError>();
         var records = await CatalogueReader.ReadAsync(store, ["part"], said.Add, CancellationToken.None).ToListAsync();
         Assert.That(records.Select(record => record.Ino), Is.EqualTo([2UL, 4UL]));
         Assert.That(said.Single().Message, Does.StartWith("Line 2 of part"));

@@ -12,7 +12,7 @@ namespace ScoutFs.Archiver.Tests.Simulated;
 /// <summary>A store in memory. From any call on all of them can be told to fail, as when the program dies.</summary>
 internal sealed class SimulatedStore : IObjectStore
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly SortedDictionary<string, byte[]> _objects = new(StringComparer.Ordinal);
 
     public string Name => "memory";
@@ -40,7 +40,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task<Stream> OpenAsync(string key, long offset, long? length, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Count();
             Opening(key);
@@ -53,7 +53,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task<long?> FindLengthAsync(string key, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Count();
             return Task.FromResult<long?>(_objects.TryGetValue(key, out byte[]? bytes) ? bytes.Length : null);
@@ -64,7 +64,7 @@ internal sealed class SimulatedStore : IObjectStore
         string folder, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         List<StoredObject> found;
-        lock (_latch)
+        lock (_mutex)
         {
             Count();
             found = [.. _objects.Where(item => item.Key.StartsWith(folder, StringComparison.Ordinal))
@@ -78,7 +78,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task DeleteAsync(string key, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Count();
             if (DeniesDeleting)
@@ -93,7 +93,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task RequestRestoreAsync(string key, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             Restores.Add(key);
         return Task.CompletedTask;
     }
@@ -102,7 +102,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public Task FlushAsync(CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             Count();
         return Task.CompletedTask;
     }
@@ -113,7 +113,7 @@ internal sealed class SimulatedStore : IObjectStore
         var backup = _objects.ToDictionary();
         return () =>
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 _objects.Clear();
                 foreach (var (key, bytes) in backup)
@@ -124,7 +124,7 @@ internal sealed class SimulatedStore : IObjectStore
 
     public void Damage(string key)
     {
-        lock (_latch)
+        lock (_mutex)
             _objects[key][0] ^= 1;
     }
 
@@ -151,7 +151,7 @@ internal sealed class SimulatedStore : IObjectStore
 
         public Task CompleteAsync(CancellationToken cancellationToken)
         {
-            lock (store._latch)
+            lock (store._mutex)
             {
                 store.Count();
                 if (_bytes.Length > store.MaxObjectBytes)

@@ -20,7 +20,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public const ulong RootIno = 1;
     private const int Block = 4096;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private SortedDictionary<ulong, Inode> _inodes = [];
     private SortedDictionary<ulong, Inode> _committed = [];
     private ulong _seq = 1;
@@ -87,7 +87,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Writes a file whole; makes it when there is none.</summary>
     public void Write(ulong ino, string name, byte[] contents, long mtime = 1000)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var old = _inodes.GetValueOrDefault(ino);
             _inodes[ino] = Touch((old ?? new Inode { Ino = ino, Name = name }) with
@@ -104,7 +104,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Frees all blocks as "scoutfs release" does, which leaves no note.</summary>
     public void ReleaseByHand(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = _inodes[ino];
             _inodes[ino] = Touch(inode with
@@ -118,27 +118,27 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>Changes the root directory, as each new file does.</summary>
     public void TouchRoot()
     {
-        lock (_latch)
+        lock (_mutex)
             _inodes[RootIno] = Touch(Root);
     }
 
     /// <summary>Moves the atime as a read does: the file is not among the changes.</summary>
     public void Access(ulong ino, DateTimeOffset time)
     {
-        lock (_latch)
+        lock (_mutex)
             _inodes[ino] = _inodes[ino] with { Atime = time.ToUnixTimeSeconds() };
     }
 
     public void SetMode(ulong ino, uint mode)
     {
-        lock (_latch)
+        lock (_mutex)
             _inodes[ino] = Touch(_inodes[ino] with { Mode = mode });
     }
 
     /// <summary>Overwrites the beginning of a file, all of whose blocks but the first may be offline.</summary>
     public void Overwrite(ulong ino, byte[] start)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var old = _inodes[ino];
             if (old.Offline.Contains(0))
@@ -151,13 +151,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public void Rename(ulong ino, string name)
     {
-        lock (_latch)
+        lock (_mutex)
             _inodes[ino] = Touch(_inodes[ino] with { Name = name });
     }
 
     public void Delete(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
             _ = _inodes.Remove(ino);
     }
 
@@ -167,13 +167,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>What a program reads; null: it would wait.</summary>
     public byte[]? Read(ulong ino)
     {
-        lock (_latch)
+        lock (_mutex)
             return _inodes[ino] is { Offline.Count: 0 } inode ? inode.Contents : null;
     }
 
     public void Commit()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _committed = new SortedDictionary<ulong, Inode>(_inodes);
             _seq++;
@@ -183,13 +183,13 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>What returns to the state of now, as a snapshot of the devices does.</summary>
     public Action TakeSnapshot()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inodes = new SortedDictionary<ulong, Inode>(_inodes);
             var (seq, version) = (_seq, _version);
             return () =>
             {
-                lock (_latch)
+                lock (_mutex)
                     (_inodes, _committed, _seq, _version, _rid) = (new(inodes), new(inodes), seq, version, _rid + 1);
             };
         }
@@ -198,7 +198,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     /// <summary>The node dies, and the volume is mounted again.</summary>
     public void Crash()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _inodes = new SortedDictionary<ulong, Inode>(_committed);
             _seq++;
@@ -209,14 +209,14 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task ReopenAsync(CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             _opened = _rid;
         return Task.CompletedTask;
     }
 
     public Task<EpochMarker> FindMarkAsync(CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             RequireMount();
             return Task.FromResult(Root.Mark);
@@ -228,7 +228,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task SetMarkAsync(EpochMarker mark, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             RequireMount();
             _inodes[RootIno] = Touch(mark.IsBefore(Root.Mark) ? Root : Root with { Mark = mark });
@@ -252,7 +252,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<VolumeSpace> GetSpaceAsync(CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             RequireMount();
             if (CommitsByItself)
@@ -269,7 +269,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         ulong firstSeq, ulong lastSeq, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         List<ChangedInode> found;
-        lock (_latch)
+        lock (_mutex)
         {
             RequireMount();
             found = [.. _inodes.Values.Where(inode => inode.Seq >= firstSeq && inode.Seq <= lastSeq)
@@ -294,7 +294,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<InodeState?> FindInodeAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             RequireMount();
             CountFound++;
@@ -304,20 +304,20 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<ulong> FindPathAsync(string path, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             return Task.FromResult(_inodes.Values.FirstOrDefault(inode => inode.Name == path)?.Ino ?? 0);
     }
 
     public Task<FileTag?> FindTagAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             return Task.FromResult(Get(ino).Tag is { } tag ? FileTag.TryParse(tag) : null);
     }
 
     /// <summary>Notes something at a file.</summary>
     public void SetTag(ulong ino, FileTag tag, string? indexed = null, string? unindexed = null)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = Get(ino);
             var index = inode.Index.Where(name => name != unindexed).Concat(indexed is null ? [] : [indexed]);
@@ -358,12 +358,12 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return found;
     }
 
-    public Task<IReadOnlyList<InodeDescription>> GlanceAsync(
+    public Task<IReadOnlyList<InodeDescription>> PeekAsync(
         IReadOnlyCollection<ulong> inos, CancellationToken cancellationToken) => DescribeAsync(inos, cancellationToken);
 
     public Task SetReleasedAsync(ulong ino, CopyRecord copy, bool isBorrowed, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = Get(ino);
             _inodes[ino] = Touch(inode with { Released = [.. inode.Released, copy] });
@@ -374,7 +374,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<CopyRecord?> FindReleasedAsync(ulong ino, ulong version, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var released = Get(ino).Released.Where(copy => copy.Version <= version);
             return Task.FromResult(released.MaxBy(copy => copy.Version));
@@ -383,7 +383,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task RemoveFromIndexAsync(ulong ino, string attribute, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = Get(ino);
             _ = Xattrs.TryRemove((ino, attribute), out _);
@@ -397,7 +397,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         int sizeClass, ulong lastUsed, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         List<IndexedFile> found;
-        lock (_latch)
+        lock (_mutex)
         {
             found = [.. from inode in _inodes.Values
                         from name in inode.Index
@@ -435,14 +435,14 @@ internal sealed class SimulatedVolume : IArchiveVolume
         IEnumerable<ulong> inos, bool isPinned, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(inos, ino => ino, ino =>
         {
-            lock (_latch)
+            lock (_mutex)
                 _inodes[ino] = Touch(Get(ino) with { IsPinned = isPinned });
         }));
 
     public IAsyncEnumerable<(ulong Ino, string Name, bool IsDirectory)> ListDirectoryAsync(
         ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             return _inodes.Values.Where(inode => ino == RootIno && inode.Ino != RootIno)
                 .Select(inode => (inode.Ino, inode.Name, inode.ToState().IsDirectory))
@@ -453,7 +453,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyList<LinkRecord>> ListLinksAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             string name = RecordText.Encode(Get(ino).Name);
             if (ino == RootIno)
@@ -464,7 +464,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyList<string>> ListPathsAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             return Task.FromResult<IReadOnlyList<string>>([Folder + Get(ino).Name]);
     }
 
@@ -473,7 +473,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task<IReadOnlyCollection<ulong>> ListInodesAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             return Task.FromResult<IReadOnlyCollection<ulong>>(
                 [.. _inodes.Keys.Where(other => other / 1024 == ino / 1024 && other >= ino)]);
@@ -483,7 +483,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<IReadOnlyList<FileExtent>> ListExtentsAsync(
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = Get(ino);
             var extents = new List<FileExtent>();
@@ -504,7 +504,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         if (ino == Busy)
             Overwrite(ino, []);
-        lock (_latch)
+        lock (_mutex)
             Get(ino, version).Contents.AsMemory((int)offset, buffer.Length).CopyTo(buffer);
         return Task.CompletedTask;
     }
@@ -534,7 +534,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
         IReadOnlyCollection<FileRelease> files, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyDictionary<ulong, VolumeCallException>>(Try(files, file => file.Inode.Ino, file =>
         {
-            lock (_latch)
+            lock (_mutex)
             {
                 ulong ino = file.Inode.Ino;
                 var inode = Get(ino);
@@ -554,7 +554,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task StageAsync(
         ulong ino, ulong version, ulong offset, ReadOnlyMemory<byte> contents, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var inode = Get(ino, version);
             if (CanFillUp && (ulong)_inodes.Values.Sum(other => other.CountBlocks - other.Offline.Count) >= TotalBlocks)
@@ -577,7 +577,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task<(ulong Ino, bool IsNew)> CreateAsync(
         ulong directory, string name, InodeRecord record, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_inodes.Values.FirstOrDefault(inode => inode.Name == name) is { } old)
                 return Task.FromResult((old.Ino, false));
@@ -593,7 +593,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     public Task SetAttributesAsync(ulong ino, InodeRecord record, CancellationToken cancellationToken)
     {
         SettingAttributes(ino);
-        lock (_latch)
+        lock (_mutex)
             _inodes[ino] = Touch(Get(ino) with { Mode = record.Mode, Mtime = record.Mtime.Seconds });
         return Task.CompletedTask;
     }
@@ -602,7 +602,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     {
         if (record.Copy is not { } copy)
             return Task.CompletedTask;
-        lock (_latch)
+        lock (_mutex)
         {
             if (Get(ino).Version != 0)
                 throw new VolumeCallException(VolumeFault.Refused, "It has had data.");
@@ -641,7 +641,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
     // The mtime stands in for it.
     public Task<long?> FindChangeTimeAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             return Task.FromResult(_inodes.GetValueOrDefault(ino)?.Mtime);
     }
 
@@ -653,7 +653,7 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken)
     {
-        lock (_latch)
+        lock (_mutex)
             FailedWaits.Add(ino);
         return Task.CompletedTask;
     }

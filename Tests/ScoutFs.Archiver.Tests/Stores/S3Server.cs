@@ -98,7 +98,7 @@ internal sealed class S3Server : IDisposable
 
     /// <summary>A store in its bucket.</summary>
     public S3Store OpenStore(string bucket, string prefix) =>
-        new(new S3Place(Endpoint, "us-east-1", bucket, prefix), new BasicAWSCredentials(KeyId, Secret));
+        new(new S3Location(Endpoint, "us-east-1", bucket, prefix), new BasicAWSCredentials(KeyId, Secret));
 
     public void Dispose()
     {

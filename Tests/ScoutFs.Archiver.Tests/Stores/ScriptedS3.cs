@@ -39,7 +39,7 @@ internal sealed class ScriptedS3 : IDisposable
         $"HTTP/1.1 {status} Status\r\nConnection: close\r\n{LengthHeader} {length ?? body.Length}\r\n\r\n{body}";
 
     public S3Store OpenStore(TimeSpan stallTimeout, AWSCredentials? credentials = null) => new(
-        new S3Place(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", ""),
+        new S3Location(new Uri($"http://{_listener.LocalEndpoint}"), "us-east-1", "bucket", ""),
         credentials ?? new BasicAWSCredentials("id", "secret"))
     {
         StallTimeout = stallTimeout,

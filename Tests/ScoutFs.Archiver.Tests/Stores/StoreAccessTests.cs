@@ -112,7 +112,7 @@ internal sealed class StoreAccessTests
     public async Task S3_WithWrongKeysOrBucket_SaysSo()
     {
         using var server = await S3Server.StartAsync("archive");
-        var place = new S3Place(server.Endpoint, "us-east-1", "archive", "");
+        var place = new S3Location(server.Endpoint, "us-east-1", "archive", "");
         using var stranger = new S3Store(place, new BasicAWSCredentials("nobody", "nothing"));
         var refused = await Assert.ThrowsAsync<StoreException>(
             () => stranger.OpenAsync("key", 0, null, CancellationToken.None));

@@ -36,7 +36,7 @@ internal sealed class ClusterArchiveRowTests
             Assert.That(await node.Node.Fs.SyncAsync(None), Is.EqualTo(FsError.None));
         foreach (var node in nodes)
         {
-            Assert.That(await node.Node.Fs.ForgetWeakReadsAsync(None), Is.EqualTo(FsError.None));
+            Assert.That(await node.Node.Fs.InvalidateWeakReadsAsync(None), Is.EqualTo(FsError.None));
             foreach (var index in Enum.GetValues<InodeIndex>())
             {
                 var found = new List<IndexedInode>();

@@ -69,7 +69,7 @@ internal sealed class ClusterRowTests
                 Assert.That(await nodes[i % 2].Node.Fs.SyncAsync(None), Is.EqualTo(FsError.None));
                 var found = new List<IndexedXattr>();
                 var other = nodes[(i + 1) % 2].Node.Fs;
-                Assert.That(await other.ForgetWeakReadsAsync(None), Is.EqualTo(FsError.None));
+                Assert.That(await other.InvalidateWeakReadsAsync(None), Is.EqualTo(FsError.None));
                 var error = await other.ListXattrIndexAsync(
                     default, new IndexedXattr(byte.MaxValue, ulong.MaxValue, ulong.MaxValue), found, 10, None);
                 Assert.That(error, Is.EqualTo(FsError.None));

@@ -151,7 +151,7 @@ internal sealed class ClusterTotalsTests
     private static async Task<Dictionary<ulong, (ulong Sum, ulong Count)>> ReadAsync(SimMember node)
     {
         var totals = new List<XattrTotal>();
-        Assert.That(await node.Node.Fs.ForgetWeakReadsAsync(None), Is.EqualTo(FsError.None));
+        Assert.That(await node.Node.Fs.InvalidateWeakReadsAsync(None), Is.EqualTo(FsError.None));
         Assert.That(await node.Node.Fs.ListTotalsAsync(default, totals, 100, None), Is.EqualTo(FsError.None));
         return totals.ToDictionary(static total => total.Name.B, static total => (total.Total, total.Count));
     }

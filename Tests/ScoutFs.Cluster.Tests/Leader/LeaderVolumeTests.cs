@@ -113,7 +113,7 @@ internal sealed class LeaderVolumeTests
             await mount.RunAsync(world.Leader, 8, 8);
         var super = world.Leader.Super;
         ulong freed = super.ServerMetaFreed[0].TotalNr + super.ServerMetaFreed[1].TotalNr;
-        Assert.That(freed, Is.LessThan(4 * ListAllocator.RotateBelowRoom));
+        Assert.That(freed, Is.LessThan(4 * ListAllocator.RotateBelowSlots));
         await world.CheckAsync();
     }
 

@@ -11,10 +11,10 @@ internal sealed class OpenMapServiceTests : IOpenMapPort
     private readonly List<string> _lines = [];
     private OpenMapService _service = null!;
 
-    public void AskOpenInodes(ulong rid, in WireOpenInoArgs args) =>
+    public void QueryOpenInodes(ulong rid, in WireOpenInoArgs args) =>
         _lines.Add($"ask {rid} group {args.Group.Value} search {args.RequestId.Value}");
 
-    public void AnswerOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map) =>
+    public void ReplyOpenInodes(ulong rid, ulong requestId, in WireOpenInoMap map) =>
         _lines.Add($"answer {rid} #{requestId} group {map.Args.Group.Value} bits {map.Bits[0]}");
 
     [SetUp]
@@ -96,6 +96,6 @@ internal sealed class OpenMapServiceTests : IOpenMapPort
     {
         var map = new WireOpenInoMap { Args = new WireOpenInoArgs { Group = 11, RequestId = search } };
         map.Bits[0] = bits;
-        _service.OnAnswer(rid, map);
+        _service.OnReply(rid, map);
     }
 }

@@ -149,18 +149,18 @@ internal sealed class LockClientTests
         {
             leader.Carried.SetResult();
             var borrower = new Borrower();
-            var (_, loan) = await locks.LendAsync(Range, lent, borrower, CancellationToken.None);
+            var (_, lease) = await locks.LeaseAsync(Range, lent, borrower, CancellationToken.None);
             lock (gate)
                 locks.OnInvalidate(requestId: 1, Message(LockMode.Write, left));
             await Task.Delay(TimeSpan.FromSeconds(1), time);
             Assert.That(borrower.IsAsked, Is.False, "it is still fetching");
-            locks.EndFetch(loan!);
+            locks.EndFetch(lease!);
             await Task.Delay(TimeSpan.FromMilliseconds(3), time);
             Assert.That(borrower.IsAsked, Is.False, "it has had no time to use it");
             await Task.Delay(TimeSpan.FromMilliseconds(5), time);
             Assert.That(borrower.IsAsked, Is.True);
 
-            var next = locks.LendAsync(Range, LockMode.Write, borrower, CancellationToken.None).AsTask();
+            var next = locks.LeaseAsync(Range, LockMode.Write, borrower, CancellationToken.None).AsTask();
             await Task.Delay(TimeSpan.FromSeconds(1), time);
             lock (gate)
                 Assert.That(locks.TryFind(Range, LockMode.Write, out _), Is.True, "to write out what was changed");
@@ -172,7 +172,7 @@ internal sealed class LockClientTests
             Assert.That(next.IsCompleted, Is.False, "it needs another grant");
             lock (gate)
                 locks.OnGrant(Message(left, LockMode.Write));
-            Assert.That((await next).Loan, Is.Not.Null.And.Not.SameAs(loan));
+            Assert.That((await next).Lease, Is.Not.Null.And.Not.SameAs(lease));
         });
 
     [Test]
@@ -182,7 +182,7 @@ internal sealed class LockClientTests
         lock (gate)
             locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Null));
         await Task.Delay(TimeSpan.FromSeconds(1), time);
-        var lending = locks.LendAsync(Range, LockMode.Write, new Borrower(), CancellationToken.None).AsTask();
+        var lending = locks.LeaseAsync(Range, LockMode.Write, new Borrower(), CancellationToken.None).AsTask();
         Task<(FsError Error, ClusterLock? Lock)> late;
         lock (gate)
         {
@@ -201,7 +201,7 @@ internal sealed class LockClientTests
     {
         leader.Carried.SetResult();
         var borrower = new Borrower();
-        locks.EndFetch((await locks.LendAsync(Range, LockMode.Read, borrower, CancellationToken.None)).Loan!);
+        locks.EndFetch((await locks.LeaseAsync(Range, LockMode.Read, borrower, CancellationToken.None)).Lease!);
         lock (gate)
             locks.OnInvalidate(requestId: 1, Message(LockMode.Write, LockMode.Read));
         await Task.Delay(TimeSpan.FromSeconds(1), time);
@@ -230,10 +230,10 @@ internal sealed class LockClientTests
 
         async Task BorrowAsync()
         {
-            while (await locks.LendAsync(Range, LockMode.Write, borrower, CancellationToken.None) is (_, { } loan))
+            while (await locks.LeaseAsync(Range, LockMode.Write, borrower, CancellationToken.None) is (_, { } lease))
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(2), time);
-                locks.EndFetch(loan);
+                locks.EndFetch(lease);
             }
         }
     });
@@ -293,7 +293,7 @@ internal sealed class LockClientTests
 
         public TaskCompletionSource Back { get; } = new();
 
-        public Task GiveBackAsync(LockRange range)
+        public Task FlushAndDropAsync(LockRange range)
         {
             IsAsked = true;
             return Back.Task;
@@ -315,9 +315,9 @@ internal sealed class LockClientTests
 
         public void Request(in WireLock request) => RequestCount++;
 
-        public void AnswerInvalidation(ulong requestId, in WireLock answer) => Answers.Add((LockMode)answer.NewMode);
+        public void AckInvalidation(ulong requestId, in WireLock answer) => Answers.Add((LockMode)answer.NewMode);
 
-        public void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks)
+        public void ReplyToRecovery(ulong requestId, ReadOnlySpan<WireLock> locks)
         {
             foreach (var one in locks)
                 Recovered.Add((LockMode)one.OldMode);

@@ -163,8 +163,8 @@ internal sealed class LockServerModelTests
             var error = message.Kind switch
             {
                 MessageKind.Request => _server.OnRequest(mount.Rid, message.Id, message.Locks[0]),
-                MessageKind.Invalidate => _server.OnInvalidationAnswer(mount.Rid, message.Locks[0]),
-                _ => _server.OnRecoverAnswer(mount.Rid, message.Locks),
+                MessageKind.Invalidate => _server.OnInvalidationAck(mount.Rid, message.Locks[0]),
+                _ => _server.OnRecoverReply(mount.Rid, message.Locks),
             };
             Assert.That(error, Is.EqualTo(FsError.None));
         }

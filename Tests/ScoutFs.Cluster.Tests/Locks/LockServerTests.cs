@@ -171,8 +171,8 @@ internal sealed class LockServerTests
         _port.Take();
         Answer(1, LockMode.Null);
         Answer(9, LockMode.Null);
-        Assert.That(_server.OnInvalidationAnswer(1, Wire(5, LockMode.Null)), Is.EqualTo(FsError.None));
-        Assert.That(_server.CountStrayAnswers, Is.EqualTo(3));
+        Assert.That(_server.OnInvalidationAck(1, Wire(5, LockMode.Null)), Is.EqualTo(FsError.None));
+        Assert.That(_server.CountStrayReplies, Is.EqualTo(3));
         Request(2, 1, LockMode.Write);
         Assert.That(_port.Take(), Is.EqualTo(new[] { "invalidate 1 16.0 Write>Null" }));
     }
@@ -182,7 +182,7 @@ internal sealed class LockServerTests
     {
         Request(1, 1, LockMode.Read);
         Request(2, 1, LockMode.Write);
-        Assert.That(_server.OnInvalidationAnswer(1, Wire(0, LockMode.Write)), Is.EqualTo(FsError.Invalid));
+        Assert.That(_server.OnInvalidationAck(1, Wire(0, LockMode.Write)), Is.EqualTo(FsError.Invalid));
     }
 
     [Test]
@@ -319,10 +319,10 @@ internal sealed class LockServerTests
     public void Recovery_KeysOutOfOrder_AreRefused()
     {
         _server.ExpectRecovery(1);
-        Assert.That(_server.OnRecoverAnswer(1, [Wire(0, LockMode.Read)]), Is.EqualTo(FsError.Invalid));
+        Assert.That(_server.OnRecoverReply(1, [Wire(0, LockMode.Read)]), Is.EqualTo(FsError.Invalid));
         _server.StartRecovery(1);
         WireLock[] twice = [Wire(0, LockMode.Read), Wire(0, LockMode.Read)];
-        Assert.That(_server.OnRecoverAnswer(1, twice), Is.EqualTo(FsError.Invalid));
+        Assert.That(_server.OnRecoverReply(1, twice), Is.EqualTo(FsError.Invalid));
     }
 
     [Test]
@@ -331,7 +331,7 @@ internal sealed class LockServerTests
         _server.ExpectRecovery(1);
         _server.StartRecovery(1);
         WireLock[] last = [new() { Key = ItemKey.Max, NewMode = 1 }];
-        Assert.That(_server.OnRecoverAnswer(1, last), Is.EqualTo(FsError.None));
+        Assert.That(_server.OnRecoverReply(1, last), Is.EqualTo(FsError.None));
         Assert.That(_server.IsRecovering, Is.False);
     }
 
@@ -350,7 +350,7 @@ internal sealed class LockServerTests
             var key = Wire(i % 7 * 1024 * 1024 * 1024, LockMode.Write);
             server.OnRequest(1 + (i & 1), i, key);
             key.NewMode = (byte)LockMode.Null;
-            server.OnInvalidationAnswer(2 - (i & 1), key);
+            server.OnInvalidationAck(2 - (i & 1), key);
         }
 
         Assert.That(GC.GetAllocatedBytesForCurrentThread() - before, Is.Zero);
@@ -367,7 +367,7 @@ internal sealed class LockServerTests
         Assert.That(_server.OnRequest(rid, id, Wire(0, mode)), Is.EqualTo(FsError.None));
 
     private void Answer(ulong rid, LockMode mode) =>
-        Assert.That(_server.OnInvalidationAnswer(rid, Wire(0, mode)), Is.EqualTo(FsError.None));
+        Assert.That(_server.OnInvalidationAck(rid, Wire(0, mode)), Is.EqualTo(FsError.None));
 
     private void Recover(ulong rid, params (ulong Ino, LockMode Mode, ulong Seq)[] locks)
     {
@@ -378,7 +378,7 @@ internal sealed class LockServerTests
             held[i].WriteSeq = locks[i].Seq;
         }
 
-        Assert.That(_server.OnRecoverAnswer(rid, held), Is.EqualTo(FsError.None));
+        Assert.That(_server.OnRecoverReply(rid, held), Is.EqualTo(FsError.None));
     }
 
     private sealed class SilentPort : ILockServerPort

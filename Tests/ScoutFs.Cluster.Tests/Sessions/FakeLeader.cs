@@ -12,7 +12,7 @@ namespace ScoutFs.Cluster.Tests.Sessions;
 /// <summary>A leader that answers with what it was asked, and can be made to wait or fail.</summary>
 internal sealed class FakeLeader : ILeaderHandlers, ILeaderRequests
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly List<string> _calls = [];
     private ulong _seq = 1000;
 
@@ -31,7 +31,7 @@ internal sealed class FakeLeader : ILeaderHandlers, ILeaderRequests
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return [.. _calls];
         }
     }
@@ -122,7 +122,7 @@ internal sealed class FakeLeader : ILeaderHandlers, ILeaderRequests
 
     private void Note(string call)
     {
-        lock (_latch)
+        lock (_mutex)
             _calls.Add(call);
     }
 }

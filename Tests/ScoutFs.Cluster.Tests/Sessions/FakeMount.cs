@@ -54,7 +54,7 @@ internal sealed class FakeMount : ILockMessages, IMountMessages
         lock (_gate)
         {
             foreach (var (id, request) in _unanswered)
-                Channel.AnswerInvalidation(id, request);
+                Channel.AckInvalidation(id, request);
             _unanswered.Clear();
         }
     }
@@ -71,7 +71,7 @@ internal sealed class FakeMount : ILockMessages, IMountMessages
         {
             Note($"invalidate {request.Key.First.Value} {(LockMode)request.OldMode}>{(LockMode)request.NewMode}");
             if (AnswersAtOnce)
-                Channel.AnswerInvalidation(requestId, request);
+                Channel.AckInvalidation(requestId, request);
             else
                 _unanswered.Add((requestId, request));
         }
@@ -88,7 +88,7 @@ internal sealed class FakeMount : ILockMessages, IMountMessages
                     page.Add(held);
             }
 
-            Channel.AnswerRecovery(requestId, page.ToArray());
+            Channel.ReplyToRecovery(requestId, page.ToArray());
         }
     }
 

@@ -226,7 +226,7 @@ internal sealed class RecordedSessionTests(string name)
             ref readonly var greeting = ref Disk.Ref<WireGreeting>(frame.AsSpan(ReliableSession.HeaderBytes));
             if (!isMount)
             {
-                session.AnswerGreeting(Disk.Ref<FrameHeader>(frame).Id, greeting);
+                session.ReplyToGreeting(Disk.Ref<FrameHeader>(frame).Id, greeting);
                 return;
             }
 

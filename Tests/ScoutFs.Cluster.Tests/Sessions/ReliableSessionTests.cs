@@ -379,7 +379,7 @@ internal sealed class ReliableSessionTests
     {
         _mount.Greet(1, 2, 3, 0);
         Assert.That(ReliableSession.TryParse(Take(_mount), out var header, out _), Is.True);
-        _leader.AnswerGreeting(header.Id, new WireGreeting { ServerTerm = term });
+        _leader.ReplyToGreeting(header.Id, new WireGreeting { ServerTerm = term });
         Assert.That(_mount.Receive(Take(_leader), out _), Is.EqualTo(FrameVerdict.Deliver));
         _mount.Accept(term);
     }

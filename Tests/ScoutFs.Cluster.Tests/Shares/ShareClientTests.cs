@@ -22,7 +22,7 @@ internal sealed class ShareClientTests
     {
         var (client, sent) = Start();
         var first = client.AcquireAsync(Reading, None);
-        client.OnAnswer(1, Reading.Bits);
+        client.OnReply(1, Reading.Bits);
         Assert.That(client.OnRecall(Reading.Key), Is.EqualTo(Reading), "right behind the grant");
         Assert.That(await first, Is.EqualTo(FsError.None));
         client.Release(Reading);
@@ -33,7 +33,7 @@ internal sealed class ShareClientTests
 
         Assert.That(client.OnRecall(Reading.Key).Bits, Is.EqualTo(ShareBits.None));
         var third = client.AcquireAsync(Reading, None);
-        client.OnAnswer(2, ShareBits.None);
+        client.OnReply(2, ShareBits.None);
         Assert.That(await third, Is.EqualTo(FsError.WouldBlock));
     }
 
@@ -42,7 +42,7 @@ internal sealed class ShareClientTests
     {
         var (client, _) = Start();
         var error = await client.AcquireAsync(Reading, new CancellationToken(canceled: true));
-        client.OnAnswer(1, Reading.Bits);
+        client.OnReply(1, Reading.Bits);
         Assert.That((error, client.OnRecall(Reading.Key).Bits), Is.EqualTo((FsError.Cancelled, ShareBits.None)));
     }
 

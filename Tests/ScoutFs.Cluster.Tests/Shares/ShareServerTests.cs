@@ -116,7 +116,7 @@ internal sealed class ShareServerTests
     {
         private readonly List<string> _sent = [];
 
-        public void AnswerShare(ulong rid, ulong requestId, ShareClaim granted) =>
+        public void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted) =>
             _sent.Add($"{rid} gets {granted.Bits}");
 
         public void RecallShare(ulong rid, ShareKey key) => _sent.Add($"recall {rid}");

@@ -239,7 +239,7 @@ internal sealed class ArchiveQueryTests : ArchiveFixture
         }
 
         await SyncAsync();
-        _ = await Fs.ForgetWeakReadsAsync(None);
+        _ = await Fs.InvalidateWeakReadsAsync(None);
         ulong totals = Caller.Allocate(10 * 40);
         var wanted = new ArchiveReadXattrTotals { Totals = totals, TotalsBytes = 400 };
         wanted.Name[1] = 1;
@@ -268,7 +268,7 @@ internal sealed class ArchiveQueryTests : ArchiveFixture
         await SetXattrAsync(first, "scoutfs.indx.y.7.300", "");
         await SetXattrAsync(second, "scoutfs.indx.x.7.20", "");
         await SyncAsync();
-        _ = await Fs.ForgetWeakReadsAsync(None);
+        _ = await Fs.InvalidateWeakReadsAsync(None);
         ulong entries = Caller.Allocate(10 * 24);
         var wanted = new ArchiveReadXattrIndex
         {

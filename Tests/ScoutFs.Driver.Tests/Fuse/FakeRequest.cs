@@ -13,7 +13,7 @@ internal sealed class FakeRequest : FuseRequest
     /// <summary>The reply behind its header.</summary>
     public ReadOnlySpan<byte> ReplyPayload => _reply.AsSpan(0, ReplyBytes);
 
-    public override Memory<byte> RoomFor(int bytes)
+    public override Memory<byte> GetBuffer(int bytes)
     {
         if (_reply.Length < bytes)
             Array.Resize(ref _reply, bytes);

@@ -176,7 +176,7 @@ internal sealed class FuseWaitingTests : MountedFixture
         var lost = new TaskCompletionSource<(ulong, ulong, int, FsError)>();
         _operations.ChangesLost = (ino, offset, bytes, error) => lost.SetResult((ino, offset, bytes, error));
         Assert.That(await WriteAsync(Block, Random(4096), WriteBack), Is.Zero);
-        _operations.Parked.GiveUp();
+        _operations.Parked.Abandon();
         Assert.That(await lost.Task, Is.EqualTo((_ino, Block, 4096, FsError.Cancelled)));
     }
 

@@ -19,12 +19,12 @@ internal sealed class OpenFileStateTests
     {
         var file = new OpenFileState(1);
         foreach (var pages in new (ulong, ulong)[] { (50, 60), (0, 10), (20, 30), (30, 40), (25, 28), (90, 200) })
-            file.OnAsked(pages);
-        file.OnAnswered((50, 60));
+            file.OnReadBegun(pages);
+        file.OnReadReady((50, 60));
 
-        Assert.That(file.ListAnswered((0, 100)), Is.EqualTo(new (ulong, ulong)[] { (10, 20), (40, 90) }));
-        Assert.That(file.ListAnswered((15, 18)), Is.EqualTo(new (ulong, ulong)[] { (15, 18) }));
-        Assert.That(file.ListAnswered((20, 40)), Is.Empty);
-        Assert.That(file.ListAnswered((300, 300)), Is.Empty);
+        Assert.That(file.ListIdleRanges((0, 100)), Is.EqualTo(new (ulong, ulong)[] { (10, 20), (40, 90) }));
+        Assert.That(file.ListIdleRanges((15, 18)), Is.EqualTo(new (ulong, ulong)[] { (15, 18) }));
+        Assert.That(file.ListIdleRanges((20, 40)), Is.Empty);
+        Assert.That(file.ListIdleRanges((300, 300)), Is.Empty);
     }
 }

@@ -7,7 +7,7 @@ namespace ScoutFs.Driver.Tests.WinFsp;
 /// <summary>A clock that goes on when a test says so, on the test's thread.</summary>
 internal sealed class ManualTime : TimeProvider
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly List<Timer> _timers = [];
     private long _now;
 
@@ -15,7 +15,7 @@ internal sealed class ManualTime : TimeProvider
 
     public override long GetTimestamp()
     {
-        lock (_latch)
+        lock (_mutex)
             return _now;
     }
 
@@ -32,7 +32,7 @@ internal sealed class ManualTime : TimeProvider
     public void Advance(TimeSpan time)
     {
         List<Timer> due;
-        lock (_latch)
+        lock (_mutex)
         {
             _now += time.Ticks;
             due = _timers.FindAll(timer => timer.Due <= _now);
@@ -56,7 +56,7 @@ internal sealed class ManualTime : TimeProvider
 
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
-            lock (owner._latch)
+            lock (owner._mutex)
             {
                 _ = owner._timers.Remove(this);
                 long due = TicksOf(dueTime);
@@ -70,7 +70,7 @@ internal sealed class ManualTime : TimeProvider
 
         public void Dispose()
         {
-            lock (owner._latch)
+            lock (owner._mutex)
                 _ = owner._timers.Remove(this);
         }
 

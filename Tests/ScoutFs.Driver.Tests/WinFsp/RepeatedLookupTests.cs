@@ -46,7 +46,7 @@ internal sealed class RepeatedLookupTests : WinFspFixture
         await CheckNewFileAsync();
         var (_, ino, _) = await Fs.LookupAsync(Root, Name("a"), None);
         _ = await Fs.WriteAsync(ino, 0, Name("text"), false, false, None);
-        Assert.That((await OpenCheckedAsync()).Facts.SizeBytes, Is.EqualTo(4));
+        Assert.That((await OpenCheckedAsync()).Stat.SizeBytes, Is.EqualTo(4));
     }
 
     [Test]
@@ -56,10 +56,10 @@ internal sealed class RepeatedLookupTests : WinFspFixture
         var (_, ino, _) = await Fs.LookupAsync(Root, Name("a"), None);
         _ = await Fs.SetAttributesAsync(ino, new AttributeChanges { Atime = new() { Sec = 1 } }, None);
         Assert.That(await ExistsAsync(@"\a"), Is.EqualTo(NtStatus.Success));
-        await Fs.NoteAccessAsync(ino, None);
+        await Fs.UpdateAtimeAsync(ino, None);
         var (_, item) = await Fs.GetAttributesAsync(ino, None);
         Assert.That(item.Atime.Sec.Value, Is.GreaterThan(1));
-        Assert.That((await OpenCheckedAsync()).Facts.AccessTime, Is.EqualTo(FileTimes.Of(item.Atime)));
+        Assert.That((await OpenCheckedAsync()).Stat.AccessTime, Is.EqualTo(FileTimes.Of(item.Atime)));
     }
 
     [Test]

@@ -50,7 +50,7 @@ internal sealed class WinFspAllocationTests : WinFspFixture
     public async Task GetFacts_OpenFile_AllocatesNothing()
     {
         var file = await FileAsync();
-        long bytes = await MeasureAsync(() => CompletedResult.TryTake(Windows.GetFactsAsync(file, None), out _));
+        long bytes = await MeasureAsync(() => CompletedResult.TryTake(Windows.GetStatAsync(file, None), out _));
         Assert.That(bytes, Is.Zero);
     }
 

@@ -132,7 +132,7 @@ internal abstract class WinFspFixture : MountedFixture
 
     protected async Task<FileStat> FactsAsync(OpenFile file)
     {
-        var (status, facts) = await Windows.GetFactsAsync(file, None);
+        var (status, facts) = await Windows.GetStatAsync(file, None);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         return facts;
     }

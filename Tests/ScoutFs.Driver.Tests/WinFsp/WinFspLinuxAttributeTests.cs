@@ -62,7 +62,7 @@ internal sealed class WinFspLinuxAttributeTests : WinFspFixture
     {
         var (status, opened) = await TryCreateAsync(
             @"\tty", extendedAttributes: List(("$LXMOD", [0x21b6]), ("$LXDEV", [4, 64])));
-        Assert.That((status, opened.Facts.ReparseTag), Is.EqualTo((NtStatus.Success, CharDeviceTag)));
+        Assert.That((status, opened.Stat.ReparseTag), Is.EqualTo((NtStatus.Success, CharDeviceTag)));
         var item = await InodeAsync(opened.File.Ino);
         Assert.That((item.Mode.Value, item.Rdev.Value), Is.EqualTo((0x21b6U, (4U << 20) | 64)));
         Assert.That(await ReadAsync(opened.File), Is.EqualTo(new LinuxAttributes(1001, 1002, 0x21b6, (4U << 20) | 64)));

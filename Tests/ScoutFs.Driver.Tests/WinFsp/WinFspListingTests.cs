@@ -94,7 +94,7 @@ internal sealed class WinFspListingTests : WinFspFixture
         var root = await OpenAsync(@"\");
         var (status, found) = await Windows.FindEntryAsync(root, "REPORT.DOC", None);
         Assert.That((status, found.Name), Is.EqualTo((NtStatus.Success, "Report.doc")));
-        Assert.That((found.Facts.Ino, found.Facts.SizeBytes), Is.EqualTo((ino, 10UL)));
+        Assert.That((found.Stat.Ino, found.Stat.SizeBytes), Is.EqualTo((ino, 10UL)));
         Assert.That(
             (await Windows.FindEntryAsync(root, "NONE", None)).Status, Is.EqualTo(NtStatus.ObjectNameNotFound));
         await CloseAsync(root);
@@ -108,7 +108,7 @@ internal sealed class WinFspListingTests : WinFspFixture
         _ = await CreateAsync("FILE");
         var root = await OpenAsync(@"\");
         var (_, found) = await Windows.FindEntryAsync(root, "FILE", None);
-        Assert.That((found.Name, found.Facts.Ino), Is.EqualTo(("file", ino)));
+        Assert.That((found.Name, found.Stat.Ino), Is.EqualTo(("file", ino)));
         await CloseAsync(root);
     }
 

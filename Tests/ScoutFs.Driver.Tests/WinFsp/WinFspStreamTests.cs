@@ -19,7 +19,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
         var stream = await MakeStreamAsync(@"\f:Zone.Identifier");
         var (status, written) = await Windows.WriteAsync(
             stream, 0, Encoding.ASCII.GetBytes("ZoneId=3"), WriteMode.None, None);
-        Assert.That((status, written.Facts.SizeBytes), Is.EqualTo((NtStatus.Success, 8UL)));
+        Assert.That((status, written.Stat.SizeBytes), Is.EqualTo((NtStatus.Success, 8UL)));
         Assert.That(
             (await Fs.GetXattrAsync(main.Ino, Name("user.DosStream.Zone.Identifier:$DATA"), None)).Value,
             Is.EqualTo(Name("ZoneId=3\0")));
@@ -34,7 +34,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
             (await Windows.ReadAsync(opened.Value.File, 8, read, None)).Status, Is.EqualTo(NtStatus.EndOfFile));
         Assert.That((await Windows.SetSizeAsync(opened.Value.File, 2, None)).Value.SizeBytes, Is.EqualTo(2));
         (_, written) = await Windows.WriteAsync(opened.Value.File, 4, Name("x"), WriteMode.None, None);
-        Assert.That(written.Facts.SizeBytes, Is.EqualTo(5));
+        Assert.That(written.Stat.SizeBytes, Is.EqualTo(5));
         _ = await Windows.ReadAsync(opened.Value.File, 0, read, None);
         Assert.That(read[..5], Is.EqualTo(Name("Zo\0\0x")));
         await CloseAsync(opened.Value.File);
@@ -128,7 +128,7 @@ internal sealed class WinFspStreamTests : WinFspFixture
     public async Task ExtendedAttributes_OfANewFile_AreThereFromTheStart()
     {
         var (status, opened) = await TryCreateAsync(@"\f", extendedAttributes: List(("A", "1"), ("a", "2"), ("B", "")));
-        Assert.That((status, opened.Facts.EaBytes), Is.EqualTo((NtStatus.Success, 7U)));
+        Assert.That((status, opened.Stat.EaBytes), Is.EqualTo((NtStatus.Success, 7U)));
         await CloseAsync(opened.File);
     }
 

@@ -100,8 +100,8 @@ internal sealed class AccessTimeTests : MountedFixture
         await SetTimesAsync(link, -2 * DaySec, 0, 0);
         await RemountAsync(new MountOptions { IgnoresDirectoryAccess = ignoresDirectories });
         var (directoryBefore, linkBefore) = (await InodeAsync(directory), await InodeAsync(link));
-        await Fs.NoteAccessAsync(directory, None);
-        await Fs.NoteAccessAsync(link, None);
+        await Fs.UpdateAtimeAsync(directory, None);
+        await Fs.UpdateAtimeAsync(link, None);
         Assert.That((await InodeAsync(directory)).Atime.Equals(directoryBefore.Atime), Is.EqualTo(ignoresDirectories));
         Assert.That((await InodeAsync(link)).Atime, Is.Not.EqualTo(linkBefore.Atime));
     }

@@ -226,7 +226,7 @@ internal sealed class TaggedXattrTests : MountedFixture
     private async Task<List<XattrTotal>> TotalsAsync()
     {
         await SyncAsync();
-        Assert.That(await Fs.ForgetWeakReadsAsync(None), Is.EqualTo(FsError.None));
+        Assert.That(await Fs.InvalidateWeakReadsAsync(None), Is.EqualTo(FsError.None));
         var totals = new List<XattrTotal>();
         Assert.That(await Fs.ListTotalsAsync(default, totals, 1000, None), Is.EqualTo(FsError.None));
         return totals;
@@ -235,7 +235,7 @@ internal sealed class TaggedXattrTests : MountedFixture
     private async Task<List<IndexedXattr>> IndexAsync(IndexedXattr first, IndexedXattr last, int limit = 1000)
     {
         await SyncAsync();
-        Assert.That(await Fs.ForgetWeakReadsAsync(None), Is.EqualTo(FsError.None));
+        Assert.That(await Fs.InvalidateWeakReadsAsync(None), Is.EqualTo(FsError.None));
         var entries = new List<IndexedXattr>();
         Assert.That(await Fs.ListXattrIndexAsync(first, last, entries, limit, None), Is.EqualTo(FsError.None));
         return entries;

@@ -8,13 +8,13 @@ namespace ScoutFs.Integration.Tests.Devices;
 /// <summary>Aligned blocks for one test, all given back together. Thread safe.</summary>
 internal sealed class AlignedBlocks(int capacityBlocks) : IDisposable
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly BlockPool _pool = new(capacityBlocks);
     private readonly List<PooledBlock> _rented = [];
 
     public Memory<byte> Rent()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var block = _pool.TryRent()!;
             _rented.Add(block);

@@ -36,16 +36,16 @@ internal sealed class TestDiskAnswers : IDiskIoctls
         return this;
     }
 
-    public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes)
+    public int Ask(uint code, ReadOnlySpan<byte> request, Span<byte> answer, out int replyBytes)
     {
-        answerBytes = 0;
-        LastQuestion = question.ToArray();
+        replyBytes = 0;
+        LastQuestion = request.ToArray();
         if (_failures.TryGetValue(code, out int error))
             return error;
-        if (!_answers.TryGetValue((code, question.Length > 0 ? question[0] : (byte)0), out byte[]? known))
+        if (!_answers.TryGetValue((code, request.Length > 0 ? request[0] : (byte)0), out byte[]? known))
             return InvalidFunction;
         known.CopyTo(answer);
-        answerBytes = known.Length;
+        replyBytes = known.Length;
         return 0;
     }
 

@@ -31,7 +31,7 @@ internal sealed class DiskReservationTests
     public void Register_SeveralPaths_RegistersEach()
     {
         var reservation = new DiskReservation("disk", [_disk.Connect("a1"), _disk.Connect("a2")], A);
-        Assert.That(reservation.Register(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(reservation.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(_disk.TakesWriteFrom("a1") && _disk.TakesWriteFrom("a2"), Is.True);
         Assert.That(Join("b", B).Fence(A).IsHeld, Is.True);
         Assert.That(_disk.TakesWriteFrom("a1") || _disk.TakesWriteFrom("a2"), Is.False);
@@ -108,9 +108,9 @@ internal sealed class DiskReservationTests
         var dsm = _disk.ConnectThroughDsm("a");
         var a = new DiskReservation("disk", [dsm], A);
         Assert.That(a.Register().IsHeld && Join("b", B).Fence(A).IsHeld, Is.True);
-        Assert.That(a.Look().State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(a.Poll().State, Is.EqualTo(ReservationState.Lost));
         dsm.RestorePath("a");
-        Assert.That((a.Look().State, a.Fence(B).State), Is.EqualTo((ReservationState.Lost, ReservationState.Lost)));
+        Assert.That((a.Poll().State, a.Fence(B).State), Is.EqualTo((ReservationState.Lost, ReservationState.Lost)));
     }
 
     [TestCase(true)]
@@ -122,11 +122,11 @@ internal sealed class DiskReservationTests
         var b = Join("b", B, disk);
         using (Assert.EnterMultipleScope())
         {
-            Assert.That(b.Fence(A), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+            Assert.That(b.Fence(A), Is.EqualTo(new ReservationResult(ReservationState.Held)));
             Assert.That(b.CannotAbort, Is.Not.EqualTo(canAbort));
             Assert.That(disk.TakesWriteFrom("a"), Is.False);
             Assert.That(disk.Reservation?.Key, Is.EqualTo(B));
-            Assert.That(a.Look().State, Is.EqualTo(ReservationState.Lost));
+            Assert.That(a.Poll().State, Is.EqualTo(ReservationState.Lost));
             Assert.That(a.Fence(B).State, Is.EqualTo(ReservationState.Lost), "the victim fences nobody");
             Assert.That(disk.TakesWriteFrom("b"), Is.True);
         }
@@ -182,7 +182,7 @@ internal sealed class DiskReservationTests
         var b = Join("b", B);
         Assert.That(a.Leave().IsHeld, Is.True);
         Assert.That(_disk.TakesWriteFrom("c"), Is.False);
-        Assert.That(b.Look().IsHeld, Is.True);
+        Assert.That(b.Poll().IsHeld, Is.True);
         Assert.That(_disk.Keys, Is.EqualTo(new[] { B }));
         Assert.That(_disk.Reservation?.Key, Is.EqualTo(B));
         Assert.That(b.Leave().IsHeld, Is.True);
@@ -252,7 +252,7 @@ internal sealed class DiskReservationTests
     private static DiskReservation Join(string machine, ulong key, ReservableDisk disk)
     {
         var reservation = new DiskReservation("disk", [disk.Connect(machine)], key);
-        Assert.That(reservation.Register(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(reservation.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         return reservation;
     }
 

@@ -55,17 +55,17 @@ internal sealed class IscsiClusterTests
         var a = new DiskReservation("disk", [first], 0xa);
         var b = new DiskReservation("disk", [second], 0xb);
         byte[] block = new byte[4096];
-        Assert.That(a.Register(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(a.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(await WriteAsync(second), Is.EqualTo(FsError.Isolated), "not registered yet");
-        Assert.That(b.Register(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(b.Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(await WriteAsync(first), Is.EqualTo(FsError.None));
         Assert.That(await WriteAsync(second), Is.EqualTo(FsError.None));
 
-        Assert.That(b.Fence(0xa), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(b.Fence(0xa), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         await TestContext.Out.WriteLineAsync(
             b.CannotAbort ? "The target knows PREEMPT only." : "The target knows to abort.");
         Assert.That(await WriteAsync(first), Is.EqualTo(FsError.Isolated));
-        Assert.That(a.Look().State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(a.Poll().State, Is.EqualTo(ReservationState.Lost));
         Assert.That(await WriteAsync(second), Is.EqualTo(FsError.None));
 
         ValueTask<FsError> WriteAsync(IscsiDisk disk) => disk.WriteAsync(0, block, CancellationToken.None);
@@ -99,7 +99,7 @@ internal sealed class IscsiClusterTests
         a = new DiskReservation("disk", new FixedScsiPaths(paths), 0xc, gate);
         Assert.That(a.Register().IsHeld, Is.True);
         Assert.That(await WriteOnlyPathAsync(second), Is.EqualTo(FsError.None));
-        Assert.That(a.Leave(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(a.Leave(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(admin.Read()[0] is { Keys: [], Type: 0 }, Is.True);
 
         ValueTask<FsError> WriteOnlyPathAsync(IscsiDisk path)
@@ -115,7 +115,7 @@ internal sealed class IscsiClusterTests
         using var linux = _target.Connect("linux", 1);
         using var ours = _target.Connect("ours", 1);
         var mount = new DiskUser(0x1111_1111_1111_1111, 0x0a000001);
-        var machine = new MachineReservation([new DiskReservation("disk", [linux], 0)], mount.Address, [mount]);
+        var machine = new HostReservation([new DiskReservation("disk", [linux], 0)], mount.Address, [mount]);
         var node = new DiskReservation("disk", [ours], 0xb);
         byte[] block = new byte[4096];
         Assert.That(node.MayReserve([mount]).IsHeld, Is.False);
@@ -131,7 +131,7 @@ internal sealed class IscsiClusterTests
         Assert.That(await WriteAsync(), Is.EqualTo((FsError.None, FsError.Isolated)));
 
         // Under another key.
-        new MachineReservation([new DiskReservation("disk", [linux], 0)], mount.Address, []).Join(isInUse: false);
+        new HostReservation([new DiskReservation("disk", [linux], 0)], mount.Address, []).Join(isInUse: false);
         Assert.That(await WriteAsync(), Is.EqualTo((FsError.None, FsError.Isolated)));
 
         async Task<(FsError Linux, FsError Ours)> WriteAsync() =>

@@ -17,7 +17,7 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 {
     private const int MaxBytes = 256 << 10;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly int _lun;
     private readonly int _sectorBytes;
     private nint _context;
@@ -52,7 +52,7 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 
     public ScsiReply Execute(ReadOnlySpan<byte> command, ReadOnlySpan<byte> parameters, Span<byte> answer)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             ObjectDisposedException.ThrowIf(_context == 0, this);
             CountCommands++;
@@ -64,14 +64,14 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
                     command.Length, commandAt, direction, parameters.Length + answer.Length);
                 if (IscsiNative.Execute(_context, _lun, task, parameters.IsEmpty ? null : &data) is null)
                     return new ScsiReply(ScsiOutcome.Failed, Text: Fault());
-                int answerBytes = Math.Min(task->AnswerBytes, answer.Length);
-                if (answerBytes > 0)
-                    new ReadOnlySpan<byte>(task->Answer, answerBytes).CopyTo(answer);
+                int replyBytes = Math.Min(task->ReplyBytes, answer.Length);
+                if (replyBytes > 0)
+                    new ReadOnlySpan<byte>(task->Answer, replyBytes).CopyTo(answer);
                 int code = task->SenseCode;
                 var reply = ScsiReply.Of(
                     (byte)task->Status,
                     [0x70, 0, (byte)task->SenseKey, 0, 0, 0, 0, 10, 0, 0, 0, 0, (byte)(code >> 8), (byte)code],
-                    answerBytes);
+                    replyBytes);
                 IscsiNative.Free(task);
                 return reply;
             }
@@ -135,7 +135,7 @@ internal sealed unsafe class IscsiDisk : IBlockDevice, IScsiPath
 
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_context != 0)
                 _ = IscsiNative.Destroy(_context);

@@ -54,7 +54,7 @@ internal static unsafe partial class IscsiNative
         public int SenseCode;
 
         [FieldOffset(64)]
-        public int AnswerBytes;
+        public int ReplyBytes;
 
         [FieldOffset(72)]
         public byte* Answer;

@@ -36,7 +36,7 @@ internal sealed class PathReplacementTests
     public void Fence_AfterAllPathsWereReplaced_Works()
     {
         _host.Have("a3", "a4");
-        Assert.That(_a.Fence(B), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(_a.Fence(B), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(_disk.TakesWriteFrom("b"), Is.False);
     }
 
@@ -57,7 +57,7 @@ internal sealed class PathReplacementTests
         _ = _b.Fence(A);
         _host.Have("a1", "a2", "a3");
         _disk.Before = _ => Assert.That(_disk.Keys, Does.Not.Contain(A));
-        Assert.That(_a.Look().State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(_a.Poll().State, Is.EqualTo(ReservationState.Lost));
     }
 
     // A write is issued before every command that follows the fence.
@@ -78,9 +78,9 @@ internal sealed class PathReplacementTests
             if (isFenced)
                 writes.AddRange([_host.WriteAsync("a3"), _host.WriteAsync("a4")]);
         };
-        _ = _a.Look();
+        _ = _a.Poll();
         Assert.That(isFenced, Is.True);
-        Assert.That(_a.Look().State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(_a.Poll().State, Is.EqualTo(ReservationState.Lost));
         Assert.That(await Task.WhenAll(writes), Is.All.EqualTo(FsError.Isolated));
         Assert.That(_disk.Keys, Is.EqualTo(new[] { B }));
     }
@@ -98,12 +98,12 @@ internal sealed class PathReplacementTests
             else if (_disk.TakesWriteFrom("a3"))
                 _ = _disk.Broken.Add("a3");
         };
-        Assert.That(_a.Look().Text, Does.Contain("cannot tell whether it has been fenced"));
+        Assert.That(_a.Poll().Text, Does.Contain("cannot tell whether it has been fenced"));
         _disk.Before = static _ => { };
         _disk.Broken.Clear();
         Assert.That(_disk.TakesWriteFrom("a3"), Is.True, "the disk would accept it");
         Assert.That(await _host.WriteAsync("a3"), Is.EqualTo(FsError.Isolated));
-        Assert.That(_a.Look().State, Is.EqualTo(ReservationState.Lost));
+        Assert.That(_a.Poll().State, Is.EqualTo(ReservationState.Lost));
     }
 
     [Test]
@@ -112,11 +112,11 @@ internal sealed class PathReplacementTests
         var queued = new TaskCompletionSource<FsError>();
         var write = _host.Gate.RunAsync(queued, static pending => new(pending.Task)).AsTask();
         _host.Have("a3");
-        Assert.That(_a.Look().Text, Does.Contain("until the writes in flight have completed"));
+        Assert.That(_a.Poll().Text, Does.Contain("until the writes in flight have completed"));
         Assert.That(_disk.TakesWriteFrom("a3"), Is.False);
         queued.SetResult(FsError.None);
         _ = await write;
-        Assert.That(_a.Look(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(_a.Poll(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(_disk.TakesWriteFrom("a3"), Is.True);
     }
 
@@ -124,7 +124,7 @@ internal sealed class PathReplacementTests
     public void Leave_AfterPathsWereReplaced_RemovesTheirRegistrationsToo()
     {
         _host.Have("a2", "a3");
-        Assert.That(_a.Look().IsHeld && _a.Leave().IsHeld, Is.True);
+        Assert.That(_a.Poll().IsHeld && _a.Leave().IsHeld, Is.True);
         Assert.That(_disk.Keys, Does.Not.Contain(A));
         Assert.That(_disk.TakesWriteFrom("c"), Is.False, "the holder was on a path that is gone");
         Assert.That(_b.Leave().IsHeld, Is.True);

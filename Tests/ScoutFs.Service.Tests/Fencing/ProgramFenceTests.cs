@@ -98,7 +98,7 @@ internal sealed class ProgramFenceTests
     [Test]
     public async Task Try_OwnAddress_SwitchesNothingOff()
     {
-        string? own = MachineAddresses.Others().FirstOrDefault();
+        string? own = HostAddresses.Others().FirstOrDefault();
         if (own is null)
             return;
         uint address = BinaryPrimitives.ReadUInt32BigEndian(IPAddress.Parse(own).GetAddressBytes());

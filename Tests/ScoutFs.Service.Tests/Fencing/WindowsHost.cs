@@ -34,32 +34,32 @@ internal sealed class WindowsHost(IScsiPath path, string enumerator) : IWindowsD
 
     public IDiskIoctls? TryOpen(string name) => name == Interface ? this : null;
 
-    public int Ask(uint code, ReadOnlySpan<byte> question, Span<byte> answer, out int answerBytes)
+    public int Ask(uint code, ReadOnlySpan<byte> request, Span<byte> answer, out int replyBytes)
     {
-        answerBytes = 0;
+        replyBytes = 0;
         Codes.Add(code);
         if (code == 0x2d1080)
         {
             Convert.FromHexString("07000000" + "03000000" + "00000000").CopyTo(answer);
-            answerBytes = 12;
+            replyBytes = 12;
             return 0;
         }
 
         if (code is not (0x2d5018 or 0x2dd01c))
             return 1;
         bool isOut = code == 0x2dd01c;
-        byte[] command = [isOut ? (byte)0x5f : (byte)0x5e, question[8], question[9], 0, 0, 0, 0, 0, 24, 0];
+        byte[] command = [isOut ? (byte)0x5f : (byte)0x5e, request[8], request[9], 0, 0, 0, 0, 0, 24, 0];
         if (!isOut)
         {
             BinaryPrimitives.WriteUInt16BigEndian(
-                command.AsSpan(7), BinaryPrimitives.ReadUInt16LittleEndian(question[10..]));
+                command.AsSpan(7), BinaryPrimitives.ReadUInt16LittleEndian(request[10..]));
         }
 
         ScsiReply reply;
         do
-            reply = path.Execute(command, isOut ? question.Slice(10, 24) : [], answer);
+            reply = path.Execute(command, isOut ? request.Slice(10, 24) : [], answer);
         while (reply.Outcome == ScsiOutcome.Again);
-        answerBytes = reply.AnswerBytes;
+        replyBytes = reply.ReplyBytes;
         return reply.Outcome switch
         {
             ScsiOutcome.Done => 0,

@@ -24,7 +24,7 @@ internal sealed class WindowsReservationTests
         Assert.That(a.Register().IsHeld && b.Register().IsHeld && b.Fence(A).IsHeld, Is.True);
         Assert.That(_disk.TakesWriteFrom("a1"), Is.False);
         dsm.RestorePath("a1");
-        Assert.That(_disk.TakesWriteFrom("a1") && a.Look().IsHeld, Is.True);
+        Assert.That(_disk.TakesWriteFrom("a1") && a.Poll().IsHeld, Is.True);
     }
 
     [TestCase("mpio", "is an MPIO disk")]
@@ -48,7 +48,7 @@ internal sealed class WindowsReservationTests
     public void Register_SinglePathDisk_WorksAndRefreshesTheWriteCacheState()
     {
         var host = new WindowsHost(_disk.Connect("a"), "scsi");
-        Assert.That(On(host).Register(), Is.EqualTo(new ReservationAnswer(ReservationState.Held)));
+        Assert.That(On(host).Register(), Is.EqualTo(new ReservationResult(ReservationState.Held)));
         Assert.That(_disk.Reservation?.Key, Is.EqualTo(A));
         Assert.That(host.Codes.IndexOf(0x740d4), Is.EqualTo(host.Codes.IndexOf(0x2dd01c) + 1));
     }
@@ -58,9 +58,9 @@ internal sealed class WindowsReservationTests
     {
         var host = new WindowsHost(_disk.Connect("a"), "scsi");
         var a = On(host);
-        Assert.That(a.Register().IsHeld && a.Look().IsHeld, Is.True);
+        Assert.That(a.Register().IsHeld && a.Poll().IsHeld, Is.True);
         host.Enumerator = "mpio";
-        var answer = a.Look();
+        var answer = a.Poll();
         Assert.That(answer.State, Is.EqualTo(ReservationState.Lost));
         Assert.That(answer.Text, Does.Contain("MPIO").And.Contain("fence=program"));
     }

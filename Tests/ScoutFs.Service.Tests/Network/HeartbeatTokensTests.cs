@@ -33,7 +33,7 @@ internal sealed class HeartbeatTokensTests
     {
         _clock.Now = TimeSpan.FromMilliseconds(afterMs);
 
-        Assert.That((_tokens.TryHearDatagram(Beat, Token), _heard.Count), Is.EqualTo((true, heard)));
+        Assert.That((_tokens.TryAcceptDatagram(Beat, Token), _heard.Count), Is.EqualTo((true, heard)));
     }
 
     [Test]
@@ -41,10 +41,10 @@ internal sealed class HeartbeatTokensTests
     {
         _clock.Now = TimeSpan.FromSeconds(1);
 
-        Assert.That(_tokens.TryHearDatagram(Beat, Token + 1), Is.False);
-        Assert.That(_tokens.TryHearDatagram(Beat, 0), Is.False);
-        Assert.That(_tokens.TryHearDatagram(Beat with { From = 2 }, Token), Is.False);
-        Assert.That(_tokens.TryHearDatagram(Beat with { From = 2 }, 0), Is.False);
+        Assert.That(_tokens.TryAcceptDatagram(Beat, Token + 1), Is.False);
+        Assert.That(_tokens.TryAcceptDatagram(Beat, 0), Is.False);
+        Assert.That(_tokens.TryAcceptDatagram(Beat with { From = 2 }, Token), Is.False);
+        Assert.That(_tokens.TryAcceptDatagram(Beat with { From = 2 }, 0), Is.False);
         Assert.That(_heard, Is.Empty);
     }
 
@@ -54,14 +54,14 @@ internal sealed class HeartbeatTokensTests
     {
         var resignation = Beat with { Kind = QuorumMessageKind.Resignation };
         _clock.Now = TimeSpan.FromSeconds(1);
-        _ = _tokens.TryHearDatagram(Beat with { Term = 8 }, Token);
-        _ = _tokens.TryHearDatagram(resignation, Token);
+        _ = _tokens.TryAcceptDatagram(Beat with { Term = 8 }, Token);
+        _ = _tokens.TryAcceptDatagram(resignation, Token);
         Assert.That(_heard, Is.Empty);
 
         _tokens.Receive(resignation, Token);
         _clock.Now = TimeSpan.FromSeconds(2);
-        _ = _tokens.TryHearDatagram(Beat, Token);
-        _ = _tokens.TryHearDatagram(resignation, Token);
+        _ = _tokens.TryAcceptDatagram(Beat, Token);
+        _ = _tokens.TryAcceptDatagram(resignation, Token);
 
         Assert.That(_heard, Is.EqualTo(new[] { resignation }));
     }

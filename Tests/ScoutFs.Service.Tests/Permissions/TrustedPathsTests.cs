@@ -196,13 +196,13 @@ internal sealed class TrustedPathsTests : IDisposable
     {
         _ = _folder.Run("mkdir -p m/state; touch m/c.json m/state/r; " + change);
         var notes = new List<string>();
-        MachineFolder.Secure(_folder.PathOf("m"), notes.Add);
+        HostFolder.Secure(_folder.PathOf("m"), notes.Add);
         Assert.That(
             _folder.Run("find * -type f | sed 's/-[0-9a-f]*//' | sort | xargs"), Is.EqualTo(files + "\n"));
         Assert.That(_folder.Run("stat -c '%U %F' m; find m -maxdepth 0 -perm /022"), Is.EqualTo("root directory\n"));
         Assert.That(notes, Is.Not.Empty);
         notes.Clear();
-        MachineFolder.Secure(_folder.PathOf("m"), notes.Add);
+        HostFolder.Secure(_folder.PathOf("m"), notes.Add);
         Assert.That(notes, Is.Empty);
     }
 

@@ -17,14 +17,14 @@ public sealed class VolumeModelTests
     ];
 
     [TestCaseSource(nameof(Profiles))]
-    public void Operations_OneCaller_AnswerAsTheModel(WorkloadProfile profile, int countOperations)
+    public void Operations_OneCaller_AnswerAsTheModel(WorkloadProfile profile, int operationCount)
     {
-        var options = new ModelOptions { Profile = profile, CountOperations = countOperations };
+        var options = new ModelOptions { Profile = profile, CountOperations = operationCount };
 
         var result = new ModelMachine(new VolumeSubject(), options).Run(1);
 
         Assert.That(result.Failure, Is.Null);
-        Assert.That(result.CountOperations, Is.GreaterThan(countOperations / 2));
+        Assert.That(result.CountOperations, Is.GreaterThan(operationCount / 2));
     }
 
     [Test]

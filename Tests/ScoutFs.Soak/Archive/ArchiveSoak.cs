@@ -130,8 +130,8 @@ internal sealed class ArchiveSoak
                 $"Images, logs, copies and the board stay in {_place}; crashed-*.img are as the last kill left them.");
             (_board.Phase, _board.AgentPhase) = (Phase.Dead, Phase.Dead);
             _programs.KillAll();
-            _other?.GiveUp();
-            _volume?.GiveUp();
+            _other?.Abandon();
+            _volume?.Abandon();
             return 1;
         }
     }

@@ -149,7 +149,7 @@ internal static class FaultSoak
         start.Environment[Variable] = id;
         using var process = Process.Start(start)!;
         var output = new List<string>();
-        var latch = new Lock();
+        var mutex = new Lock();
         process.OutputDataReceived += Add;
         process.ErrorDataReceived += Add;
         process.BeginOutputReadLine();
@@ -158,12 +158,12 @@ internal static class FaultSoak
         if (!hasEnded)
             process.Kill(entireProcessTree: true);
         process.WaitForExit();
-        lock (latch)
+        lock (mutex)
             return (hasEnded ? process.ExitCode : null, string.Join('\n', output));
 
         void Add(object sender, DataReceivedEventArgs line)
         {
-            lock (latch)
+            lock (mutex)
                 output.Add(line.Data ?? "");
         }
     }

@@ -339,9 +339,9 @@ internal static class PlantedFaults
             "LogTreesServiceTests",
             new SourceChange(
                 LogTrees,
-                "transaction.GiveDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);",
+                "transaction.FreeDataAsync(log.DataFreed, LogTreesRelease.DataBudgetBlocks);",
                 """
-                transaction.GiveDataAsync(
+                transaction.FreeDataAsync(
                                 log.DataFreed, PLANTED ? int.MaxValue : LogTreesRelease.DataBudgetBlocks);
                 """)),
         new(

@@ -103,7 +103,7 @@ internal sealed class MountSoak
             Console.Error.WriteLine($"FAILED ({now}): {what}");
             Console.Error.WriteLine($"The volume stays in {_directory}, crashed-*.img are as the last crash left it.");
             _programs.KillAll();
-            _volume.GiveUp();
+            _volume.Abandon();
             return 1;
         }
     }

@@ -135,7 +135,7 @@ internal sealed class SoakVolume
     public void Unmount() => _ = _programs.Run(_scoutfs, "umount", MountPoint);
 
     /// <summary>Ends whatever is left of a mount.</summary>
-    public void GiveUp()
+    public void Abandon()
     {
         if (FindNode() is var node and not 0)
             _ = Programs.Kill(node, SigKill);

@@ -70,7 +70,7 @@ internal sealed class PosixSoak
         finally
         {
             if (!isUnmounted)
-                OnAllNodes(static node => node.GiveUp());
+                OnAllNodes(static node => node.Abandon());
             if (_isReferenceMounted)
                 _ = _programs.Run("umount", "-l", _reference);
             Directory.Delete(_place, recursive: true);
@@ -106,7 +106,7 @@ internal sealed class PosixSoak
         using var watchdog = new Timer(_ =>
         {
             Console.Error.WriteLine($"A call has not returned within {HangMs / 1000} s; killing the nodes.");
-            OnAllNodes(static node => node.GiveUp());
+            OnAllNodes(static node => node.Abandon());
         });
         Console.WriteLine($"Seed {_options.Seed}");
         var clock = Stopwatch.StartNew();

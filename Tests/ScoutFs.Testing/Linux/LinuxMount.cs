@@ -22,9 +22,9 @@ public sealed class LinuxMount : IFrameEndpoint
     private readonly ulong _fsid;
     private readonly ulong _rid;
     private readonly ulong _flags;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch.
+    // Guarded by _mutex.
     private readonly List<LinuxFrame> _unconfirmed = [];
     private readonly Queue<LinuxFrame> _toSend = new();
     private readonly Dictionary<ulong, TaskCompletionSource<LinuxFrame>> _asked = [];
@@ -32,7 +32,7 @@ public sealed class LinuxMount : IFrameEndpoint
     private IFrameLink? _link;
     private TaskCompletionSource _greeted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong _seq, _id, _received, _term;
-    private bool _isGreeted, _isLeaving;
+    private bool _isGreeted, _isExiting;
 
     /// <summary>Creates a mount that has met no leader.</summary>
     /// <param name="fsid">Volume.</param>
@@ -64,7 +64,7 @@ public sealed class LinuxMount : IFrameEndpoint
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _greeted.Task;
         }
     }
@@ -81,7 +81,7 @@ public sealed class LinuxMount : IFrameEndpoint
     /// <summary>Greets a leader over a new connection.</summary>
     public void Connect(IFrameLink link)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             (_link, _isGreeted) = (link, false);
             _toSend.Clear();
@@ -90,7 +90,7 @@ public sealed class LinuxMount : IFrameEndpoint
             BinaryPrimitives.WriteUInt64LittleEndian(greeting.AsSpan(8), 2);
             BinaryPrimitives.WriteUInt64LittleEndian(greeting.AsSpan(16), _term);
             BinaryPrimitives.WriteUInt64LittleEndian(greeting.AsSpan(24), _rid);
-            BinaryPrimitives.WriteUInt64LittleEndian(greeting.AsSpan(32), _flags | (_isLeaving ? 1UL : 0));
+            BinaryPrimitives.WriteUInt64LittleEndian(greeting.AsSpan(32), _flags | (_isExiting ? 1UL : 0));
             _toSend.Enqueue(new LinuxFrame(++_seq, ++_id, LinuxFrame.Greeting, false, 0, greeting));
         }
 
@@ -101,9 +101,9 @@ public sealed class LinuxMount : IFrameEndpoint
     public Task<LinuxFrame> AskAsync(byte command, byte[]? payload = null)
     {
         var answer = new TaskCompletionSource<LinuxFrame>(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_latch)
+        lock (_mutex)
         {
-            _isLeaving |= command == LinuxFrame.Farewell;
+            _isExiting |= command == LinuxFrame.Farewell;
             var frame = new LinuxFrame(++_seq, ++_id, command, false, 0, payload ?? []);
             _asked.Add(frame.Id, answer);
             Submit(frame);
@@ -121,7 +121,7 @@ public sealed class LinuxMount : IFrameEndpoint
 
         // Where its memory was not cleared, Linux sends what was there before.
         request.AsSpan(KeyBytes).Fill(0x5a);
-        lock (_latch)
+        lock (_mutex)
         {
             var held = LockOf(key);
             if (held.Mode == mode)
@@ -136,7 +136,7 @@ public sealed class LinuxMount : IFrameEndpoint
     /// <summary>Mode in which it has a lock.</summary>
     public byte ModeOf(byte[] key)
     {
-        lock (_latch)
+        lock (_mutex)
             return LockOf(key).Mode;
     }
 
@@ -151,7 +151,7 @@ public sealed class LinuxMount : IFrameEndpoint
     /// <inheritdoc/>
     public int TakeFrame(IFrameLink link, Span<byte> into)
     {
-        lock (_latch)
+        lock (_mutex)
             return link == _link && _toSend.TryDequeue(out var frame) ? frame.Write(into, _received) : 0;
     }
 
@@ -160,7 +160,7 @@ public sealed class LinuxMount : IFrameEndpoint
     {
         var received = LinuxFrame.Read(frame);
         bool isGood;
-        lock (_latch)
+        lock (_mutex)
             isGood = link == _link && (received.Command == LinuxFrame.Greeting ? Accept(received) : Take(received));
         link.NotifyFrames();
         return isGood;
@@ -169,7 +169,7 @@ public sealed class LinuxMount : IFrameEndpoint
     /// <inheritdoc/>
     public void OnDisconnected(IFrameLink link)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (link != _link)
                 return;
@@ -253,7 +253,7 @@ public sealed class LinuxMount : IFrameEndpoint
         switch (frame.Command)
         {
             case LinuxFrame.Lock:
-                GiveBack(frame);
+                Relinquish(frame);
                 return true;
             case LinuxFrame.LockRecover:
                 Recover(frame);
@@ -298,7 +298,7 @@ public sealed class LinuxMount : IFrameEndpoint
         (held.Mode, held.Wanted) = (mode, null);
     }
 
-    private void GiveBack(LinuxFrame request)
+    private void Relinquish(LinuxFrame request)
     {
         InvalidationCount++;
         LockOf(request.Payload).Mode = request.Payload[NewModeAt];

@@ -41,11 +41,11 @@ public sealed class CrashJudge
     public void Sync() => SyncTo(CountOperations);
 
     /// <summary>Everything up to an operation is durable: what was done when a sync began, once it has ended.</summary>
-    public void SyncTo(long countOperations)
+    public void SyncTo(long operationCount)
     {
-        Invariant.Require(countOperations >= _firstNumber && countOperations <= CountOperations);
-        _states.RemoveRange(0, (int)(countOperations - _firstNumber));
-        _firstNumber = countOperations;
+        Invariant.Require(operationCount >= _firstNumber && operationCount <= CountOperations);
+        _states.RemoveRange(0, (int)(operationCount - _firstNumber));
+        _firstNumber = operationCount;
     }
 
     /// <summary>An archive agent has learnt versions of files as they are now.</summary>

@@ -79,13 +79,13 @@ internal sealed class ClusterCaller
     }
 
     /// <summary>Does operations until it has enough, or until its node dies under one.</summary>
-    /// <param name="countOperations">How many.</param>
+    /// <param name="operationCount">How many.</param>
     /// <param name="pausePerMille">Share of operations after which some seconds pass, in thousandths.</param>
     /// <param name="clock">Orders ends of operations of all callers.</param>
     /// <returns>What was wrong, or null.</returns>
-    public async Task<string?> RunAsync(int countOperations, int pausePerMille, Func<long> clock)
+    public async Task<string?> RunAsync(int operationCount, int pausePerMille, Func<long> clock)
     {
-        for (int i = 0; i < countOperations; i++)
+        for (int i = 0; i < operationCount; i++)
         {
             if (_prng.NextInt32(1000) < pausePerMille)
                 await Task.Delay(TimeSpan.FromMilliseconds(_prng.NextInt32(4000)), _world.Time);

@@ -431,10 +431,10 @@ public sealed class ClusterMember
     public bool IsGone => _gone.Task.IsCompleted;
 
     /// <summary>True once it leaves the volume, or has left it.</summary>
-    public bool IsLeaving { get; private set; }
+    public bool IsExiting { get; private set; }
 
     /// <summary>True while programs can use it.</summary>
-    public bool IsUsable => Node is not null && !IsLeaving && !IsGone;
+    public bool IsUsable => Node is not null && !IsExiting && !IsGone;
 
     /// <summary>What was done on it up to this moment is durable; unit: the caller's.</summary>
     public long SyncedTo { get; set; }
@@ -466,7 +466,7 @@ public sealed class ClusterMember
     /// <summary>Unmounts.</summary>
     public async Task UnmountAsync()
     {
-        IsLeaving = true;
+        IsExiting = true;
         var error = await Node!.UnmountAsync();
         if (error != FsError.None)
             throw new VolumeException(error, $"{Name} cannot unmount: {error}. {Node.IsolationReason}");

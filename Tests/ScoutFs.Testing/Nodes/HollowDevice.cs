@@ -17,8 +17,8 @@ public sealed class HollowDevice(string name, long sizeBytes)
     private const int ChunkBytes = 65536;
     private const long KeptBytes = 1 << 20;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly bool[] _isAllocated = new bool[(sizeBytes + ChunkBytes - 1) / ChunkBytes];
 
     /// <summary>Number of 64 KiB chunks that hold something.</summary>
@@ -51,19 +51,19 @@ public sealed class HollowDevice(string name, long sizeBytes)
 
     /// <inheritdoc/>
     public override ValueTask<FsError> DiscardAsync(
-        long offsetBytes, long countBytes, CancellationToken cancellationToken)
+        long offsetBytes, long byteCount, CancellationToken cancellationToken)
     {
-        long end = offsetBytes + countBytes;
+        long end = offsetBytes + byteCount;
         long firstWhole = (offsetBytes + ChunkBytes - 1) / ChunkBytes * ChunkBytes;
         Mark(firstWhole, end == SizeBytes ? end : end / ChunkBytes * ChunkBytes, isAllocated: false);
-        return base.DiscardAsync(offsetBytes, countBytes, cancellationToken);
+        return base.DiscardAsync(offsetBytes, byteCount, cancellationToken);
     }
 
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes)
     {
         startBytes = endBytes = SizeBytes;
-        lock (_latch)
+        lock (_mutex)
         {
             int first = Array.IndexOf(_isAllocated, true, (int)(fromBytes / ChunkBytes));
             if (first < 0)
@@ -78,7 +78,7 @@ public sealed class HollowDevice(string name, long sizeBytes)
 
     private void Mark(long startBytes, long endBytes, bool isAllocated)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             for (long chunk = startBytes / ChunkBytes; chunk * ChunkBytes < endBytes; chunk++)
             {

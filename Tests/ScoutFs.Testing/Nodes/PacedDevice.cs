@@ -62,6 +62,6 @@ public sealed class PacedDevice(IBlockDevice device, TimeProvider time, double s
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes) =>
         IAllocatedRanges.TryFind(Inner, fromBytes, out startBytes, out endBytes);
 
-    private Task WaitAsync(long countBytes) =>
-        Task.Delay((Latency + TimeSpan.FromSeconds(countBytes / BytesPerSec)) * slowness, time);
+    private Task WaitAsync(long byteCount) =>
+        Task.Delay((Latency + TimeSpan.FromSeconds(byteCount / BytesPerSec)) * slowness, time);
 }

@@ -75,12 +75,12 @@ public sealed class ThreadsMachine(ThreadsOptions options)
             throw new VolumeException(FsError.Corrupt, $"The checker found: {string.Join("; ", report.Findings)}");
     }
 
-    private static async Task CallAsync(ModelCaller[] callers, TestNode node, int countOperations)
+    private static async Task CallAsync(ModelCaller[] callers, TestNode node, int operationCount)
     {
         try
         {
             await Task.WhenAll(callers.Select(caller => Task.Run(
-                () => caller.RunAsync(countOperations, static () => Task.CompletedTask))));
+                () => caller.RunAsync(operationCount, static () => Task.CompletedTask))));
         }
         catch (InvalidOperationException exception) when (node.IsolationReason.Length > 0)
         {

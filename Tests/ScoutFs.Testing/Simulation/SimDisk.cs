@@ -246,14 +246,14 @@ public sealed class SimDisk
         return new(LaterAsync(view, () => EndFlush(view, upTo, fails)));
     }
 
-    internal ValueTask<FsError> DiscardAsync(SimDiskView view, long offsetBytes, long countBytes)
+    internal ValueTask<FsError> DiscardAsync(SimDiskView view, long offsetBytes, long byteCount)
     {
         var error = Faults.Begin(SimIoKinds.Discard) ? FsError.Io : FsError.None;
         _scheduler?.Trace(Name + " discard", offsetBytes);
-        Discard(offsetBytes, countBytes);
+        Discard(offsetBytes, byteCount);
         return _latency is null ? new(error) : new(LaterAsync(view, () =>
         {
-            Discard(offsetBytes, countBytes);
+            Discard(offsetBytes, byteCount);
             return error;
         }));
     }
@@ -284,9 +284,9 @@ public sealed class SimDisk
     }
 
     // What is durable and what is read may differ from then on. Pages that were never written stay zeros.
-    private void Discard(long offsetBytes, long countBytes)
+    private void Discard(long offsetBytes, long byteCount)
     {
-        long end = (offsetBytes + countBytes) / SimPage.SizeBytes;
+        long end = (offsetBytes + byteCount) / SimPage.SizeBytes;
         foreach (var pages in new[] { _durable, _current })
         {
             for (long from = offsetBytes / SimPage.SizeBytes; pages.TryFindNext(from, out long page) && page < end;)

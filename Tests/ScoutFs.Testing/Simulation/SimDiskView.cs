@@ -126,17 +126,17 @@ public sealed class SimDiskView : IBlockDevice, IAllocatedRanges
     }
 
     /// <inheritdoc/>
-    public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken)
+    public ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken)
     {
         if (IsDead)
             return NeverAsync();
-        if (Check(offsetBytes, countBytes, offsetBytes | countBytes, cancellationToken) is var error
+        if (Check(offsetBytes, byteCount, offsetBytes | byteCount, cancellationToken) is var error
             and not FsError.None)
         {
             return new(error);
         }
 
-        return _disk.IsReadOnly ? new(FsError.ReadOnly) : _disk.DiscardAsync(this, offsetBytes, countBytes);
+        return _disk.IsReadOnly ? new(FsError.ReadOnly) : _disk.DiscardAsync(this, offsetBytes, byteCount);
     }
 
     /// <inheritdoc/>

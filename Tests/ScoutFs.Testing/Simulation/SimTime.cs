@@ -39,7 +39,7 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
     private SimAlarm Schedule(TimeSpan delay, Action action) =>
         scheduler.Schedule(((delay.Ticks * 1000) + perMille - 1) / perMille, action);
 
-    private SimAlarm? PutOff(Action action) =>
+    private SimAlarm? Defer(Action action) =>
         PausedUntilTicks - scheduler.NowTicks is > 0 and var left ? scheduler.Schedule(left, action) : null;
 
     private sealed class Timer(SimTime time, TimerCallback callback, object? state) : ITimer
@@ -73,7 +73,7 @@ public sealed class SimTime(SimScheduler scheduler, int perMille = 1000) : TimeP
 
         private void Fire()
         {
-            if ((_alarm = time.PutOff(Fire)) is not null)
+            if ((_alarm = time.Defer(Fire)) is not null)
                 return;
             bool isPeriodic = _period != Timeout.InfiniteTimeSpan && _period > TimeSpan.Zero;
             _alarm = isPeriodic ? time.Schedule(_period, Fire) : null;

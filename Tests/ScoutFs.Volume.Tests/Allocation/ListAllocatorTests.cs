@@ -22,10 +22,10 @@ public sealed class ListAllocatorTests
         {
             int before = (int)world.Avail.TotalNr.Value;
             var allocator = await world.OpenAsync();
-            Assert.That(allocator.FreeRoomBlocks, Is.GreaterThan(ListAllocator.RotateBelowRoom - 3));
+            Assert.That(allocator.FreedListSlots, Is.GreaterThan(ListAllocator.RotateBelowSlots - 3));
             Assert.That(allocator.AvailableBlocks, Is.EqualTo(before - 2));
             _ = allocator.Allocate();
-            while (allocator.FreeRoomBlocks > roomLeft)
+            while (allocator.FreedListSlots > roomLeft)
                 allocator.Free((ulong)blkno++);
             await world.WriteAsync(allocator);
             world.Writer.Forget();

@@ -168,9 +168,9 @@ public sealed class BlockCacheTests
         }
 
         Write(6, 1, 1);
-        var load = cache.LoadWhenRoomAsync(new BlockRef(6, 1), BlockMagic.Bloom, CancellationToken.None).AsTask();
+        var load = cache.LoadOrWaitAsync(new BlockRef(6, 1), BlockMagic.Bloom, CancellationToken.None).AsTask();
         using var cancellation = new CancellationTokenSource();
-        var other = cache.LoadWhenRoomAsync(new BlockRef(6, 1), BlockMagic.Bloom, cancellation.Token).AsTask();
+        var other = cache.LoadOrWaitAsync(new BlockRef(6, 1), BlockMagic.Bloom, cancellation.Token).AsTask();
         await cancellation.CancelAsync();
         Assert.That((await other).Error, Is.EqualTo(FsError.Cancelled));
         Assert.That(load.IsCompleted, Is.False);

@@ -122,7 +122,7 @@ public sealed class BtreeWriterModelTests
                     await RemoveAsync(key);
                 else
                     await InsertAsync(key, valueBytes < 0 ? _prng.NextInt32(897) : valueBytes);
-                if (_writer.RoomBlocks < 64 || _prng.NextInt32(500) == 0)
+                if (_writer.DirtyCapacity < 64 || _prng.NextInt32(500) == 0)
                     await CommitAsync();
             }
 
@@ -134,7 +134,7 @@ public sealed class BtreeWriterModelTests
             for (int i = 0; i < count; i++)
             {
                 await InsertAsync(Keys.Inode((ulong)i), valueBytes);
-                if (_writer.RoomBlocks < 64)
+                if (_writer.DirtyCapacity < 64)
                     await CommitAsync();
             }
 
@@ -202,7 +202,7 @@ public sealed class BtreeWriterModelTests
                 int swap = _prng.NextInt32(i + 1);
                 (keys[i], keys[swap]) = (keys[swap], keys[i]);
                 await RemoveAsync(keys[i]);
-                if (_writer.RoomBlocks < 64)
+                if (_writer.DirtyCapacity < 64)
                     await CommitAsync();
             }
 
@@ -348,7 +348,7 @@ public sealed class BtreeWriterModelTests
 
         public int AvailableBlocks => int.MaxValue;
 
-        public int FreeRoomBlocks => int.MaxValue;
+        public int FreedListSlots => int.MaxValue;
 
         public ulong Allocate()
         {

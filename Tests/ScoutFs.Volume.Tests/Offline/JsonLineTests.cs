@@ -49,7 +49,7 @@ public sealed class JsonLineTests
         int start = line.WrittenBytes;
         line.BeginObject();
         line.Member("half", 1);
-        line.CutTo(start);
+        line.TruncateTo(start);
         line.BeginObject();
         line.EndObject();
         Assert.That(Encoding.ASCII.GetString(line.Written.Span), Is.EqualTo("{}\n{}"));

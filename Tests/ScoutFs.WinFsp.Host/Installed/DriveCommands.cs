@@ -112,7 +112,7 @@ internal sealed class DriveCommands(Win32Calls files, string device, DriveConnec
     private uint List(string name)
     {
         string pattern = Full(name).TrimEnd('\\', '/') + "\\*";
-        uint error = files.FindFiles(pattern, out List<(string Name, FileInformation Facts)> found);
+        uint error = files.FindFiles(pattern, out List<(string Name, FileInformation Stat)> found);
         foreach ((string entry, FileInformation facts) in found)
         {
             if (entry is not ("." or ".."))

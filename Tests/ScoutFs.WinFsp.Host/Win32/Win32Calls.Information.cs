@@ -60,7 +60,7 @@ public sealed partial class Win32Calls
 
     /// <summary>FindFirstFile, FindNextFile and FindClose in one.</summary>
     /// <param name="name">A directory and a pattern: "X:\dir\*.txt".</param>
-    public uint FindFiles(string name, out List<(string Name, FileInformation Facts)> files)
+    public uint FindFiles(string name, out List<(string Name, FileInformation Stat)> files)
     {
         int last = name.LastIndexOf('\\');
         string pattern = FileSystemName.TranslateWin32Expression(name[(last + 1)..]);
@@ -152,7 +152,7 @@ public sealed partial class Win32Calls
 
     public uint SetVolumeLabel(string label) => Error(calls.SetLabel(label));
 
-    private IoResult List(NtFile directory, string pattern, List<(string Name, FileInformation Facts)> found)
+    private IoResult List(NtFile directory, string pattern, List<(string Name, FileInformation Stat)> found)
     {
         while (true)
         {

@@ -7,7 +7,7 @@ namespace ScoutFs.Devices.Reservations;
 /// <content>Paths that appear or disappear while the volume is mounted.</content>
 public sealed partial class DiskReservation
 {
-    // Guarded by _latch: the paths on which the key is known to be registered.
+    // Guarded by _mutex: the paths on which the key is known to be registered.
     private readonly HashSet<IScsiPath> _registered = [];
 
     /// <summary>How long the registration of a new path waits for writes in flight before it is postponed.</summary>
@@ -16,10 +16,10 @@ public sealed partial class DiskReservation
     // After a reservation conflict: either the mount is fenced, or a write took a path that is not registered.
     private void Repair()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _registered.Clear();
-            _ = Look();
+            _ = Poll();
         }
     }
 
@@ -30,7 +30,7 @@ public sealed partial class DiskReservation
     }
 
     /// <summary>Registers the paths that lack the key. Only a mount whose writes can be held back may do so.</summary>
-    private ReservationAnswer RegisterNewPaths()
+    private ReservationResult RegisterNewPaths()
     {
         if (_gate is null)
             return new(ReservationState.Held);
@@ -56,7 +56,7 @@ public sealed partial class DiskReservation
                 $"Cannot register {missing[0].Name}, a new path to {Name}, until the writes in flight have completed.");
         }
 
-        ReservationAnswer? outcome = null;
+        ReservationResult? outcome = null;
         try
         {
             var answers = missing.Select(AddPath).ToList();
@@ -74,7 +74,7 @@ public sealed partial class DiskReservation
     /// <summary>Registers one path while no write is in flight. Afterwards either the mount was not fenced before that
     /// registration, so that a later fence removes it too, or the path is unregistered, or the gate is sealed.
     /// </summary>
-    private ReservationAnswer AddPath(IScsiPath path)
+    private ReservationResult AddPath(IScsiPath path)
     {
         if (ReadOwnKey(out var before) is { IsHeld: false } absent)
             return absent;
@@ -86,7 +86,7 @@ public sealed partial class DiskReservation
             || _registered.Any(older => Confirm(older).Outcome == ScsiOutcome.Done))
         {
             if (reply.Outcome != ScsiOutcome.Done)
-                return Judge(reply, $"failed to register the new path {path.Name}");
+                return Evaluate(reply, $"failed to register the new path {path.Name}");
             _ = _registered.Add(path);
             return new(ReservationState.Held);
         }
@@ -111,7 +111,7 @@ public sealed partial class DiskReservation
     /// <summary>Leaves when the key is also registered on paths that no longer exist. Only a preemption from another
     /// key removes those registrations.</summary>
     /// <returns>Null when there are none.</returns>
-    private ReservationAnswer? LeaveReplacedPaths()
+    private ReservationResult? LeaveReplacedPaths()
     {
         if (_gate is null || !ReadOwnKey(out var keys).IsHeld)
             return null;
@@ -125,10 +125,10 @@ public sealed partial class DiskReservation
                 .Select(static reply => reply.Path),
         ];
         var successor = new DiskReservation(Name, new FixedScsiPaths(working), ~_key) { _hasFenced = _hasFenced };
-        return successor.Enrol([_key]) is { IsHeld: false } failure ? failure : successor.Leave();
+        return successor.RegisterKey([_key]) is { IsHeld: false } failure ? failure : successor.Leave();
     }
 
-    private ReservationAnswer Reached(List<string> unreachable)
+    private ReservationResult Reached(List<string> unreachable)
     {
         if (unreachable.Count == 0)
             return new(ReservationState.Held);

@@ -26,7 +26,7 @@ public enum ReservationState
 /// <summary>The result of a reservation operation.</summary>
 /// <param name="State">The mount's state.</param>
 /// <param name="Text">An error or warning message; may be empty.</param>
-public readonly record struct ReservationAnswer(ReservationState State, string Text = "")
+public readonly record struct ReservationResult(ReservationState State, string Text = "")
 {
     /// <summary>The operation succeeded.</summary>
     public bool IsHeld => State == ReservationState.Held;
@@ -66,10 +66,10 @@ public sealed partial class DiskReservation : IDisposable
     private readonly IScsiPathSet _source;
     private readonly WriteGate? _gate;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private IReadOnlyList<IScsiPath> _paths = [];
-    private ReservationAnswer? _loss;
+    private ReservationResult? _loss;
     private int _working;
     private bool _isLasting = true;
     private bool _hasFenced;
@@ -116,20 +116,20 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Checks whether this host can be fenced by reservations on the disk; changes nothing.</summary>
     /// <returns>Held when it can; else why not.</returns>
-    public ReservationAnswer Probe()
+    public ReservationResult Probe()
     {
-        lock (_latch)
+        lock (_mutex)
             return _source.FindHazard() is { } hazard ? new(ReservationState.Impossible, hazard.Text) : Read(out _);
     }
 
     /// <summary>Checks whether reserving the disk would lock out running mounts; changes nothing.</summary>
     /// <returns>Held if it would not; otherwise a message that names them.</returns>
-    public ReservationAnswer MayReserve(IEnumerable<DiskUser> users)
+    public ReservationResult MayReserve(IEnumerable<DiskUser> users)
     {
         if (Probe() is { IsHeld: false } impossible)
             return impossible;
         var answer = Read(out var keys, out bool isReserved);
-        string[] missing = [.. users.Where(user => !keys.Any(key => key == user.Rid || user.IsMachineKey(key)))
+        string[] missing = [.. users.Where(user => !keys.Any(key => key == user.Rid || user.IsHostKey(key)))
             .Select(static user => QuorumSlot.TextOf(user.Address)).Distinct()];
         return !answer.IsHeld || isReserved || missing.Length == 0 ? answer : new(
             ReservationState.Impossible,
@@ -140,9 +140,9 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Registers the mount, before it writes anything. A failure leaves no key behind, unless the disk
     /// stops responding.</summary>
-    public ReservationAnswer Register()
+    public ReservationResult Register()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if ((_loss ?? Probe()) is { IsHeld: false } impossible)
                 return impossible;
@@ -168,9 +168,9 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Checks that the mount is still registered, registers new paths, and ensures that the disk is
     /// reserved.</summary>
-    public ReservationAnswer Look()
+    public ReservationResult Poll()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var hazard = _source.FindHazard();
             if (hazard is { IsActive: true, Text: var text })
@@ -189,21 +189,21 @@ public sealed partial class DiskReservation : IDisposable
     /// <param name="rid">The mount.</param>
     /// <param name="address">Its host's address, which identifies the key of a kernel-module node; otherwise 0.</param>
     /// <returns>Held if the mount is certainly fenced.</returns>
-    public ReservationAnswer Fence(ulong rid, uint address = 0)
+    public ReservationResult Fence(ulong rid, uint address = 0)
     {
         var gone = new DiskUser(rid, address);
-        lock (_latch)
+        lock (_mutex)
         {
             for (int turn = 0; turn < MaxAttempts; turn++)
             {
-                var answer = LookNow(out var keys);
+                var answer = ReadStateNow(out var keys);
                 ulong found = keys.FirstOrDefault(gone.MayWriteBy);
                 if (!answer.IsHeld || found == 0)
                     return answer;
                 var reply = Preempt(found);
                 _hasFenced |= reply.Outcome == ScsiOutcome.Done;
                 if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
-                    return Judge(reply, "failed to remove a registration");
+                    return Evaluate(reply, "failed to remove a registration");
 
                 // Another node was faster, or every path that still works is new.
                 if (reply.Outcome == ScsiOutcome.Conflict && RegisterNewPaths() is { IsHeld: false } unregistered)
@@ -216,9 +216,9 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Unregisters the mount after its last write. The last mount releases the disk, unless a host was
     /// fenced.</summary>
-    public ReservationAnswer Leave()
+    public ReservationResult Leave()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             _gate?.Repair = null;
             ListPaths();
@@ -226,14 +226,14 @@ public sealed partial class DiskReservation : IDisposable
                 return left;
             for (int turn = 0; turn < MaxAttempts; turn++)
             {
-                var answer = LookNow(out var keys);
+                var answer = ReadStateNow(out var keys);
                 if (!answer.IsHeld)
                     return answer;
                 if (ReadReservation(out var held) is { } fault)
-                    return Judge(fault, "failed to report its reservation");
+                    return Evaluate(fault, "failed to report its reservation");
                 bool isNeeded = held.Key == _key && keys.Any(key => key != _key && key != LeftKey);
                 if (RegisterOnAll(ReserveAction.Register, _hasFenced ? KeptKey : isNeeded ? LeftKey : 0) is { } reply)
-                    return Judge(reply, "failed to unregister this host");
+                    return Evaluate(reply, "failed to unregister this host");
 
                 // Mounts that unmount concurrently may each have left LeftKey for the other to take over.
                 if (ReadKeys(out keys) is not null || keys.Count == 0 || keys.Any(static key => key != LeftKey))
@@ -249,7 +249,7 @@ public sealed partial class DiskReservation : IDisposable
     public void Dispose()
     {
         _gate?.Repair = null;
-        lock (_latch)
+        lock (_mutex)
             _source.Dispose();
     }
 
@@ -257,7 +257,7 @@ public sealed partial class DiskReservation : IDisposable
     internal DiskReservation WithKey(ulong key) => new(Name, _source, key);
 
     /// <summary>Reads the registered keys, and whether the disk is reserved.</summary>
-    internal ReservationAnswer Read(out IReadOnlyList<ulong> keys, out bool isReserved)
+    internal ReservationResult Read(out IReadOnlyList<ulong> keys, out bool isReserved)
     {
         var answer = Read(out var found);
         (keys, isReserved) = (found.Keys, found.Type != 0);
@@ -265,15 +265,15 @@ public sealed partial class DiskReservation : IDisposable
     }
 
     /// <summary>Reads the registrations and the reservation.</summary>
-    internal ReservationAnswer Read(out DiskRegistrations found)
+    internal ReservationResult Read(out DiskRegistrations found)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             ListPaths();
             HeldReservation held = default;
             var failure = ReadKeys(out var keys) ?? ReadReservation(out held);
             found = new DiskRegistrations(Name, keys, held.Key, held.Type);
-            return failure is not { } fault ? new(ReservationState.Held) : Judge(
+            return failure is not { } fault ? new(ReservationState.Held) : Evaluate(
                 fault,
                 fault.Outcome == ScsiOutcome.Refused ? "does not support persistent reservations" : "does not respond");
         }
@@ -281,16 +281,16 @@ public sealed partial class DiskReservation : IDisposable
 
     /// <summary>Registers the key on all paths without reserving the disk.</summary>
     /// <param name="former">The host's previous keys, to be removed even from paths that no longer exist.</param>
-    internal ReservationAnswer Enrol(IEnumerable<ulong> former)
+    internal ReservationResult RegisterKey(IEnumerable<ulong> former)
     {
-        lock (_latch)
+        lock (_mutex)
             return Probe() is { IsHeld: false } impossible ? impossible : RegisterEverywhere(former);
     }
 
     /// <summary>Removes the reservation and every host's registration.</summary>
-    internal ReservationAnswer Clear()
+    internal ReservationResult Clear()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             // Only a registered host may clear. If the command fails, the key that stays behind can be taken over.
             var clearer = WithKey(LeftKey);
@@ -300,23 +300,23 @@ public sealed partial class DiskReservation : IDisposable
             var reply = clearer.Send(ReserveAction.Clear, 0);
             return reply.Outcome == ScsiOutcome.Done
                 ? new(ReservationState.Held)
-                : Judge(reply, "failed to clear its registrations");
+                : Evaluate(reply, "failed to clear its registrations");
         }
     }
 
     /// <summary>Unregisters from a disk that is not reserved.</summary>
-    internal ReservationAnswer Withdraw()
+    internal ReservationResult Withdraw()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             ListPaths();
             return RegisterOnAll(ReserveAction.Register, 0) is { } reply
-                ? Judge(reply, "failed to unregister this host")
+                ? Evaluate(reply, "failed to unregister this host")
                 : new(ReservationState.Held);
         }
     }
 
-    private ReservationAnswer RegisterEverywhere(IEnumerable<ulong> former)
+    private ReservationResult RegisterEverywhere(IEnumerable<ulong> former)
     {
         var failed = new List<string>();
         var reply = NoPath;
@@ -330,46 +330,46 @@ public sealed partial class DiskReservation : IDisposable
         }
 
         if (failed.Count == _paths.Count)
-            return Judge(reply, "failed to register this host");
+            return Evaluate(reply, "failed to register this host");
         foreach (ulong key in former.Where(key => key != _key))
         {
             if (Preempt(key) is { Outcome: not (ScsiOutcome.Done or ScsiOutcome.Conflict) } refused)
-                return Judge(refused, "failed to remove a registration");
+                return Evaluate(refused, "failed to remove a registration");
         }
 
         return Reached(failed);
     }
 
-    private ReservationAnswer LookNow(out IReadOnlyList<ulong> keys)
+    private ReservationResult ReadStateNow(out IReadOnlyList<ulong> keys)
     {
         ListPaths();
         return ReadOwnKey(out keys) is { IsHeld: false } absent ? absent : Reserve();
     }
 
-    private ReservationAnswer ReadOwnKey(out IReadOnlyList<ulong> keys)
+    private ReservationResult ReadOwnKey(out IReadOnlyList<ulong> keys)
     {
         keys = [];
         if (_loss is { } loss)
             return loss;
         if (ReadKeys(out keys) is { } fault)
-            return Judge(fault, "failed to report its registrations");
+            return Evaluate(fault, "failed to report its registrations");
         return keys.Contains(_key) ? new(ReservationState.Held) : Lost();
     }
 
     // Any mount may hold the reservation. It only has to exist and persist.
-    private ReservationAnswer Reserve()
+    private ReservationResult Reserve()
     {
         for (int turn = 0; turn < MaxAttempts; turn++)
         {
             if (ReadReservation(out var held) is { } fault)
-                return Judge(fault, "failed to report its reservation");
+                return Evaluate(fault, "failed to report its reservation");
             if (!held.IsNone && !held.IsForRegistrants)
                 return Foreign(held);
             if (!held.IsNone && held.Key != LeftKey)
                 return new(ReservationState.Held);
             var reply = held.IsNone ? Send(ReserveAction.Reserve, 0) : Preempt(LeftKey);
             if (reply.Outcome is not (ScsiOutcome.Done or ScsiOutcome.Conflict))
-                return Judge(reply, "cannot be reserved");
+                return Evaluate(reply, "cannot be reserved");
 
             // Another node reserved the disk first, or has fenced this mount.
             if (reply.Outcome == ScsiOutcome.Conflict && ReadKeys(out var keys) is null && !keys.Contains(_key))
@@ -392,20 +392,20 @@ public sealed partial class DiskReservation : IDisposable
         return Send(ReserveAction.Preempt, key);
     }
 
-    private ReservationAnswer Lost() =>
+    private ReservationResult Lost() =>
         Lose($"Other nodes have removed this one's registration on {Name}: it was fenced.");
 
     // Permanent, even if the key reappears.
-    private ReservationAnswer Lose(string text)
+    private ReservationResult Lose(string text)
     {
         _gate?.Seal();
-        return _loss ??= new ReservationAnswer(ReservationState.Lost, text);
+        return _loss ??= new ReservationResult(ReservationState.Lost, text);
     }
 
-    private ReservationAnswer Foreign(HeldReservation held) => new(
+    private ReservationResult Foreign(HeldReservation held) => new(
         ReservationState.Impossible, $"{Name} is reserved by another program (type {held.Type}). Release it first.");
 
-    private ReservationAnswer Judge(ScsiReply reply, string fault) => new(
+    private ReservationResult Evaluate(ScsiReply reply, string fault) => new(
         reply.Outcome == ScsiOutcome.Refused ? ReservationState.Impossible : ReservationState.Failed,
         $"{Name} {fault} ({reply.Text}).");
 
@@ -443,24 +443,24 @@ public sealed partial class DiskReservation : IDisposable
     private ScsiReply? ReadKeys(out IReadOnlyList<ulong> keys)
     {
         const int MaxBytes = ushort.MaxValue / sizeof(ulong) * sizeof(ulong);
-        byte[] room = new byte[4096];
+        byte[] buffer = new byte[4096];
         while (true)
         {
-            var reply = SendAnyWay(PersistentReserve.ReadKeys((ushort)room.Length), [], room);
-            keys = PersistentReserve.KeysOf(room.AsSpan(0, Math.Max(0, reply.AnswerBytes)), out long neededBytes);
+            var reply = SendAnyWay(PersistentReserve.ReadKeys((ushort)buffer.Length), [], buffer);
+            keys = PersistentReserve.KeysOf(buffer.AsSpan(0, Math.Max(0, reply.ReplyBytes)), out long neededBytes);
             if (reply.Outcome != ScsiOutcome.Done)
                 return reply;
-            if (neededBytes <= room.Length || room.Length == MaxBytes)
+            if (neededBytes <= buffer.Length || buffer.Length == MaxBytes)
                 return null;
-            room = new byte[MaxBytes];
+            buffer = new byte[MaxBytes];
         }
     }
 
     private ScsiReply? ReadReservation(out HeldReservation held)
     {
-        byte[] room = new byte[256];
-        var reply = SendAnyWay(PersistentReserve.ReadReservation((ushort)room.Length), [], room);
-        held = PersistentReserve.ReservationOf(room.AsSpan(0, Math.Max(0, reply.AnswerBytes)));
+        byte[] buffer = new byte[256];
+        var reply = SendAnyWay(PersistentReserve.ReadReservation((ushort)buffer.Length), [], buffer);
+        held = PersistentReserve.ReservationOf(buffer.AsSpan(0, Math.Max(0, reply.ReplyBytes)));
         return reply.Outcome == ScsiOutcome.Done ? null : reply;
     }
 

@@ -13,8 +13,8 @@ public readonly record struct DiskUser(ulong Rid, uint Address)
     internal ulong SuccessorKey => (Rid & ~(ulong)uint.MaxValue) | Address;
 
     /// <summary>Whether a key belongs to this mount's host.</summary>
-    internal bool IsMachineKey(ulong key) => Address != 0 && (uint)key == Address;
+    internal bool IsHostKey(ulong key) => Address != 0 && (uint)key == Address;
 
     /// <summary>Whether a registered key allows this mount to write.</summary>
-    internal bool MayWriteBy(ulong key) => key == Rid || (IsMachineKey(key) && key != SuccessorKey);
+    internal bool MayWriteBy(ulong key) => key == Rid || (IsHostKey(key) && key != SuccessorKey);
 }

@@ -44,7 +44,7 @@ internal sealed class LinuxScsiPath : IScsiPath
         // A host status without a SCSI status is a path failure. Older kernels report a conflict in both fields.
         return reply is { Status: 0, HostStatus: not 0 }
             ? new ScsiReply(ScsiOutcome.Failed, Text: $"path failure, host status {reply.HostStatus:x2}h")
-            : ScsiReply.Of(reply.Status, sense[..Math.Min(sense.Length, reply.SenseBytes)], reply.AnswerBytes);
+            : ScsiReply.Of(reply.Status, sense[..Math.Min(sense.Length, reply.SenseBytes)], reply.ReplyBytes);
     }
 
     /// <inheritdoc/>

@@ -62,10 +62,10 @@ internal static class PersistentReserve
     private const int HeaderBytes = 8;
 
     /// <summary>READ KEYS.</summary>
-    public static byte[] ReadKeys(ushort roomBytes) => In(action: 0, roomBytes);
+    public static byte[] ReadKeys(ushort bufferBytes) => In(action: 0, bufferBytes);
 
     /// <summary>READ RESERVATION.</summary>
-    public static byte[] ReadReservation(ushort roomBytes) => In(action: 1, roomBytes);
+    public static byte[] ReadReservation(ushort bufferBytes) => In(action: 1, bufferBytes);
 
     /// <summary>PERSISTENT RESERVE OUT, to be sent with <see cref="Parameters"/>.</summary>
     public static byte[] Out(ReserveAction action)
@@ -123,12 +123,12 @@ internal static class PersistentReserve
             : default;
     }
 
-    private static byte[] In(byte action, ushort roomBytes)
+    private static byte[] In(byte action, ushort bufferBytes)
     {
         byte[] command = new byte[CommandBytes];
         command[0] = InCode;
         command[1] = action;
-        BinaryPrimitives.WriteUInt16BigEndian(command.AsSpan(7), roomBytes);
+        BinaryPrimitives.WriteUInt16BigEndian(command.AsSpan(7), bufferBytes);
         return command;
     }
 }

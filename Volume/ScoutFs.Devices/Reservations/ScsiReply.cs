@@ -23,9 +23,9 @@ public enum ScsiOutcome
 
 /// <summary>A disk's reply to a command.</summary>
 /// <param name="Outcome">The outcome.</param>
-/// <param name="AnswerBytes">Bytes received.</param>
+/// <param name="ReplyBytes">Bytes received.</param>
 /// <param name="Text">The error, for messages; empty on success.</param>
-public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0, string Text = "")
+public readonly record struct ScsiReply(ScsiOutcome Outcome, int ReplyBytes = 0, string Text = "")
 {
     private const byte Good = 0;
     private const byte CheckCondition = 2;
@@ -36,10 +36,10 @@ public readonly record struct ScsiReply(ScsiOutcome Outcome, int AnswerBytes = 0
     /// <summary>Interprets the status and sense data of a completed command.</summary>
     /// <param name="status">SCSI status byte.</param>
     /// <param name="sense">Sense data in either format, empty if there are none.</param>
-    /// <param name="answerBytes">Bytes received.</param>
-    public static ScsiReply Of(byte status, ReadOnlySpan<byte> sense, int answerBytes) => status switch
+    /// <param name="replyBytes">Bytes received.</param>
+    public static ScsiReply Of(byte status, ReadOnlySpan<byte> sense, int replyBytes) => status switch
     {
-        Good => new(ScsiOutcome.Done, answerBytes),
+        Good => new(ScsiOutcome.Done, replyBytes),
         ReservationConflict => new(ScsiOutcome.Conflict, Text: "reservation conflict"),
         Busy or TaskSetFull => new(ScsiOutcome.Again, Text: "it is busy"),
         CheckCondition => OfSense(sense),

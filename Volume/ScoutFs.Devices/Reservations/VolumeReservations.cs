@@ -45,7 +45,7 @@ public sealed class VolumeReservations(IReadOnlyList<DiskReservation> disks, IRe
     /// <param name="user">The mount, for <see cref="KeyOwner.Mount"/> and <see cref="KeyOwner.Host"/>.</param>
     public KeyOwner OwnerOf(ulong key, out DiskUser user)
     {
-        user = (users ?? []).FirstOrDefault(known => known.Rid == key || known.IsMachineKey(key));
+        user = (users ?? []).FirstOrDefault(known => known.Rid == key || known.IsHostKey(key));
         return key switch
         {
             DiskReservation.LeftKey => KeyOwner.Unmounted,

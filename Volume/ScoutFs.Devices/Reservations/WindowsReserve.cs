@@ -31,8 +31,8 @@ internal static class WindowsReserve
         }
         else
         {
-            ushort roomBytes = BinaryPrimitives.ReadUInt16BigEndian(command[7..]);
-            BinaryPrimitives.WriteUInt16LittleEndian(argument.AsSpan(ListAt), roomBytes);
+            ushort bufferBytes = BinaryPrimitives.ReadUInt16BigEndian(command[7..]);
+            BinaryPrimitives.WriteUInt16LittleEndian(argument.AsSpan(ListAt), bufferBytes);
         }
 
         return argument;
@@ -40,10 +40,10 @@ internal static class WindowsReserve
 
     /// <summary>Maps the Win32 error of a command to a SCSI reply.</summary>
     /// <param name="error">The Win32 error; 0 for success.</param>
-    /// <param name="answerBytes">Bytes received.</param>
+    /// <param name="replyBytes">Bytes received.</param>
     /// <param name="text">The error message.</param>
     /// <param name="isProbe">No command has succeeded on this disk yet.</param>
-    public static ScsiReply ReplyOf(int error, int answerBytes, string text, bool isProbe = false)
+    public static ScsiReply ReplyOf(int error, int replyBytes, string text, bool isProbe = false)
     {
         const int InvalidFunction = 1;
         const int NotReady = 21;
@@ -53,7 +53,7 @@ internal static class WindowsReserve
         const int IoDevice = 1117;
         return error switch
         {
-            0 => new(ScsiOutcome.Done, answerBytes),
+            0 => new(ScsiOutcome.Done, replyBytes),
             Busy => new(ScsiOutcome.Conflict, Text: "reservation conflict"),
             InvalidFunction or NotSupported or InvalidParameter => new(ScsiOutcome.Refused, Text: text),
 

@@ -61,7 +61,7 @@ internal sealed class WindowsScsiPath(string name, IDiskIoctls disk, IWindowsDis
         byte[] argument = WindowsReserve.Argument(command, parameters);
         byte[] buffer = new byte[answer.Length];
         int error = 0;
-        int answerBytes = 0;
+        int replyBytes = 0;
         _pending = new Thread(Send) { IsBackground = true, Name = "reservation command" };
         _pending.Start();
         if (!_pending.Join(timeout))
@@ -69,7 +69,7 @@ internal sealed class WindowsScsiPath(string name, IDiskIoctls disk, IWindowsDis
         _pending = null;
         buffer.CopyTo(answer);
         string text = error == 0 ? "" : Marshal.GetPInvokeErrorMessage(error).Trim().TrimEnd('.');
-        var reply = WindowsReserve.ReplyOf(error, answerBytes, text, isProbe: !_hasAnswered);
+        var reply = WindowsReserve.ReplyOf(error, replyBytes, text, isProbe: !_hasAnswered);
         _hasAnswered |= error == 0;
         return reply;
 
@@ -79,7 +79,7 @@ internal sealed class WindowsScsiPath(string name, IDiskIoctls disk, IWindowsDis
             try
             {
                 uint code = isOut ? WindowsReserve.OutCode : WindowsReserve.InCode;
-                error = disk.Ask(code, argument, buffer, out answerBytes);
+                error = disk.Ask(code, argument, buffer, out replyBytes);
                 if (error == 0 && isRegistering)
                     WindowsDiskControl.RefreshWriteCache(disk);
             }

@@ -54,7 +54,7 @@ public sealed class ExtentAllocator : IDisposable
         AllocRoot root, FreeExtent extent, CancellationToken cancellationToken)
     {
         Invariant.Require(extent.Count > 0 && extent.Start > 0);
-        if (!HasRoom(root))
+        if (!HasSpace(root))
             return (FsError.NoSpace, root);
 
         // Find the first extent that ends at or after Start - 1: the left neighbor or the next extent to the right.
@@ -95,7 +95,7 @@ public sealed class ExtentAllocator : IDisposable
         AllocRoot root, ulong want, CancellationToken cancellationToken)
     {
         Invariant.Require(want > 0);
-        if (!HasRoom(root))
+        if (!HasSpace(root))
             return (FsError.NoSpace, root, default);
         var (error, largest) = await FindOfSizeAsync(root, ulong.MaxValue, cancellationToken);
         if (error == FsError.None && largest.Count == 0)
@@ -114,7 +114,7 @@ public sealed class ExtentAllocator : IDisposable
         AllocRoot root, ulong want, CancellationToken cancellationToken)
     {
         Invariant.Require(want > 0);
-        if (!HasRoom(root))
+        if (!HasSpace(root))
             return (FsError.NoSpace, root, default);
         var first = default(FreeExtent);
         for (ulong order = ulong.MaxValue; order > MinEarlyOrder;)
@@ -154,7 +154,7 @@ public sealed class ExtentAllocator : IDisposable
         AllocRoot root, ulong start, ulong end, ulong want, CancellationToken cancellationToken)
     {
         Invariant.Require(want > 0);
-        if (!HasRoom(root))
+        if (!HasSpace(root))
             return (FsError.NoSpace, root, default);
         var (error, found) = await FindAsync(root, start, cancellationToken);
         if (error != FsError.None || found.Count == 0 || found.Start >= end)
@@ -189,12 +189,12 @@ public sealed class ExtentAllocator : IDisposable
         _trees.Dispose();
     }
 
-    private bool HasRoom(in AllocRoot root)
+    private bool HasSpace(in AllocRoot root)
     {
         int worst = WorstBlocks(root);
         return _allocator.AvailableBlocks >= worst
-            && _allocator.FreeRoomBlocks >= worst
-            && _writer.RoomBlocks >= worst;
+            && _allocator.FreedListSlots >= worst
+            && _writer.DirtyCapacity >= worst;
     }
 
     // An empty tree with a nonzero total is corrupt: a caller that trusts the total would retry forever.

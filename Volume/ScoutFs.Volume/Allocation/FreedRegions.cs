@@ -13,16 +13,16 @@ public sealed class FreedRegions
     // Regions are returned in runs, so that the caller scans past the ends (for whole disk pages) only once per run.
     private const int MaxPerRun = 8;
 
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly ulong _totalBlocks;
 
-    // Guarded by _latch. Regions with frees in the current period, with frees in the previous one, and ready to
+    // Guarded by _mutex. Regions with frees in the current period, with frees in the previous one, and ready to
     // discard.
     private readonly ulong[] _fresh;
     private readonly ulong[] _resting;
     private readonly ulong[] _due;
 
-    // Guarded by _latch. All words of _due before this index are zero.
+    // Guarded by _mutex. All words of _due before this index are zero.
     private int _firstDue;
 
     /// <summary>Creates an empty map for a device.</summary>
@@ -47,7 +47,7 @@ public sealed class FreedRegions
         if (extent.Count == 0 || extent.Start >= _totalBlocks)
             return;
         ulong last = (Math.Min(extent.End, _totalBlocks) - 1) / RegionBlocks;
-        lock (_latch)
+        lock (_mutex)
         {
             for (ulong region = extent.Start / RegionBlocks; region <= last; region++)
                 _fresh[region / 64] |= 1UL << (int)(region % 64);
@@ -62,7 +62,7 @@ public sealed class FreedRegions
     /// <param name="isLast">True to make all marked regions due.</param>
     public void Turn(bool isLast = false)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             for (int i = 0; i < _fresh.Length; i++)
             {
@@ -82,7 +82,7 @@ public sealed class FreedRegions
     public bool TryTake(out FreeExtent region)
     {
         region = default;
-        lock (_latch)
+        lock (_mutex)
         {
             int word = Array.FindIndex(_due, _firstDue, static bits => bits != 0);
             _firstDue = word < 0 ? _due.Length : word;

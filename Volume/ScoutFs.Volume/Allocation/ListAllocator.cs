@@ -20,7 +20,7 @@ public sealed class ListAllocator : IBlockAllocator
 {
     /// <summary>A new head block is prepended to the freed list if the current one has fewer free slots than
     /// this.</summary>
-    public const int RotateBelowRoom = FormatConstants.ListBlockEntries / 4;
+    public const int RotateBelowSlots = FormatConstants.ListBlockEntries / 4;
 
     private readonly BlockCache _cache;
     private readonly BlockWriter _writer;
@@ -45,7 +45,7 @@ public sealed class ListAllocator : IBlockAllocator
     public int AvailableBlocks => (int)_avail.FirstNr.Value;
 
     /// <inheritdoc/>
-    public int FreeRoomBlocks => FormatConstants.ListBlockEntries - (int)_freed.FirstNr.Value;
+    public int FreedListSlots => FormatConstants.ListBlockEntries - (int)_freed.FirstNr.Value;
 
     /// <summary>Makes both head blocks dirty, so that blocks can be allocated and freed.</summary>
     /// <returns>
@@ -58,7 +58,7 @@ public sealed class ListAllocator : IBlockAllocator
         AllocListHead freed,
         CancellationToken cancellationToken)
     {
-        if (avail.Ref.IsNone || avail.FirstNr < 2 || writer.RoomBlocks < 2)
+        if (avail.Ref.IsNone || avail.FirstNr < 2 || writer.DirtyCapacity < 2)
             return (FsError.NoSpace, null, default);
         var (error, availBlock, fault) = await LeaseAsync(cache, avail, cancellationToken);
         if (error != FsError.None)
@@ -142,7 +142,7 @@ public sealed class ListAllocator : IBlockAllocator
         BlockLease lease;
         while (!cache.TryGet(head.Ref, BlockMagic.AllocList, out lease))
         {
-            var result = await cache.LoadWhenRoomAsync(head.Ref, BlockMagic.AllocList, cancellationToken);
+            var result = await cache.LoadOrWaitAsync(head.Ref, BlockMagic.AllocList, cancellationToken);
             if (result.Error != FsError.None)
                 return (result.Error, default, result.Corruption);
         }
@@ -172,7 +172,7 @@ public sealed class ListAllocator : IBlockAllocator
     // Copies both head blocks to the blknos in the first two avail entries.
     private void MoveHeads(ReadOnlySpan<byte> oldAvail, ReadOnlySpan<byte> oldFreed)
     {
-        var places = new HeadPlaces(oldAvail);
+        var places = new BootstrapAllocator(oldAvail);
         var avail = _writer.Copy(ref _avail.Ref, BlockMagic.AllocList, oldAvail, places);
         ref var availList = ref Disk.Ref<AllocListBlock>(avail);
         RemoveFirst(ref availList, 2);
@@ -182,9 +182,9 @@ public sealed class ListAllocator : IBlockAllocator
         _avail.FirstNr = availList.Nr;
         _avail.TotalNr = _avail.TotalNr - 2;
 
-        bool hasRoom = !_freed.Ref.IsNone
-            && FormatConstants.ListBlockEntries - (int)_freed.FirstNr.Value >= RotateBelowRoom;
-        if (hasRoom)
+        bool hasSpace = !_freed.Ref.IsNone
+            && FormatConstants.ListBlockEntries - (int)_freed.FirstNr.Value >= RotateBelowSlots;
+        if (hasSpace)
         {
             _ = _writer.Copy(ref _freed.Ref, BlockMagic.AllocList, oldFreed, places);
         }
@@ -222,14 +222,14 @@ public sealed class ListAllocator : IBlockAllocator
     }
 
     // A bootstrap allocator that returns the first two avail entries and records the blocks that the copies free.
-    private sealed class HeadPlaces : IBlockAllocator
+    private sealed class BootstrapAllocator : IBlockAllocator
     {
         private readonly ulong[] _places = new ulong[2];
         private readonly ulong[] _freed = new ulong[2];
         private int _taken;
         private int _freedCount;
 
-        public HeadPlaces(ReadOnlySpan<byte> avail)
+        public BootstrapAllocator(ReadOnlySpan<byte> avail)
         {
             ref readonly var list = ref Disk.Ref<AllocListBlock>(avail);
             var entries = Disk.Slice<Le64>(avail, Disk.SizeOf<AllocListBlock>(), FormatConstants.ListBlockEntries);
@@ -239,7 +239,7 @@ public sealed class ListAllocator : IBlockAllocator
 
         public int AvailableBlocks => _places.Length - _taken;
 
-        public int FreeRoomBlocks => _freed.Length - _freedCount;
+        public int FreedListSlots => _freed.Length - _freedCount;
 
         public ReadOnlySpan<ulong> Freed => _freed.AsSpan(0, _freedCount);
 

@@ -64,7 +64,7 @@ public sealed class ListTransfer
             BlockLease lease;
             while (!cache.TryGet(at, BlockMagic.AllocList, out lease))
             {
-                var result = await cache.LoadWhenRoomAsync(at, BlockMagic.AllocList, CancellationToken.None);
+                var result = await cache.LoadOrWaitAsync(at, BlockMagic.AllocList, CancellationToken.None);
                 if (result.Error != FsError.None)
                     return result.Error;
             }
@@ -99,12 +99,12 @@ public sealed class ListTransfer
         AllocListHead list, AllocRoot from, int target, CancellationToken cancellationToken)
     {
         Invariant.Require(target <= FormatConstants.ListBlockEntries);
-        if (list.FirstNr >= (uint)target || !HasRoomFor(from))
+        if (list.FirstNr >= (uint)target || !HasSpaceFor(from))
             return (FsError.None, list, from);
         _cache.Counters.Add(Counter.AllocMove);
         _entries.Clear();
         ulong want = (ulong)target - list.FirstNr;
-        while ((ulong)_entries.Count < want && HasRoomFor(from))
+        while ((ulong)_entries.Count < want && HasSpaceFor(from))
         {
             (var error, from, var taken) = await _extents.TakeFirstAsync(
                 from, want - (ulong)_entries.Count, cancellationToken);
@@ -145,7 +145,7 @@ public sealed class ListTransfer
         AllocListHead list, int count, CancellationToken cancellationToken)
     {
         count = Math.Min(count, FormatConstants.ListBlockEntries - (int)list.FirstNr.Value);
-        if (count < 1 || !HasRoom(count + SpareBlocks))
+        if (count < 1 || !HasSpace(count + SpareBlocks))
             return (FsError.None, list);
         if (list.Ref.IsNone)
         {
@@ -178,7 +178,7 @@ public sealed class ListTransfer
         uint count = given.FirstNr;
         for (var blockRef = given.Ref; !blockRef.IsNone;)
         {
-            if (!HasRoom(1))
+            if (!HasSpace(1))
                 return (FsError.NoSpace, onto);
             var (error, moved, next) = await MakeDirtyAsync(
                 new AllocListHead { Ref = blockRef, FirstNr = count }, cancellationToken, isHead: previous.IsNone);
@@ -209,9 +209,9 @@ public sealed class ListTransfer
         AllocListHead list, AllocRoot into, int budgetBlocks, CancellationToken cancellationToken)
     {
         int floorAvail = _allocator.AvailableBlocks - budgetBlocks;
-        int floorFree = _allocator.FreeRoomBlocks - budgetBlocks;
-        bool HasBudget(in AllocRoot root) => HasRoomFor(root)
-            && _allocator.AvailableBlocks >= floorAvail && _allocator.FreeRoomBlocks >= floorFree;
+        int floorFree = _allocator.FreedListSlots - budgetBlocks;
+        bool HasBudget(in AllocRoot root) => HasSpaceFor(root)
+            && _allocator.AvailableBlocks >= floorAvail && _allocator.FreedListSlots >= floorFree;
         while (!list.Ref.IsNone && HasBudget(into))
         {
             _cache.Counters.Add(Counter.AllocMove);
@@ -266,7 +266,7 @@ public sealed class ListTransfer
         AllocRoot from, AllocRoot into, ulong count, CancellationToken cancellationToken)
     {
         while (count > 0
-            && HasRoom(ExtentAllocator.WorstBlocks(from) + ExtentAllocator.WorstBlocks(into) + SpareBlocks))
+            && HasSpace(ExtentAllocator.WorstBlocks(from) + ExtentAllocator.WorstBlocks(into) + SpareBlocks))
         {
             (var error, from, var taken) = await _extents.TakeFirstAsync(from, count, cancellationToken);
             if (error == FsError.None && taken.Count == 0)
@@ -281,10 +281,10 @@ public sealed class ListTransfer
         return (FsError.None, from, into);
     }
 
-    private bool HasRoomFor(in AllocRoot root) => HasRoom(ExtentAllocator.WorstBlocks(root) + SpareBlocks);
+    private bool HasSpaceFor(in AllocRoot root) => HasSpace(ExtentAllocator.WorstBlocks(root) + SpareBlocks);
 
-    private bool HasRoom(int blocks) => _allocator.AvailableBlocks >= blocks
-        && _allocator.FreeRoomBlocks >= blocks && _writer.RoomBlocks >= blocks;
+    private bool HasSpace(int blocks) => _allocator.AvailableBlocks >= blocks
+        && _allocator.FreedListSlots >= blocks && _writer.DirtyCapacity >= blocks;
 
     // Sorts the entries so that runs become extents and the tree is modified in key order.
     private async ValueTask<(FsError Error, BlockRef Next)> ReadEntriesAsync(
@@ -369,7 +369,7 @@ public sealed class ListTransfer
         BlockLease lease;
         while (!_writer.TryLease(list.Ref, out lease) && !_cache.TryGet(list.Ref, BlockMagic.AllocList, out lease))
         {
-            var result = await _cache.LoadWhenRoomAsync(list.Ref, BlockMagic.AllocList, cancellationToken);
+            var result = await _cache.LoadOrWaitAsync(list.Ref, BlockMagic.AllocList, cancellationToken);
             Fault = result.Corruption;
             if (result.Error != FsError.None)
                 return (result.Error, default);

@@ -28,7 +28,7 @@ public readonly record struct BlockReadResult(FsError Error, Corruption Corrupti
 /// <para>Eviction uses the second-chance clock algorithm and skips leased and loading blocks. If nothing can be
 /// evicted, a load immediately returns <see cref="FsError.NoBuffers"/>, because callers that waited while holding
 /// leases could deadlock. A caller that holds no leases, or only one path of a single tree, may wait with
-/// <see cref="LoadWhenRoomAsync"/>.</para>
+/// <see cref="LoadOrWaitAsync"/>.</para>
 /// <para>Thread-safe. A hit takes one lock and allocates nothing.</para>
 /// </remarks>
 public sealed class BlockCache : IDisposable
@@ -39,14 +39,14 @@ public sealed class BlockCache : IDisposable
     private readonly BlockPool _pool;
     private readonly CachedBlock[] _slots;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, CachedBlock> _byBlkno;
     private readonly Dictionary<ulong, (ulong Seq, BlockMagic Magic, Task<BlockReadResult> Done)> _loads = [];
     private int _clockHand;
     private bool _isDisposed;
 
-    // Non-null while a caller waits for a slot. Set under _latch; cleared without it.
+    // Non-null while a caller waits for a slot. Set under _mutex; cleared without it.
     private TaskCompletionSource<FsError>? _slotFreed;
 
     /// <summary>The memory used by cached blocks, in bytes.</summary>
@@ -54,7 +54,7 @@ public sealed class BlockCache : IDisposable
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return (long)_byBlkno.Count * BlockPool.BlockBytes;
         }
     }
@@ -122,7 +122,7 @@ public sealed class BlockCache : IDisposable
     /// <returns>False on a miss; the caller awaits <see cref="LoadAsync"/> and retries.</returns>
     public bool TryGet(in BlockRef blockRef, BlockMagic magic, out BlockLease lease)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_byBlkno.TryGetValue(blockRef.Blkno, out var slot) && Matches(slot, blockRef, magic))
             {
@@ -161,7 +161,7 @@ public sealed class BlockCache : IDisposable
     /// <summary>Like <see cref="LoadAsync"/>, but waits if all slots are in use. The caller must not hold anything that
     /// prevents other callers from releasing their leases.</summary>
     /// <returns>None, or the reason that the block could not be loaded; never NoBuffers.</returns>
-    public async ValueTask<BlockReadResult> LoadWhenRoomAsync(
+    public async ValueTask<BlockReadResult> LoadOrWaitAsync(
         BlockRef blockRef, BlockMagic magic, CancellationToken cancellationToken)
     {
         while (true)
@@ -179,7 +179,7 @@ public sealed class BlockCache : IDisposable
     public async ValueTask<FsError> WaitForSlotAsync(CancellationToken cancellationToken)
     {
         Task<FsError> waiting;
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(!_isDisposed);
             var slotFreed = Volatile.Read(ref _slotFreed);
@@ -205,7 +205,7 @@ public sealed class BlockCache : IDisposable
         ulong blkno = blockRef.Blkno;
         if (blkno < FormatConstants.FirstMetaBlkno || blkno >= TotalMetaBlocks)
             return;
-        lock (_latch)
+        lock (_mutex)
         {
             // Loading blocks cannot be evicted, so readahead must leave slots for demand reads.
             if (_byBlkno.ContainsKey(blkno) || _loads.ContainsKey(blkno) || _loads.Count >= _slots.Length / 2)
@@ -223,7 +223,7 @@ public sealed class BlockCache : IDisposable
         ref readonly var header = ref Disk.Ref<BlockHeader>(block);
         Invariant.Require(header.Fsid == Fsid && block.Length == FormatConstants.LargeBlockBytes);
         ulong blkno = header.Blkno;
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(!_isDisposed);
             if (_loads.ContainsKey(blkno))
@@ -250,7 +250,7 @@ public sealed class BlockCache : IDisposable
     /// <summary>Raises the limit on valid blknos after the volume has grown.</summary>
     public void Grow(ulong totalMetaBlocks)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             totalMetaBlocks = Math.Min(totalMetaBlocks, (ulong)_device.SizeBytes / FormatConstants.LargeBlockBytes);
             TotalMetaBlocks = Math.Max(TotalMetaBlocks, totalMetaBlocks);
@@ -260,7 +260,7 @@ public sealed class BlockCache : IDisposable
     /// <summary>Evicts every block that is not leased, so that later lookups read from the device.</summary>
     public void DropClean()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             foreach (var slot in _slots)
             {
@@ -274,7 +274,7 @@ public sealed class BlockCache : IDisposable
     /// completion.</summary>
     public void Dispose()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_isDisposed)
                 return;
@@ -316,7 +316,7 @@ public sealed class BlockCache : IDisposable
     {
         CachedBlock? slot;
         TaskCompletionSource<BlockReadResult> done;
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(!_isDisposed);
             if (_loads.TryGetValue(blockRef.Blkno, out var running))
@@ -379,7 +379,7 @@ public sealed class BlockCache : IDisposable
         }
         catch (Exception exception)
         {
-            Complete(slot, blockRef, magic, isGood: false);
+            Complete(slot, blockRef, magic, isValid: false);
             done.SetException(exception);
             return;
         }
@@ -402,9 +402,9 @@ public sealed class BlockCache : IDisposable
         });
     }
 
-    private void Complete(CachedBlock slot, in BlockRef blockRef, BlockMagic magic, bool isGood)
+    private void Complete(CachedBlock slot, in BlockRef blockRef, BlockMagic magic, bool isValid)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             BlocksRead++;
             slot.IsLoading = false;
@@ -419,7 +419,7 @@ public sealed class BlockCache : IDisposable
                 return;
             }
 
-            if (!isGood)
+            if (!isValid)
                 return;
             slot.Blkno = blockRef.Blkno;
             slot.Seq = blockRef.Seq;
@@ -460,7 +460,7 @@ public sealed class BlockCache : IDisposable
             : default;
     }
 
-    // The caller holds _latch.
+    // The caller holds _mutex.
     private CachedBlock? TakeSlot()
     {
         for (int step = 0; step < 2 * _slots.Length; step++)
@@ -489,7 +489,7 @@ public sealed class BlockCache : IDisposable
         return null;
     }
 
-    // The caller holds _latch. A slot that was superseded by a newer version of its blkno is no longer in the
+    // The caller holds _mutex. A slot that was superseded by a newer version of its blkno is no longer in the
     // dictionary.
     private void Forget(CachedBlock slot)
     {

@@ -20,8 +20,8 @@ public sealed unsafe class BlockPool : IDisposable
 
     private const int AlignmentBytes = 4096;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Stack<PooledBlock> _free;
     private byte* _slab;
 
@@ -48,7 +48,7 @@ public sealed unsafe class BlockPool : IDisposable
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return CapacityBlocks - _free.Count;
         }
     }
@@ -56,7 +56,7 @@ public sealed unsafe class BlockPool : IDisposable
     /// <summary>Takes a block with undefined contents, or null when all are rented.</summary>
     public PooledBlock? TryRent()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_free.TryPop(out var block))
                 return null;
@@ -68,7 +68,7 @@ public sealed unsafe class BlockPool : IDisposable
     /// <summary>Returns a block to the pool. Its memory must not be accessed afterward.</summary>
     public void Return(PooledBlock block)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(block.IsRented && block.Pool == this);
             block.IsRented = false;

@@ -14,7 +14,7 @@ namespace ScoutFs.Volume.Blocks;
 /// <para>Invariants: (1) a block that is reachable from a committed root is never overwritten: dirtying it copies it to
 /// a new buffer, with a new blkno and a new random seq; (2) a writer copies each block at most once; (3) the caller
 /// dirties the parent before the child and stores the child's new reference in it.</para>
-/// <para>Dirtying a block never waits or fails, so callers must first check <see cref="RoomBlocks"/> and their
+/// <para>Dirtying a block never waits or fails, so callers must first check <see cref="DirtyCapacity"/> and their
 /// allocator. Not thread-safe: the writer has one owner, although readers may lease cached blocks at any time.</para>
 /// </remarks>
 public sealed class BlockWriter : IDisposable
@@ -50,7 +50,7 @@ public sealed class BlockWriter : IDisposable
     }
 
     /// <summary>Blocks that can still be made dirty.</summary>
-    public int RoomBlocks => _pool.CapacityBlocks - _dirty.Count;
+    public int DirtyCapacity => _pool.CapacityBlocks - _dirty.Count;
 
     /// <summary>The memory used by dirty blocks, in bytes.</summary>
     public long MemoryBytes => (long)_dirty.Count * BlockPool.BlockBytes;

@@ -11,11 +11,11 @@ public interface IBlockAllocator
     int AvailableBlocks { get; }
 
     /// <summary>The number of blocks that <see cref="Free"/> can still accept.</summary>
-    int FreeRoomBlocks { get; }
+    int FreedListSlots { get; }
 
     /// <summary>Allocates a block. <see cref="AvailableBlocks"/> must not be 0.</summary>
     ulong Allocate();
 
-    /// <summary>Frees a block. <see cref="FreeRoomBlocks"/> must not be 0.</summary>
+    /// <summary>Frees a block. <see cref="FreedListSlots"/> must not be 0.</summary>
     void Free(ulong blkno);
 }

@@ -72,10 +72,10 @@ public interface IBlockDevice : IAsyncDisposable
     /// <summary>Discards a range (TRIM, UNMAP or hole punching). Its contents are undefined until it is written again,
     /// and the device may release its backing storage.</summary>
     /// <param name="offsetBytes">Start of the range.</param>
-    /// <param name="countBytes">Its length, a multiple of <see cref="AlignmentBytes"/>.</param>
+    /// <param name="byteCount">Its length, a multiple of <see cref="AlignmentBytes"/>.</param>
     /// <param name="cancellationToken">Checked before the discard starts.</param>
     /// <returns>None; Unsupported if the device cannot discard; Io, OutOfRange, Misaligned, ReadOnly or
     /// Cancelled.</returns>
-    ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
+    ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken) =>
         new(FsError.Unsupported);
 }

@@ -13,8 +13,8 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 {
     private const int ChunkBytes = 65536;
 
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<long, byte[]> _chunks = [];
 
     /// <summary>Creates an all-zero device.</summary>
@@ -44,7 +44,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     {
         get
         {
-            lock (_latch)
+            lock (_mutex)
                 return _chunks.Count;
         }
     }
@@ -118,14 +118,14 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     public ValueTask<FsError> FlushAsync(CancellationToken cancellationToken) => new(FsError.None);
 
     /// <inheritdoc/>
-    public ValueTask<FsError> DiscardAsync(long offsetBytes, long countBytes, CancellationToken cancellationToken)
+    public ValueTask<FsError> DiscardAsync(long offsetBytes, long byteCount, CancellationToken cancellationToken)
     {
-        int alignmentBits = (int)(countBytes % 4096);
-        if (Check(offsetBytes, countBytes, alignmentBits, cancellationToken) is var error and not FsError.None)
+        int alignmentBits = (int)(byteCount % 4096);
+        if (Check(offsetBytes, byteCount, alignmentBits, cancellationToken) is var error and not FsError.None)
             return new(error);
-        lock (_latch)
+        lock (_mutex)
         {
-            for (long end = offsetBytes + countBytes; offsetBytes < end;)
+            for (long end = offsetBytes + byteCount; offsetBytes < end;)
             {
                 int within = (int)(offsetBytes % ChunkBytes);
                 int part = (int)Math.Min(end - offsetBytes, ChunkBytes - within);
@@ -143,7 +143,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
     /// <inheritdoc/>
     public bool TryFindAllocated(long fromBytes, out long startBytes, out long endBytes)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             long chunks = (SizeBytes + ChunkBytes - 1) / ChunkBytes;
             long chunk = fromBytes / ChunkBytes;
@@ -182,7 +182,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 
     private void Transfer(long offsetBytes, Span<byte> into)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             while (into.Length > 0)
             {
@@ -200,7 +200,7 @@ public sealed class MemoryBlockDevice : IBlockDevice, IAllocatedRanges
 
     private void Store(long offsetBytes, ReadOnlySpan<byte> from)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             while (from.Length > 0)
             {

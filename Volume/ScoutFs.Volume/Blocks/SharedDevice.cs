@@ -24,9 +24,9 @@ namespace ScoutFs.Volume.Blocks;
 public sealed class SharedDevice
 {
     private readonly IBlockDevice _device;
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
 
-    // Guarded by _latch, as is all User state: the sequence numbers of in-flight flushes, and a signal for the next
+    // Guarded by _mutex, as is all User state: the sequence numbers of in-flight flushes, and a signal for the next
     // completion.
     private readonly List<long> _inFlight = [];
     private TaskCompletionSource? _ended;
@@ -54,7 +54,7 @@ public sealed class SharedDevice
 
     private void BeginWrite(User user)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             user.Begun++;
             user.InFlight++;
@@ -64,14 +64,14 @@ public sealed class SharedDevice
 
     private void EndWrite(User user)
     {
-        lock (_latch)
+        lock (_mutex)
             user.InFlight--;
     }
 
     // Handles a flush by the first user of a pair by deferring it to the second.
     private FsError Defer(SharedFlushPair pair)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             var mark = MarkOf(pair.FirstUser);
             bool isLost = IsLost(mark);
@@ -89,7 +89,7 @@ public sealed class SharedDevice
         Mark mark;
         Mark deferred;
         long number;
-        lock (_latch)
+        lock (_mutex)
         {
             if (pair is { State: PairState.Lost })
                 return FsError.Io;
@@ -115,7 +115,7 @@ public sealed class SharedDevice
         while (true)
         {
             Task ended;
-            lock (_latch)
+            lock (_mutex)
             {
                 if (error == FsError.None && (IsLost(mark) || IsLost(deferred)))
                     error = FsError.Io;
@@ -134,7 +134,7 @@ public sealed class SharedDevice
     {
         TaskCompletionSource? ended;
         long last;
-        lock (_latch)
+        lock (_mutex)
         {
             _ = _inFlight.Remove(number);
             _failures += error == FsError.None ? 0 : 1;
@@ -147,7 +147,7 @@ public sealed class SharedDevice
         return last;
     }
 
-    // The caller holds _latch. To never miss a loss, a user that wrote during the failed flush gets the error again.
+    // The caller holds _mutex. To never miss a loss, a user that wrote during the failed flush gets the error again.
     private static FsError Settle(User user, in Mark mark, FsError error)
     {
         if (user.Begun == mark.Begun)
@@ -287,8 +287,8 @@ public sealed class SharedDevice
         }
 
         public ValueTask<FsError> DiscardAsync(
-            long offsetBytes, long countBytes, CancellationToken cancellationToken) =>
-            _device.DiscardAsync(offsetBytes, countBytes, cancellationToken);
+            long offsetBytes, long byteCount, CancellationToken cancellationToken) =>
+            _device.DiscardAsync(offsetBytes, byteCount, cancellationToken);
 
         public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 

@@ -9,7 +9,7 @@ namespace ScoutFs.Volume.Btrees;
 /// </summary>
 /// <remarks>
 /// Removing an item moves the last item of the array into its slot, and compaction moves values, so callers must keep
-/// keys rather than offsets across changes. No method can fail: callers first check <see cref="HasRoom"/>. Parents and
+/// keys rather than offsets across changes. No method can fail: callers first check <see cref="HasSpace"/>. Parents and
 /// leaves are handled alike, except that only leaves have a hash table.
 /// </remarks>
 internal readonly ref struct BtreeBlockEditor
@@ -55,7 +55,7 @@ internal readonly ref struct BtreeBlockEditor
     }
 
     /// <summary>Whether one more item with a value of this length fits without compaction.</summary>
-    public bool HasRoom(int valueBytes) => Header.MidFreeLen >= ItemBytes + Round8(valueBytes);
+    public bool HasSpace(int valueBytes) => Header.MidFreeLen >= ItemBytes + Round8(valueBytes);
 
     /// <summary>Whether compaction would free enough space that it is not soon needed again.</summary>
     public bool IsWorthCompacting => IsWorthCompactingAt(TotalItemBytes);
@@ -196,7 +196,7 @@ internal readonly ref struct BtreeBlockEditor
 
     private int Append(in ItemKey key, ulong seq, byte flags, ReadOnlySpan<byte> value)
     {
-        Invariant.Require(HasRoom(value.Length));
+        Invariant.Require(HasSpace(value.Length));
         ref var header = ref Header;
         int offset = BtreeBlock.OffsetOf(header.NrItems);
         header.NrItems = (ushort)(header.NrItems + 1);
@@ -221,9 +221,9 @@ internal readonly ref struct BtreeBlockEditor
             return;
         }
 
-        int room = Round8(value.Length);
-        Invariant.Require(header.MidFreeLen >= room);
-        header.MidFreeLen = (ushort)(header.MidFreeLen - room);
+        int capacity = Round8(value.Length);
+        Invariant.Require(header.MidFreeLen >= capacity);
+        header.MidFreeLen = (ushort)(header.MidFreeLen - capacity);
         int offset = BtreeBlock.OffsetOf(header.NrItems) + header.MidFreeLen;
         item.ValOff = (ushort)offset;
         value.CopyTo(_block[offset..]);

@@ -126,7 +126,7 @@ public sealed class BtreeCursor : IDisposable
         // A writer must make progress and holds few other leases, so it may wait for a cache slot.
         var result = _writer is null
             ? await _cache.LoadAsync(_needed, BlockMagic.Btree, cancellationToken)
-            : await _cache.LoadWhenRoomAsync(_needed, BlockMagic.Btree, cancellationToken);
+            : await _cache.LoadOrWaitAsync(_needed, BlockMagic.Btree, cancellationToken);
         Fault = result.Corruption;
         Error = result.Error;
         return result.Error;

@@ -111,9 +111,9 @@ internal static class BtreeDescent
         return isInside ? default : new Corruption(CorruptionSite.BtreeKeyRange, blkno);
     }
 
-    private static void ReadAhead(BlockCache cache, in BtreeBlock parent, int child, int countBlocks)
+    private static void ReadAhead(BlockCache cache, in BtreeBlock parent, int child, int blockCount)
     {
-        for (int next = parent.Next(child); next != 0 && countBlocks > 0; next = parent.Next(next), countBlocks--)
+        for (int next = parent.Next(child); next != 0 && blockCount > 0; next = parent.Next(next), blockCount--)
             cache.Prefetch(Disk.Ref<BlockRef>(parent.Value(parent.Item(next))), BlockMagic.Btree);
     }
 }

@@ -54,7 +54,7 @@ public sealed class BtreeFreer
             return (Fail(CorruptionSite.BtreeFreeingRoot, root.Ref.Blkno), key, 0);
         if (root.Height == 1)
         {
-            if (budgetBlocks < 1 || allocator.FreeRoomBlocks < 1)
+            if (budgetBlocks < 1 || allocator.FreedListSlots < 1)
                 return (FsError.None, key, 0);
             allocator.Free(root.Ref.Blkno);
             return (FsError.None, ItemKey.Max, 1);
@@ -67,7 +67,7 @@ public sealed class BtreeFreer
                 return (error, key, freed);
             if (!needed.IsNone)
             {
-                var result = await _cache.LoadWhenRoomAsync(needed, BlockMagic.Btree, cancellationToken);
+                var result = await _cache.LoadOrWaitAsync(needed, BlockMagic.Btree, cancellationToken);
                 Fault = result.Corruption;
                 if (result.Error != FsError.None)
                     return (result.Error, key, freed);
@@ -136,7 +136,7 @@ public sealed class BtreeFreer
             bool isLast = child != 0 && block.Next(child) == 0;
             int parents = child == 0 ? 1 : isLast ? PendingParents(height) : 0;
             int count = parents + (child == 0 ? 0 : 1);
-            if (freed + count > budgetBlocks || allocator.FreeRoomBlocks < count)
+            if (freed + count > budgetBlocks || allocator.FreedListSlots < count)
                 return false;
             if (child != 0)
                 allocator.Free(Disk.Ref<BlockRef>(block.Value(block.Item(child))).Blkno);

@@ -75,7 +75,7 @@ public sealed partial class BtreeWriter
                 }
                 else
                 {
-                    if (leaf.View.Item(next).ValLen != item.Value.Length && !leaf.HasRoom(item.Value.Length))
+                    if (leaf.View.Item(next).ValLen != item.Value.Length && !leaf.HasSpace(item.Value.Length))
                         return FsError.None;
                     leaf.Update(next, item.Seq, item.Flags, item.Value);
                 }
@@ -86,7 +86,7 @@ public sealed partial class BtreeWriter
             }
             else
             {
-                if (!leaf.HasRoom(item.Value.Length))
+                if (!leaf.HasSpace(item.Value.Length))
                     return FsError.None;
                 inserted++;
                 previous = leaf.InsertBetween(previous, next, item.Key, item.Seq, item.Flags, item.Value);

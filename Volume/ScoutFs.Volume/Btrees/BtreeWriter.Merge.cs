@@ -46,7 +46,7 @@ public sealed partial class BtreeWriter
             bool isDirty = _writer.DirtyBlocks >= limits.MaxDirtyBlocks;
             if (isDirty
                 || _allocator.AvailableBlocks < limits.MinBlocks
-                || _allocator.FreeRoomBlocks < limits.MinBlocks)
+                || _allocator.FreedListSlots < limits.MinBlocks)
             {
                 _counters.Add(isDirty ? Counter.BtreeMergeDirtyLimit : Counter.BtreeMergeAllocLow);
                 return (FsError.None, root, true);
@@ -131,9 +131,9 @@ public sealed partial class BtreeWriter
         Invariant.Require(root.Height == 2);
         var bytes = Pinned(root.Ref);
         ref readonly var header = ref Disk.Ref<BtreeBlockHeader>(bytes);
-        bool hasRoom = header.MidFreeLen >= 56 + Disk.SizeOf<BlockRef>()
+        bool hasSpace = header.MidFreeLen >= 56 + Disk.SizeOf<BlockRef>()
             || BtreeBlockEditor.IsWorthCompactingAt(header.TotalItemBytes);
-        return hasRoom && header.TotalItemBytes >= BtreeBlockEditor.JoinBytes;
+        return hasSpace && header.TotalItemBytes >= BtreeBlockEditor.JoinBytes;
     }
 
     // Merges versions as long as they belong in the same leaf and fit.
@@ -186,7 +186,7 @@ public sealed partial class BtreeWriter
             }
             else if (isThere)
             {
-                if (leaf.View.Item(next).ValLen != item.Value.Length && !leaf.HasRoom(item.Value.Length))
+                if (leaf.View.Item(next).ValLen != item.Value.Length && !leaf.HasSpace(item.Value.Length))
                     return MergeOutcome.Continue;
                 _counters.Add(Counter.BtreeMergeUpdate);
                 leaf.Update(next, item.Seq, item.Flags, item.Value);
@@ -195,7 +195,7 @@ public sealed partial class BtreeWriter
             }
             else
             {
-                if (!leaf.HasRoom(item.Value.Length))
+                if (!leaf.HasSpace(item.Value.Length))
                     return MergeOutcome.Continue;
                 _counters.Add(Counter.BtreeMergeInsert);
                 previous = leaf.InsertBetween(previous, next, item.Key, item.Seq, item.Flags, item.Value);

@@ -104,7 +104,7 @@ public sealed partial class BtreeWriter : IDisposable
             if (needed.IsNone)
                 return error;
             _counters.Add(Counter.BtreeWalkRestart);
-            var result = await _cache.LoadWhenRoomAsync(needed, BlockMagic.Btree, cancellationToken);
+            var result = await _cache.LoadOrWaitAsync(needed, BlockMagic.Btree, cancellationToken);
             Fault = result.Corruption;
             if (result.Error != FsError.None)
                 return result.Error;
@@ -125,7 +125,7 @@ public sealed partial class BtreeWriter : IDisposable
         int worst = (2 * root.Height) + 2;
         if (root.Height + 1 > FormatConstants.MaxBtreeHeight)
             return FsError.NoSpace;
-        if (_allocator.AvailableBlocks < worst || _allocator.FreeRoomBlocks < worst || _writer.RoomBlocks < worst)
+        if (_allocator.AvailableBlocks < worst || _allocator.FreedListSlots < worst || _writer.DirtyCapacity < worst)
             return FsError.NoSpace;
 
         var start = ItemKey.Min;
@@ -257,11 +257,11 @@ public sealed partial class BtreeWriter : IDisposable
         while (true)
         {
             int level = block.View.Level;
-            bool hasRoom = level == 0
-                ? block.HasRoom(valueBytes) || block.HasValueOfLength(key, valueBytes)
-                : block.HasRoom(Disk.SizeOf<BlockRef>());
-            hasRoom |= valueBytes == NoValue;
-            if (!hasRoom)
+            bool hasSpace = level == 0
+                ? block.HasSpace(valueBytes) || block.HasValueOfLength(key, valueBytes)
+                : block.HasSpace(Disk.SizeOf<BlockRef>());
+            hasSpace |= valueBytes == NoValue;
+            if (!hasSpace)
             {
                 if (block.IsWorthCompacting)
                 {
@@ -387,7 +387,7 @@ public sealed partial class BtreeWriter : IDisposable
         int bytes = sibling.TotalItemBytes <= 2 * BtreeBlockEditor.JoinBytes
             ? sibling.TotalItemBytes
             : BtreeBlockEditor.JoinBytes;
-        if (!block.HasRoom(bytes + (2 * (56 + FormatConstants.MaxValueBytes))))
+        if (!block.HasSpace(bytes + (2 * (56 + FormatConstants.MaxValueBytes))))
             block.Compact(_scratch);
         if (isLeft)
             sibling.MoveHighestTo(block, bytes);

@@ -142,7 +142,7 @@ public sealed class ContentVersions
     /// <summary>Claims every version up to a committed seq that is about to be reported. The receiver treats all
     /// changes up to that seq as seen and will not scan them again.</summary>
     /// <returns>The seq to report, lowered to precede every version with which a pending write opened a file.</returns>
-    public ulong GiveOut(ulong seq)
+    public ulong ClaimUpTo(ulong seq)
     {
         if (_countOpening > 0)
         {

@@ -86,7 +86,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     public Action<string>? OnLost { get; set; }
 
     /// <summary>Number of chunks that can be dirtied without waiting.</summary>
-    public int RoomChunks => _pool.CapacityBlocks - _chunks.Count;
+    public int FreeChunks => _pool.CapacityBlocks - _chunks.Count;
 
     /// <summary>Memory used by buffered data, in bytes.</summary>
     public long MemoryBytes => (long)_chunks.Count * BlockPool.BlockBytes;
@@ -133,7 +133,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     }
 
     /// <summary>Marks a block dirty and returns its buffer for the caller to fill or modify.</summary>
-    /// <remarks>The caller must have checked <see cref="RoomChunks"/>. The data is undefined unless the block was
+    /// <remarks>The caller must have checked <see cref="FreeChunks"/>. The data is undefined unless the block was
     /// already buffered.</remarks>
     public Span<byte> Dirty(ulong blkno) => Dirty(blkno, 1);
 
@@ -342,7 +342,7 @@ public sealed class DataBuffers : IDataWriteback, IPrerequisite, IDisposable
     // A clean block is evicted by the next writeback. It cannot go stale: every change goes through the buffers.
     private void PutClean(ulong blkno, ReadOnlySpan<byte> contents)
     {
-        if (TryGet(blkno, out _) || RoomChunks == 0)
+        if (TryGet(blkno, out _) || FreeChunks == 0)
             return;
         contents.CopyTo(Hold(blkno, 1, out _, out _));
     }

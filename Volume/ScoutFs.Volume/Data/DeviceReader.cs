@@ -84,10 +84,10 @@ public sealed class DeviceReader : IDisposable
         if (isAligned && skip == 0)
         {
             int whole = read.Bytes - (read.Bytes % BlockBytes);
-            bool hasRoom = whole + BlockBytes <= targetBytes - read.TargetOffset;
-            isDirect = whole > 0 || hasRoom;
+            bool hasSpace = whole + BlockBytes <= targetBytes - read.TargetOffset;
+            isDirect = whole > 0 || hasSpace;
             if (isDirect)
-                return hasRoom ? read : read with { Bytes = whole };
+                return hasSpace ? read : read with { Bytes = whole };
         }
 
         isDirect = false;

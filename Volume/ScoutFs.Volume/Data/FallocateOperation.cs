@@ -73,7 +73,7 @@ public struct FallocateOperation(
             return false;
         if (!FileExtents.Touch(context, inode, fromBlock, next) || !InodeAccess.Prepare(context, inode, false))
         {
-            FileIoContext.GiveBack(context, plan);
+            FileIoContext.Relinquish(context, plan);
             return false;
         }
 
@@ -123,7 +123,7 @@ public struct FallocateOperation(
         {
             if (!FileExtents.Next(context, inode, next, out bool isFound, out var extent))
             {
-                FileIoContext.GiveBack(context, plan);
+                FileIoContext.Relinquish(context, plan);
                 return false;
             }
 
@@ -138,7 +138,7 @@ public struct FallocateOperation(
                 ? (byte)(DataExtentItem.FlagOffline | DataExtentItem.FlagUnwritten)
                 : DataExtentItem.FlagUnwritten;
             ulong stop = !isFound ? end : Math.Min(end, isInside ? extent.End : extent.Start);
-            ulong want = Math.Min(stop - next, DataSpace.PieceBlocks);
+            ulong want = Math.Min(stop - next, DataSpace.RefillBlocks);
             if (!context.Transaction.DataSpace.TryTake(want, out var taken))
             {
                 if (plan.Count > 0)

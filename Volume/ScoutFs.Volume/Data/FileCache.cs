@@ -171,7 +171,7 @@ public sealed class FileCache : IDisposable
     }
 
     /// <summary>Rents memory for a chunk. Returns null if in-flight reads are using all of it.</summary>
-    /// <remarks>Pass the memory to <see cref="Add"/> or <see cref="GiveBack"/>.</remarks>
+    /// <remarks>Pass the memory to <see cref="Add"/> or <see cref="Relinquish"/>.</remarks>
     public PooledBlock? Rent()
     {
         var block = _pool.TryRent();
@@ -187,7 +187,7 @@ public sealed class FileCache : IDisposable
     }
 
     /// <summary>Returns rented memory that was not filled.</summary>
-    public void GiveBack(PooledBlock block) => _pool.Return(block);
+    public void Relinquish(PooledBlock block) => _pool.Return(block);
 
     /// <summary>Caches a chunk.</summary>
     /// <param name="state">The file's state when it was read.</param>

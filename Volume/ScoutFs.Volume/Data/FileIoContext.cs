@@ -94,7 +94,7 @@ public sealed class FileIoContext : IDisposable
     {
         if (size % BlockBytes == 0)
             return true;
-        if (Buffers.RoomChunks < 2)
+        if (Buffers.FreeChunks < 2)
         {
             context.Need(Buffers, releasesLocks: false);
             return false;
@@ -127,7 +127,7 @@ public sealed class FileIoContext : IDisposable
         const int twoParts = 4;
         if (from >= end)
             return true;
-        if (Buffers.RoomChunks < twoParts)
+        if (Buffers.FreeChunks < twoParts)
         {
             context.Need(Buffers, releasesLocks: false);
             return false;
@@ -285,7 +285,7 @@ public sealed class FileIoContext : IDisposable
                 {
                     if (at >= end)
                         break;
-                    GiveBack(context, plan);
+                    Relinquish(context, plan);
                     return false;
                 }
 
@@ -303,10 +303,10 @@ public sealed class FileIoContext : IDisposable
     }
 
     /// <summary>Returns a plan's blocks to the allocator.</summary>
-    public static void GiveBack(OperationContext context, List<DataExtent> plan)
+    public static void Relinquish(OperationContext context, List<DataExtent> plan)
     {
         for (int i = plan.Count - 1; i >= 0; i--)
-            context.Transaction.DataSpace.GiveBack(new FreeExtent(plan[i].Blkno, plan[i].Count));
+            context.Transaction.DataSpace.Relinquish(new FreeExtent(plan[i].Blkno, plan[i].Count));
         plan.Clear();
     }
 
@@ -516,7 +516,7 @@ public sealed class FileIoContext : IDisposable
                 : await runner.Transaction.CommitSinceAsync(done.CommitCount, cancellationToken);
         }
 
-        public void GiveBack()
+        public void Relinquish()
         {
             if (_isKept)
                 io.Versions.EndOpening(ino);

@@ -34,7 +34,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
         Error = error;
         if (error != FsError.None)
             return true;
-        if (data.Buffers.RoomChunks < NeededChunks)
+        if (data.Buffers.FreeChunks < NeededChunks)
         {
             context.Need(data.Buffers, releasesLocks: false);
             return false;
@@ -54,7 +54,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
 
         if (!InodeAccess.Prepare(context, inode, changesData: false))
         {
-            FileIoContext.GiveBack(context, plan);
+            FileIoContext.Relinquish(context, plan);
             return false;
         }
 
@@ -87,7 +87,7 @@ internal struct RelocateBlocksOperation(ulong ino, ulong first, ulong end, FileI
 
             if (!context.Transaction.DataSpace.TryTake(1, out var taken))
             {
-                FileIoContext.GiveBack(context, plan);
+                FileIoContext.Relinquish(context, plan);
                 return false;
             }
 

@@ -69,7 +69,7 @@ public struct WriteOperation : IOperation
     /// <param name="stagedVersion">
     /// If not null, the write stages data that was archived at this data_version.
     /// </param>
-    /// <param name="traits">Options of the write.</param>
+    /// <param name="flags">Options of the write.</param>
     public WriteOperation(
         ulong ino,
         ulong offset,
@@ -79,7 +79,7 @@ public struct WriteOperation : IOperation
         Timespec now,
         FileIoContext data,
         ulong? stagedVersion = null,
-        WriteFlags traits = WriteFlags.None)
+        WriteFlags flags = WriteFlags.None)
     {
         Invariant.Require(bytes.Length is > 0 and <= MaxBytes);
         _ino = ino;
@@ -90,7 +90,7 @@ public struct WriteOperation : IOperation
         _now = now;
         _data = data;
         _stagedVersion = stagedVersion;
-        _flags = traits;
+        _flags = flags;
     }
 
     /// <summary>None; NotFound, Invalid, IsDirectory, NotPermitted, Stale if the data_version is not the one being
@@ -163,7 +163,7 @@ public struct WriteOperation : IOperation
         ulong end = ((Offset + (ulong)_bytes.Length - 1) / BlockBytes) + 1;
 
         // Assumes contiguous blocks. The exact need is checked once all blocks are allocated.
-        if (_data.Buffers.RoomChunks < (int)((end - first) / DataBuffers.ChunkBlocks) + EdgeChunks)
+        if (_data.Buffers.FreeChunks < (int)((end - first) / DataBuffers.ChunkBlocks) + EdgeChunks)
         {
             context.Need(_data.Buffers, releasesLocks: false);
             return false;
@@ -192,9 +192,9 @@ public struct WriteOperation : IOperation
             return false;
         }
 
-        if (CountChunks(context, inode, first, end, plan) > _data.Buffers.RoomChunks)
+        if (CountChunks(context, inode, first, end, plan) > _data.Buffers.FreeChunks)
         {
-            FileIoContext.GiveBack(context, plan);
+            FileIoContext.Relinquish(context, plan);
             context.Need(_data.Buffers, releasesLocks: false);
             return false;
         }
@@ -204,7 +204,7 @@ public struct WriteOperation : IOperation
                 && IsWritten(context, inode, first, end));
         if (!InodeAccess.Prepare(context, inode, changesData: !keepsVersion))
         {
-            FileIoContext.GiveBack(context, plan);
+            FileIoContext.Relinquish(context, plan);
             return false;
         }
 

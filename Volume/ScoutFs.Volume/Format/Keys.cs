@@ -54,8 +54,8 @@ public static class Keys
     public static ItemKey Symlink(ulong ino, ulong part) => new(KeyZone.Fs, ino, KeyType.Symlink, part);
 
     /// <summary>Data extent, keyed by its last logical block (4 KiB) and its length in blocks.</summary>
-    public static ItemKey DataExtent(ulong ino, ulong lastBlock, ulong countBlocks) =>
-        new(KeyZone.Fs, ino, KeyType.DataExtent, lastBlock, countBlocks);
+    public static ItemKey DataExtent(ulong ino, ulong lastBlock, ulong blockCount) =>
+        new(KeyZone.Fs, ino, KeyType.DataExtent, lastBlock, blockCount);
 
     /// <summary>Log trees item of a mount.</summary>
     public static ItemKey LogTrees(ulong rid, ulong nr) => new(KeyZone.LogTrees, rid, 0, nr);

@@ -260,7 +260,7 @@ public struct CreateOperation : IOperation
 
         // Delete the file when its last reference is dropped, unless it has been linked by then.
         if (_isUnnamed)
-            _ = _openInodes?.PutOff(Ino);
+            _ = _openInodes?.Defer(Ino);
     }
 
     private readonly void WriteTarget(OperationContext context, in InodeHandle inode)

@@ -18,19 +18,19 @@ public readonly record struct EntryInUse(ulong Pos, ulong Ino, byte[] Name, Inod
 /// <param name="directory">Directory.</param>
 /// <param name="fromPos">First position; 0 and 1 are the caller's "." and "..".</param>
 /// <param name="entries">Receives the entries; must be empty initially.</param>
-/// <param name="room">Buffer space available for the entries.</param>
+/// <param name="budget">Buffer space available for the entries.</param>
 /// <param name="openInodes">The table in which the references are taken.</param>
 public struct ListInUseOperation(
     ulong directory,
     ulong fromPos,
     List<EntryInUse> entries,
-    ReaddirBudget room,
+    ReaddirBudget budget,
     OpenInodes openInodes) : IOperation
 {
     // Each inode group needs its own lock, and an operation can hold only a few dozen locks.
     private const int MaxGroups = 16;
 
-    private ReaddirBudget _budget = room;
+    private ReaddirBudget _budget = budget;
     private int _groups;
     private ulong _group;
 

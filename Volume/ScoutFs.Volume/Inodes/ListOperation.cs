@@ -19,11 +19,11 @@ public readonly record struct ListedEntry(ulong Pos, ulong Ino, DirentType Type,
 /// <param name="fromPos">First position; 0 and 1 are the caller's "." and "..".</param>
 /// <param name="entries">Receives up to <paramref name="limit"/> entries.</param>
 /// <param name="limit">Maximum number of entries.</param>
-/// <param name="room">Buffer space available for the entries.</param>
+/// <param name="budget">Buffer space available for the entries.</param>
 public struct ListOperation(
-    ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ReaddirBudget room) : IOperation
+    ulong directory, ulong fromPos, List<ListedEntry> entries, int limit, ReaddirBudget budget) : IOperation
 {
-    private ReaddirBudget _budget = room;
+    private ReaddirBudget _budget = budget;
 
     /// <summary>None, NotFound, NotDirectory or Corrupt.</summary>
     public FsError Error { get; private set; }

@@ -113,7 +113,7 @@ public sealed class OpenInodes
 
     /// <summary>Defers a deletion until the inode's last reference is dropped.</summary>
     /// <returns>False if the inode is not in use and may be deleted now.</returns>
-    public bool PutOff(ulong ino)
+    public bool Defer(ulong ino)
     {
         lock (_gate)
         {

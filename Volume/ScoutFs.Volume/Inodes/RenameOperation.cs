@@ -17,7 +17,7 @@ public readonly record struct RenamePreconditions(
     ulong Ino = 0, ulong Pos = 0, bool ReplacesDirectories = false, ReadOnlyMemory<byte> Replaced = default)
 {
     /// <summary>The name of the entry that the rename replaces, if it exists.</summary>
-    internal ReadOnlyMemory<byte> NameThatGoes(ReadOnlyMemory<byte> newName) => Replaced.IsEmpty ? newName : Replaced;
+    internal ReadOnlyMemory<byte> RemovedName(ReadOnlyMemory<byte> newName) => Replaced.IsEmpty ? newName : Replaced;
 }
 
 /// <summary>Renames or moves a directory entry, replacing any existing target.</summary>
@@ -79,7 +79,7 @@ public struct RenameOperation(
             Error = FsError.Stale;
         if (Error != FsError.None)
             return true;
-        var goes = terms.NameThatGoes(newName);
+        var goes = terms.RemovedName(newName);
         bool isTaken = false;
         if (!Directories.FindEntry(context, source, oldName.Span, out bool isFound, out var entry)
             || !Directories.FindEntry(context, target, goes.Span, out bool isReplacing, out var replaced)

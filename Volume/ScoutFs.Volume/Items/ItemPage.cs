@@ -235,7 +235,7 @@ internal sealed class ItemPage
     private int Append(ReadOnlySpan<byte> value)
     {
         if (ValueEnd + value.Length > Values.Length)
-            MakeRoom(value.Length);
+            MakeSpace(value.Length);
         int offset = ValueEnd;
         value.CopyTo(Values.AsSpan(offset));
         ValueEnd += value.Length;
@@ -246,7 +246,7 @@ internal sealed class ItemPage
         GC.AllocateUninitializedArray<byte>((bytes + ValueGranuleBytes - 1) & -ValueGranuleBytes);
 
     // Compacts if that leaves a quarter of the buffer free; otherwise grows it to twice the needed size.
-    private void MakeRoom(int bytes)
+    private void MakeSpace(int bytes)
     {
         int needed = ValueEnd - DeadBytes + bytes;
         byte[] values = NewValues(needed > Values.Length - (Values.Length / 4) ? needed * 2 : Values.Length);

@@ -42,7 +42,7 @@ public sealed class ClusterLock
     internal bool IsBusy;
 
     /// <summary>How long after the last grant the lock may be retained; zero if it may not.</summary>
-    internal TimeSpan KeptFor;
+    internal TimeSpan RetainFor;
 
     /// <summary>The timestamp of the grant or, during an invalidation, of its start.</summary>
     internal long Since;
@@ -55,7 +55,7 @@ public sealed class ClusterLock
     internal int MovableBlocks;
 
     /// <summary>The page cache's lease on this lock, or null.</summary>
-    internal PageCacheLease? Loan;
+    internal PageCacheLease? Lease;
 
     /// <summary>The lock's node in the LRU list of idle locks, or null if it is not in the list.</summary>
     internal LinkedListNode<ClusterLock>? IdleNode;
@@ -98,7 +98,7 @@ public sealed class ClusterLock
     public int CountUsers => Users[1] + Users[2] + Users[3];
 
     /// <summary>Whether another mount is waiting for this lock to be downgraded.</summary>
-    public bool IsWantedElsewhere => IsInvalidating || InvalidationCount > 0;
+    public bool IsContended => IsInvalidating || InvalidationCount > 0;
 
     /// <summary>Decides whether to relocate a few file data blocks instead of overwriting them, and charges them to
     /// this grant's budget. When nodes take turns writing, relocation saves one commit per lock handoff.</summary>

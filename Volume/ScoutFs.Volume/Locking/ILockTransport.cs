@@ -17,10 +17,10 @@ public interface ILockTransport
     void Request(in WireLock request);
 
     /// <summary>Responds to an invalidation that arrived at <see cref="ILockMessages.OnInvalidate"/>.</summary>
-    void AnswerInvalidation(ulong requestId, in WireLock answer);
+    void AckInvalidation(ulong requestId, in WireLock answer);
 
     /// <summary>Responds to <see cref="ILockMessages.OnRecover"/>. An empty response ends the recovery.</summary>
-    void AnswerRecovery(ulong requestId, ReadOnlySpan<WireLock> locks);
+    void ReplyToRecovery(ulong requestId, ReadOnlySpan<WireLock> locks);
 }
 
 /// <summary>Lock messages that arrive at a mount, in the order in which the leader sent them.</summary>

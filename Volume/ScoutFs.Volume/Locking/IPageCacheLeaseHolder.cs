@@ -12,5 +12,5 @@ public interface IPageCacheLeaseHolder
     /// current mode, but no new lease is granted. The implementation may therefore wait for writes within the lock's
     /// range, but not for a new lease or for other inodes. It must not throw.</remarks>
     /// <param name="range">What the lock covers.</param>
-    Task GiveBackAsync(LockRange range);
+    Task FlushAndDropAsync(LockRange range);
 }

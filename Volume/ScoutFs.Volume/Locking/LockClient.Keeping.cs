@@ -26,7 +26,7 @@ public sealed partial class LockClient
     private void AllowKeeping(ClusterLock clusterLock)
     {
         var timeout = clusterLock.GivingUp < MaxKept ? clusterLock.GivingUp : MaxKept;
-        clusterLock.KeptFor = !clusterLock.IsMissed ? TimeSpan.Zero : timeout > MinKept ? timeout : MinKept;
+        clusterLock.RetainFor = !clusterLock.IsMissed ? TimeSpan.Zero : timeout > MinKept ? timeout : MinKept;
         clusterLock.IsMissed = false;
         clusterLock.Since = _time.GetTimestamp();
         var (key, at) = TakenAt(clusterLock.Range.Start);
@@ -70,7 +70,7 @@ public sealed partial class LockClient
     private void KeepWhileBusy(ClusterLock clusterLock)
     {
         if (clusterLock.IsKept || clusterLock.IsInvalidating
-            || _time.GetElapsedTime(clusterLock.Since) >= clusterLock.KeptFor)
+            || _time.GetElapsedTime(clusterLock.Since) >= clusterLock.RetainFor)
         {
             return;
         }
@@ -89,7 +89,7 @@ public sealed partial class LockClient
             {
                 bool isBusy = clusterLock.IsBusy;
                 clusterLock.IsBusy = false;
-                if (isBusy && !IsIsolated && _time.GetElapsedTime(clusterLock.Since) < clusterLock.KeptFor)
+                if (isBusy && !IsIsolated && _time.GetElapsedTime(clusterLock.Since) < clusterLock.RetainFor)
                     continue;
                 clusterLock.IsKept = false;
                 StartInvalidation(clusterLock);

@@ -13,7 +13,7 @@ public sealed partial class LockClient
     private static readonly TimeSpan MinLeaseTime = TimeSpan.FromMilliseconds(5);
 
     /// <summary>The number of locks whose invalidation is waiting for a lease holder.</summary>
-    public int CountTakingBack { get; private set; }
+    public int RevokingLeaseCount { get; private set; }
 
     /// <summary>Acquires a lock and leases it: the lock is not downgraded below the mode until the holder has flushed
     /// and invalidated the pages that it is about to read. Takes the mount lock itself.</summary>
@@ -22,7 +22,7 @@ public sealed partial class LockClient
     /// <param name="borrower">The lease holder, which must be the same for all of a mount's leases.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None and the lease, which the caller passes to <see cref="EndFetch"/>; Isolated or Cancelled.</returns>
-    public async ValueTask<(FsError Error, PageCacheLease? Loan)> LendAsync(
+    public async ValueTask<(FsError Error, PageCacheLease? Lease)> LeaseAsync(
         LockRange range, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken)
     {
         while (true)
@@ -30,15 +30,15 @@ public sealed partial class LockClient
             var (error, clusterLock) = await WaitAsync(range, mode, cancellationToken);
             if (clusterLock is null)
                 return (error, null);
-            PageCacheLease loan;
+            PageCacheLease lease;
             lock (_gate)
             {
-                loan = clusterLock.Loan ??= new PageCacheLease(borrower);
-                bool isOpen = !loan.IsClosed;
+                lease = clusterLock.Lease ??= new PageCacheLease(borrower);
+                bool isOpen = !lease.IsClosed;
                 if (isOpen)
                 {
-                    loan.Mode = Covers(loan.Mode, mode) ? loan.Mode : mode;
-                    loan.FetchingCount++;
+                    lease.Mode = Covers(lease.Mode, mode) ? lease.Mode : mode;
+                    lease.FetchingCount++;
 
                     // Operations that blocked on the pending invalidation may now use the lock again. Wake them,
                     // because the lease holder may wait for them.
@@ -49,10 +49,10 @@ public sealed partial class LockClient
                 // Nothing was modified yet, so keep the lock's dirty seq.
                 Release(clusterLock, mode, clusterLock.DirtyTransSeq);
                 if (isOpen)
-                    return (FsError.None, loan);
+                    return (FsError.None, lease);
             }
 
-            if (await loan.Ended!.OrCancelledAsync(cancellationToken) != FsError.None)
+            if (await lease.Ended!.OrCancelledAsync(cancellationToken) != FsError.None)
                 return (FsError.Cancelled, null);
         }
     }
@@ -61,43 +61,43 @@ public sealed partial class LockClient
     /// itself.</summary>
     /// <remarks>Until this call, the holder may wait only for operations under this lock, and those operations must not
     /// wait for another mount.</remarks>
-    public void EndFetch(PageCacheLease loan)
+    public void EndFetch(PageCacheLease lease)
     {
         lock (_gate)
         {
-            Invariant.Require(loan.FetchingCount-- > 0);
-            loan.UsableSince ??= _time.GetTimestamp();
+            Invariant.Require(lease.FetchingCount-- > 0);
+            lease.UsableSince ??= _time.GetTimestamp();
         }
     }
 
     // Requires a pending invalidation. While a lease blocks it, the lock keeps its mode, because writeback may run
     // operations.
-    private static bool IsBlockedByLease(ClusterLock clusterLock) => clusterLock.Loan is { } loan
-        && !Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, loan.Mode);
+    private static bool IsBlockedByLease(ClusterLock clusterLock) => clusterLock.Lease is { } lease
+        && !Covers((LockMode)clusterLock.Invalidations.Peek().Message.NewMode, lease.Mode);
 
-    private async Task RevokeLeaseAsync(ClusterLock clusterLock, PageCacheLease loan)
+    private async Task RevokeLeaseAsync(ClusterLock clusterLock, PageCacheLease lease)
     {
-        CountTakingBack++;
+        RevokingLeaseCount++;
         await Task.Yield();
-        while (!TryClose(loan))
+        while (!TryClose(lease))
             await Task.Delay(MinKept, _time);
-        await loan.Borrower.GiveBackAsync(clusterLock.Range);
+        await lease.LeaseHolder.FlushAndDropAsync(clusterLock.Range);
         lock (_gate)
         {
-            CountTakingBack--;
-            clusterLock.Loan = null;
+            RevokingLeaseCount--;
+            clusterLock.Lease = null;
             StartInvalidation(clusterLock);
             Settle(clusterLock);
         }
     }
 
     // Returns true once the lease is closed to new reads and none is in flight.
-    private bool TryClose(PageCacheLease loan)
+    private bool TryClose(PageCacheLease lease)
     {
         lock (_gate)
         {
-            loan.IsClosed |= loan.UsableSince is { } since && _time.GetElapsedTime(since) >= MinLeaseTime;
-            return loan.IsClosed && loan.FetchingCount == 0;
+            lease.IsClosed |= lease.UsableSince is { } since && _time.GetElapsedTime(since) >= MinLeaseTime;
+            return lease.IsClosed && lease.FetchingCount == 0;
         }
     }
 }

@@ -99,7 +99,7 @@ public sealed partial class LockClient : ILockMessages
     }
 
     /// <summary>Records a change that the caller made without becoming a user.</summary>
-    public static void NoteDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
+    public static void MarkDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
 
     /// <summary>Acquires a lock, waiting for the leader if necessary. Takes the mount lock itself.</summary>
     /// <returns>None with the lock; Isolated or Cancelled.</returns>
@@ -209,7 +209,7 @@ public sealed partial class LockClient : ILockMessages
             };
         }
 
-        _transport.AnswerRecovery(requestId, found[..count]);
+        _transport.ReplyToRecovery(requestId, found[..count]);
     }
 
     /// <summary>
@@ -353,7 +353,7 @@ public sealed partial class LockClient : ILockMessages
 
         if (IsBlockedByLease(clusterLock))
         {
-            clusterLock.Loan!.Ended ??= RevokeLeaseAsync(clusterLock, clusterLock.Loan);
+            clusterLock.Lease!.Ended ??= RevokeLeaseAsync(clusterLock, clusterLock.Lease);
             return;
         }
 
@@ -458,7 +458,7 @@ public sealed partial class LockClient : ILockMessages
     {
         _counters.AddGated(Counter.LockInvalidateResponse);
         message.NewMode = (byte)mode;
-        _transport.AnswerInvalidation(requestId, message);
+        _transport.AckInvalidation(requestId, message);
     }
 
     private void WakeAll()

@@ -8,10 +8,10 @@ namespace ScoutFs.Volume.Locking;
 public sealed class PageCacheLease
 {
     /// <summary>Starts a lease.</summary>
-    internal PageCacheLease(IPageCacheLeaseHolder borrower) => Borrower = borrower;
+    internal PageCacheLease(IPageCacheLeaseHolder borrower) => LeaseHolder = borrower;
 
     /// <summary>The lease holder.</summary>
-    internal IPageCacheLeaseHolder Borrower { get; }
+    internal IPageCacheLeaseHolder LeaseHolder { get; }
 
     /// <summary>The strongest mode that the cached pages rely on.</summary>
     internal LockMode Mode { get; set; }

@@ -112,9 +112,9 @@ internal sealed class CompactionWorker
     }
 
     // The leader blocks mounts that need more blocks while a merge is pending, so a hint must cut the sleep short.
-    private async ValueTask<bool> WaitForHintAsync(TimeSpan pause, CancellationToken cancellationToken)
+    private async ValueTask<bool> WaitForHintAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
-        using var passed = new CancellationTokenSource(pause, _time);
+        using var passed = new CancellationTokenSource(delay, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(passed.Token, cancellationToken);
         if (await _hint.Task.OrCancelledAsync(end.Token) != FsError.None)
             return false;
@@ -122,6 +122,6 @@ internal sealed class CompactionWorker
         return true;
     }
 
-    private async ValueTask<bool> PauseAsync(FsError error, TimeSpan pause, CancellationToken cancellationToken) =>
-        error == FsError.None || await _time.DelayAsync(pause, cancellationToken);
+    private async ValueTask<bool> PauseAsync(FsError error, TimeSpan delay, CancellationToken cancellationToken) =>
+        error == FsError.None || await _time.DelayAsync(delay, cancellationToken);
 }

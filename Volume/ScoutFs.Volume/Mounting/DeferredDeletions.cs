@@ -69,7 +69,7 @@ internal sealed class DeferredDeletions(Mount mount)
             // Other mounts see an orphan item only after its commit.
             if (hasNew)
                 _ = await mount.Transaction.SyncAsync(cancellationToken);
-            var (_, unused) = await mount.Deletion.ListUnusedElsewhereAsync(inos, cancellationToken);
+            var (_, unused) = await mount.Deletion.ListUnusedByPeersAsync(inos, cancellationToken);
             lock (mount.Gate)
             {
                 _inos.ExceptWith(unused);

@@ -116,17 +116,17 @@ public sealed partial class FileSystem
     }
 
     /// <summary>Checks whether the volume has enough free data blocks; reserves nothing.</summary>
-    /// <param name="countBlocks">Blocks of 4 KiB.</param>
+    /// <param name="blockCount">Blocks of 4 KiB.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, NoSpace, Corrupt, Io.</returns>
-    public async ValueTask<FsError> CheckFreeSpaceAsync(ulong countBlocks, CancellationToken cancellationToken)
+    public async ValueTask<FsError> CheckFreeSpaceAsync(ulong blockCount, CancellationToken cancellationToken)
     {
-        if (countBlocks <= GrantedDataBlocks)
+        if (blockCount <= GrantedDataBlocks)
             return FsError.None;
         var (error, counts) = await _mount.Leader.StatFsAsync(cancellationToken);
-        if (error != FsError.None || countBlocks <= counts.FreeDataBlocks / 2)
+        if (error != FsError.None || blockCount <= counts.FreeDataBlocks / 2)
             return error;
-        if (countBlocks > counts.TotalDataBlocks)
+        if (blockCount > counts.TotalDataBlocks)
             return FsError.NoSpace;
 
         // The leader counts committed state. When space is tight, include this mount's changes and pending deletions.
@@ -137,7 +137,7 @@ public sealed partial class FileSystem
             error = await SyncAsync(cancellationToken);
             if (error == FsError.None)
                 (error, counts) = await _mount.Leader.StatFsAsync(cancellationToken);
-            if (error != FsError.None || countBlocks <= counts.FreeDataBlocks)
+            if (error != FsError.None || blockCount <= counts.FreeDataBlocks)
                 return error;
         }
         while (await _runner.Returns.WaitAsync(returned, cancellationToken));

@@ -26,7 +26,7 @@ public sealed partial class FileSystem
         if (error != FsError.None)
             return (error, seq);
         lock (_mount.Gate)
-            return (error, _mount.Data.Versions.GiveOut(seq));
+            return (error, _mount.Data.Versions.ClaimUpTo(seq));
     }
 
     /// <summary>Lists inodes in the order of their last change.</summary>

@@ -149,7 +149,7 @@ public sealed partial class FileSystem
                 cancellationToken);
             if (error != FsError.None || slot.Value != state)
             {
-                cache.GiveBack(block);
+                cache.Relinquish(block);
                 return false;
             }
 

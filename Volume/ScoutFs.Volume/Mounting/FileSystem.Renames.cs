@@ -52,7 +52,7 @@ public sealed partial class FileSystem
             while (true)
             {
                 (error, ulong moved) = await CheckAncestorsAsync(
-                    oldDirectory, oldName, newDirectory, terms.NameThatGoes(newName), cancellationToken);
+                    oldDirectory, oldName, newDirectory, terms.RemovedName(newName), cancellationToken);
                 if (error != FsError.None)
                     return error;
                 var checkedTerms = terms.Ino == 0 ? terms with { Ino = moved } : terms;
@@ -73,7 +73,7 @@ public sealed partial class FileSystem
     // Acquires the rename lock. While it is held, no directory changes its parent.
     private async ValueTask<(FsError Error, ClusterLock? Lock)> EnterRenameAsync(CancellationToken cancellationToken)
     {
-        var error = await TakeTurnAsync(cancellationToken);
+        var error = await SerializeRenameAsync(cancellationToken);
         if (error != FsError.None)
             return (error, null);
         (error, var renameLock) = await _mount.Locks.WaitAsync(LockRange.Rename, LockMode.Write, cancellationToken);
@@ -83,7 +83,7 @@ public sealed partial class FileSystem
     }
 
     // All callers on a mount share the cluster's rename lock, so they are also serialized locally.
-    private async ValueTask<FsError> TakeTurnAsync(CancellationToken cancellationToken)
+    private async ValueTask<FsError> SerializeRenameAsync(CancellationToken cancellationToken)
     {
         while (true)
         {

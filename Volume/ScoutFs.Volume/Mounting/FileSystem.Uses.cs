@@ -21,7 +21,7 @@ public readonly record struct NameFound(FsError Error, ulong Ino, InodeItem Item
 /// <param name="Ino">Inode.</param>
 /// <param name="Item">The inode.</param>
 /// <param name="DirectoryVersion">The directory's change counter after the create.</param>
-public readonly record struct InodeMade(FsError Error, ulong Ino, InodeItem Item, ulong DirectoryVersion);
+public readonly record struct CreatedInode(FsError Error, ulong Ino, InodeItem Item, ulong DirectoryVersion);
 
 /// <content>Calls that take a reference on an inode atomically with finding or creating it. A caller that identifies
 /// inodes by number, as kernels do, must not see one deleted in between. <see cref="Close"/> drops each
@@ -119,7 +119,7 @@ public sealed partial class FileSystem
     /// <param name="creator">The caller's credentials.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <param name="terms">Additional inputs and preconditions, or null.</param>
-    public async ValueTask<InodeMade> CreateInUseAsync(
+    public async ValueTask<CreatedInode> CreateInUseAsync(
         ulong directory,
         ReadOnlyMemory<byte> name,
         uint mode,
@@ -133,14 +133,14 @@ public sealed partial class FileSystem
             new CreateOperation(
                 directory, name, mode, rdev, target, creator, NumbersFor(mode), _mount.OpenInodes, terms),
             cancellationToken);
-        return new InodeMade(error, done.Ino, done.Item, done.ParentVersion);
+        return new CreatedInode(error, done.Ino, done.Item, done.ParentVersion);
     }
 
     /// <summary>Lists directory entries with their inodes (readdirplus) and takes a reference on each inode.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="fromPos">First position. The caller handles "." and "..".</param>
     /// <param name="entries">Cleared, then filled. Empty at the end of the directory, or if no entry fits.</param>
-    /// <param name="room">Buffer space available for the entries.</param>
+    /// <param name="budget">Buffer space available for the entries.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, even if an error followed some entries; NotFound, NotDirectory, Corrupt, Io. Also the position of
     /// the next entry, or 0 if there is none.</returns>
@@ -148,12 +148,12 @@ public sealed partial class FileSystem
         ulong directory,
         ulong fromPos,
         List<EntryInUse> entries,
-        ReaddirBudget room,
+        ReaddirBudget budget,
         CancellationToken cancellationToken)
     {
         entries.Clear();
         var (error, done) = await _runner.RunAsync(
-            new ListInUseOperation(directory, fromPos, entries, room, _mount.OpenInodes),
+            new ListInUseOperation(directory, fromPos, entries, budget, _mount.OpenInodes),
             cancellationToken);
         return (entries.Count > 0 ? FsError.None : error, done.NextPos);
     }
@@ -177,9 +177,9 @@ public sealed partial class FileSystem
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None and the lease; Isolated or Cancelled. With a lease, the caller must read without waiting for
     /// staging and then call <see cref="EndFetch"/>.</returns>
-    public ValueTask<(FsError Error, PageCacheLease? Loan)> BorrowAsync(
+    public ValueTask<(FsError Error, PageCacheLease? Lease)> BorrowAsync(
         ulong ino, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken) =>
-        _mount.Locks.LendAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
+        _mount.Locks.LeaseAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
 
     /// <summary>Identifies the grant of an inode's write lock; 0: this mount does not hold it.</summary>
     /// <remarks>While the result stays the same, no other mount has read or changed the inode.</remarks>
@@ -190,7 +190,7 @@ public sealed partial class FileSystem
     }
 
     /// <summary>Signals that the lease holder has finished or abandoned its read.</summary>
-    public void EndFetch(PageCacheLease loan) => _mount.Locks.EndFetch(loan);
+    public void EndFetch(PageCacheLease lease) => _mount.Locks.EndFetch(lease);
 
     private InodeNumbers NumbersFor(uint mode) =>
         (mode & FileMode.TypeMask) == FileMode.Directory ? _mount.DirectoryNumbers : _mount.FileNumbers;

@@ -168,7 +168,7 @@ public sealed partial class FileSystem
 
     /// <summary>Invalidates cached roots, so that the next listing of totals or of the index sees the latest
     /// commit.</summary>
-    public ValueTask<FsError> ForgetWeakReadsAsync(CancellationToken cancellationToken) =>
+    public ValueTask<FsError> InvalidateWeakReadsAsync(CancellationToken cancellationToken) =>
         _mount.Weak.InvalidateAsync(cancellationToken);
 
     // Major, minor, inode number and xattr ID (8 + 64 + 64 + 64 bits) are packed across the fields of the key.

@@ -84,7 +84,7 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="entries">Receives entries; cleared first.</param>
     /// <param name="limit">Maximum number of entries.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
-    /// <param name="room">Buffer space available for the entries; null for no limit.</param>
+    /// <param name="budget">Buffer space available for the entries; null for no limit.</param>
     /// <returns>None, NotFound, NotDirectory, Corrupt, Io.</returns>
     public async ValueTask<(FsError Error, bool IsEnd)> ListAsync(
         ulong directory,
@@ -92,11 +92,11 @@ public sealed partial class FileSystem : IDisposable
         List<ListedEntry> entries,
         int limit,
         CancellationToken cancellationToken,
-        ReaddirBudget? room = null)
+        ReaddirBudget? budget = null)
     {
         entries.Clear();
         var (error, done) = await _runner.RunAsync(
-            new ListOperation(directory, fromPos, entries, limit, room ?? ReaddirBudget.Unlimited), cancellationToken);
+            new ListOperation(directory, fromPos, entries, limit, budget ?? ReaddirBudget.Unlimited), cancellationToken);
         return (error, done.IsEnd);
     }
 
@@ -104,7 +104,7 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="directory">Directory.</param>
     /// <param name="fromPos">First position. The caller handles "." and "..".</param>
     /// <param name="entries">Receives entries; cleared first.</param>
-    /// <param name="room">Buffer space available for the entries.</param>
+    /// <param name="budget">Buffer space available for the entries.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, NotFound, NotDirectory, Corrupt, Io. Also the position of the next entry, or 0 if there is
     /// none.</returns>
@@ -112,12 +112,12 @@ public sealed partial class FileSystem : IDisposable
         ulong directory,
         ulong fromPos,
         List<ListedEntry> entries,
-        ReaddirBudget room,
+        ReaddirBudget budget,
         CancellationToken cancellationToken)
     {
         entries.Clear();
         var (error, done) = await _runner.RunAsync(
-            new ListOperation(directory, fromPos, entries, int.MaxValue, room), cancellationToken);
+            new ListOperation(directory, fromPos, entries, int.MaxValue, budget), cancellationToken);
         return (error, done.NextPos);
     }
 
@@ -256,7 +256,7 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="bytes">The bytes; not used after the call.</param>
     /// <param name="isAppend">True to write at EOF.</param>
     /// <param name="clearsSetId">True to clear the setuid and setgid bits.</param>
-    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
+    /// <param name="flags">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
     /// offline blocks.</param>
     /// <param name="cancellationToken">Cancels a wait; what was written stays.</param>
     /// <returns>None and the bytes written, possibly fewer than requested; otherwise the error, and nothing was
@@ -267,9 +267,9 @@ public sealed partial class FileSystem : IDisposable
         ReadOnlyMemory<byte> bytes,
         bool isAppend,
         bool clearsSetId,
-        WriteFlags traits,
+        WriteFlags flags,
         CancellationToken cancellationToken) =>
-        WritePiecesAsync(ino, offset, bytes, isAppend, clearsSetId, null, traits, cancellationToken);
+        WritePiecesAsync(ino, offset, bytes, isAppend, clearsSetId, null, flags, cancellationToken);
 
     /// <summary>Maximum bytes that <see cref="WritePieceAsync"/> writes atomically.</summary>
     public int MaxPieceBytes => Math.Min(WriteOperation.MaxBytes, _mount.Data.Buffers.MaxWriteBytes);
@@ -280,7 +280,7 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="bytes">The bytes, at least one; not used after the call.</param>
     /// <param name="isAppend">True to write at EOF.</param>
     /// <param name="clearsSetId">True to clear the setuid and setgid bits.</param>
-    /// <param name="traits">Options of the write.</param>
+    /// <param name="flags">Options of the write.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None, the bytes written, and the inode, whose change counter has grown by one.</returns>
     public async ValueTask<(FsError Error, int Written, InodeItem Item)> WritePieceAsync(
@@ -289,13 +289,13 @@ public sealed partial class FileSystem : IDisposable
         ReadOnlyMemory<byte> bytes,
         bool isAppend,
         bool clearsSetId,
-        WriteFlags traits,
+        WriteFlags flags,
         CancellationToken cancellationToken)
     {
         int length = Math.Min(bytes.Length, MaxPieceBytes);
         var (error, done) = await _runner.RunAsync(
             new WriteOperation(
-                ino, offset, bytes[..length], isAppend, clearsSetId, Now, _mount.Data, null, traits),
+                ino, offset, bytes[..length], isAppend, clearsSetId, Now, _mount.Data, null, flags),
             cancellationToken);
         return (error, error == FsError.None ? length : 0, done.Item);
     }
@@ -304,17 +304,17 @@ public sealed partial class FileSystem : IDisposable
     /// <param name="ino">Inode number.</param>
     /// <param name="offset">First byte.</param>
     /// <param name="bytes">The bytes; not used after the call.</param>
-    /// <param name="traits">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
+    /// <param name="flags">With <see cref="WriteFlags.NeverWaits"/>, fails immediately with Offline if the file has
     /// offline blocks.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
     /// <returns>None; NotFound, NotPermitted under retention, Offline, NoSpace, QuotaExceeded, Corrupt, Io.</returns>
     public async ValueTask<FsError> WriteBackAsync(
-        ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags traits, CancellationToken cancellationToken)
+        ulong ino, ulong offset, ReadOnlyMemory<byte> bytes, WriteFlags flags, CancellationToken cancellationToken)
     {
         while (true)
         {
             var (error, written) = await WritePiecesAsync(
-                ino, offset, bytes, false, false, null, traits | WriteFlags.IsWriteBack, cancellationToken);
+                ino, offset, bytes, false, false, null, flags | WriteFlags.IsWriteBack, cancellationToken);
             if (error != FsError.None || written == bytes.Length)
                 return error;
             offset += (ulong)written;
@@ -323,7 +323,7 @@ public sealed partial class FileSystem : IDisposable
     }
 
     /// <summary>Updates the atime of a directory or symlink that an application has read, if that is due.</summary>
-    public async ValueTask NoteAccessAsync(ulong ino, CancellationToken cancellationToken) =>
+    public async ValueTask UpdateAtimeAsync(ulong ino, CancellationToken cancellationToken) =>
         _ = await _runner.RunAsync(new UpdateAtimeOperation(ino, Now), cancellationToken);
 
     /// <summary>Whether a read now would update a regular file's atime under the relatime rule.</summary>
@@ -398,7 +398,7 @@ public sealed partial class FileSystem : IDisposable
         bool isAppend,
         bool clearsSetId,
         ulong? stagedVersion,
-        WriteFlags traits,
+        WriteFlags flags,
         CancellationToken cancellationToken)
     {
         int maxBytes = MaxPieceBytes;
@@ -410,7 +410,7 @@ public sealed partial class FileSystem : IDisposable
             ulong at = offset + (ulong)written;
             var (error, _) = await _runner.RunAsync(
                 new WriteOperation(
-                    ino, at, piece, isAppend, clearsSetId, now, _mount.Data, stagedVersion, traits),
+                    ino, at, piece, isAppend, clearsSetId, now, _mount.Data, stagedVersion, flags),
                 cancellationToken);
             if (error != FsError.None)
                 return written > 0 ? (FsError.None, written) : (error, 0);

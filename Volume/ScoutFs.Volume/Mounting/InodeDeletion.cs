@@ -48,9 +48,9 @@ public sealed class InodeDeletion
     private readonly List<Task> _workers = [];
     private CancellationTokenSource? _gathering;
     private TaskCompletionSource? _batchEnded;
-    private long _countBatches;
-    private int _countWaiting;
-    private int _countDraining;
+    private long _batchCount;
+    private int _waitingCount;
+    private int _drainingCount;
     private int _active;
     private bool _isStopped;
     private volatile bool _isAbandoned;
@@ -82,8 +82,8 @@ public sealed class InodeDeletion
             }
 
             numbers.Enqueue(ino);
-            _countWaiting++;
-            if (_active >= MaxWorkers || _countWaiting < _active * EnoughForAnother)
+            _waitingCount++;
+            if (_active >= MaxWorkers || _waitingCount < _active * EnoughForAnother)
                 return;
             _active++;
             _ = _workers.RemoveAll(static worker => worker.IsCompleted);
@@ -102,7 +102,7 @@ public sealed class InodeDeletion
     }
 
     /// <summary>Number of completed batches.</summary>
-    internal long BatchCount => Interlocked.Read(ref _countBatches);
+    internal long BatchCount => Interlocked.Read(ref _batchCount);
 
     /// <summary>Waits for all started deletions.</summary>
     /// <returns>None or Isolated.</returns>
@@ -111,7 +111,7 @@ public sealed class InodeDeletion
         CancellationTokenSource? gathering;
         lock (_mount.Gate)
         {
-            _countDraining++;
+            _drainingCount++;
             gathering = _gathering;
             _gathering = null;
         }
@@ -127,7 +127,7 @@ public sealed class InodeDeletion
                 workers = [.. _workers];
                 if (workers.Length == 0)
                 {
-                    _countDraining--;
+                    _drainingCount--;
                     return _mount.Transaction.IsIsolated ? FsError.Isolated : FsError.None;
                 }
             }
@@ -143,7 +143,7 @@ public sealed class InodeDeletion
         Task ended;
         lock (_mount.Gate)
         {
-            if (_countBatches != count)
+            if (_batchCount != count)
                 return true;
             if (_running.Count == 0 || _isStopped || _mount.Transaction.IsIsolated)
                 return false;
@@ -159,7 +159,7 @@ public sealed class InodeDeletion
         {
             lock (_mount.Gate)
             {
-                if (_mount.Locks.CountTakingBack > 0)
+                if (_mount.Locks.RevokingLeaseCount > 0)
                     return false;
             }
         }
@@ -173,7 +173,7 @@ public sealed class InodeDeletion
         lock (_mount.Gate)
         {
             _isStopped = true;
-            _countWaiting = 0;
+            _waitingCount = 0;
             foreach (var numbers in _waiting.Values)
                 _running.ExceptWith(numbers);
             _waiting.Clear();
@@ -195,7 +195,7 @@ public sealed class InodeDeletion
     /// the result only tells which deletions are worth starting.</remarks>
     /// <param name="inos">Inode numbers, ascending.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    internal async ValueTask<(FsError Error, List<ulong> Unused)> ListUnusedElsewhereAsync(
+    internal async ValueTask<(FsError Error, List<ulong> Unused)> ListUnusedByPeersAsync(
         List<ulong> inos, CancellationToken cancellationToken)
     {
         var unused = new List<ulong>();
@@ -252,7 +252,7 @@ public sealed class InodeDeletion
         TaskCompletionSource? ended;
         lock (_mount.Gate)
         {
-            _countBatches++;
+            _batchCount++;
             ended = _batchEnded;
             _batchEnded = null;
         }
@@ -266,7 +266,7 @@ public sealed class InodeDeletion
         CancellationTokenSource gathering;
         lock (_mount.Gate)
         {
-            if (_countDraining > 0 || _countWaiting is 0 or >= MaxPerLock || _mount.Transaction.IsIsolated)
+            if (_drainingCount > 0 || _waitingCount is 0 or >= MaxPerLock || _mount.Transaction.IsIsolated)
                 return;
             gathering = _gathering ??= new CancellationTokenSource();
         }
@@ -296,7 +296,7 @@ public sealed class InodeDeletion
             var numbers = _waiting[group];
             while (batch.Count < MaxPerLock && numbers.TryDequeue(out ulong ino))
                 batch.Add(ino);
-            _countWaiting -= batch.Count;
+            _waitingCount -= batch.Count;
             if (numbers.Count > 0)
                 _groups.Enqueue(group);
             else
@@ -321,7 +321,7 @@ public sealed class InodeDeletion
             (error, var map) = await _leader.OpenInoMapAsync(group, cancellationToken);
             foreach (ulong ino in batch)
             {
-                if (error == FsError.None && !_isAbandoned && PutOff(ino))
+                if (error == FsError.None && !_isAbandoned && Defer(ino))
                     continue;
 
                 // A failure must not prevent the other inodes from being deleted.
@@ -359,7 +359,7 @@ public sealed class InodeDeletion
 
     // Must be atomic. Otherwise the last reference could be dropped in between, and Start would ignore it because the
     // inode is still in _running.
-    private bool PutOff(ulong ino)
+    private bool Defer(ulong ino)
     {
         lock (_mount.Gate)
         {

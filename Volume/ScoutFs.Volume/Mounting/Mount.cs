@@ -76,14 +76,14 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     {
         _parts = parts;
         _options = options;
-        var facts = new VolumeConstants(super.Header.Fsid, super.FormatVersion);
+        var constants = new VolumeConstants(super.Header.Fsid, super.FormatVersion);
         int blocks = (int)(options.BlockCacheBytes / FormatConstants.LargeBlockBytes);
         var meta = parts.WithLeader?.First ?? parts.MetaDevice.Open();
 
         // Any mount may grow the volume at run time, so only the device limits block numbers.
-        _cache = new BlockCache(meta, blocks, facts.Fsid, ulong.MaxValue, BtreeShape.Verify, parts.Counters);
+        _cache = new BlockCache(meta, blocks, constants.Fsid, ulong.MaxValue, BtreeShape.Verify, parts.Counters);
         _items = new ItemCache(parts.Counters);
-        Runner = new OperationRunner(facts, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes);
+        Runner = new OperationRunner(constants, _gate, _items, _cache, parts.Leader, options.ItemCacheBytes);
         Locks = new LockClient(
             _gate, parts.LockTransport, this, options.LockIdleCount, parts.Time, parts.Counters);
         _buffers = new DataBuffers(_gate, parts.DataDevice, options.DataBufferBytes);

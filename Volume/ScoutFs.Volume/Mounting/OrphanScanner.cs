@@ -68,7 +68,7 @@ internal sealed class OrphanScanner(Mount mount)
     {
         lock (mount.Gate)
         {
-            if (!mount.OpenInodes.PutOff(ino))
+            if (!mount.OpenInodes.Defer(ino))
                 return false;
             if (mount.InodeCaches is not null && _toEvict.Add(ino))
                 _ = _idle?.TrySetResult();
@@ -164,7 +164,7 @@ internal sealed class OrphanScanner(Mount mount)
 
     private async ValueTask<bool> DeleteUnusedAsync(List<ulong> inos, CancellationToken cancellationToken)
     {
-        var (error, unused) = await mount.Deletion.ListUnusedElsewhereAsync(inos, cancellationToken);
+        var (error, unused) = await mount.Deletion.ListUnusedByPeersAsync(inos, cancellationToken);
         if (error != FsError.None)
         {
             mount.Counters.Add(Counter.OrphanScanError);

@@ -11,8 +11,8 @@ namespace ScoutFs.Volume.Offline;
 
 /// <summary>A reason why an operation on a volume is refused.</summary>
 /// <param name="Error">The error code.</param>
-/// <param name="Sentence">The error message.</param>
-public readonly record struct VolumeProblem(FsError Error, string Sentence);
+/// <param name="Message">The error message.</param>
+public readonly record struct VolumeProblem(FsError Error, string Message);
 
 /// <summary>Offline changes that modify only super blocks (format §5, §15, §16).</summary>
 /// <remarks>
@@ -179,7 +179,7 @@ public static class VolumeEdits
         IBlockDevice meta, IBlockDevice data, CancellationToken cancellationToken)
     {
         foreach (var problem in await CheckForEmptyDataDeviceAsync(meta, data, cancellationToken))
-            throw new VolumeException(problem.Error, problem.Sentence);
+            throw new VolumeException(problem.Error, problem.Message);
         using var pool = new BlockPool(1);
         var block = pool.TryRent()!;
         try
@@ -239,7 +239,7 @@ public static class VolumeEdits
         if (!await OfflineVolume.IsInUseAsync(meta, super, scratch, cancellationToken))
             return;
         var problem = InUse(meta);
-        throw new VolumeException(problem.Error, problem.Sentence);
+        throw new VolumeException(problem.Error, problem.Message);
     }
 
     private static VolumeProblem InUse(IBlockDevice meta) => new(

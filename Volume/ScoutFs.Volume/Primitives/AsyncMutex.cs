@@ -9,15 +9,15 @@ namespace ScoutFs.Volume.Primitives;
 /// cancelable waits, which would make simulations nondeterministic. Thread-safe.</remarks>
 public sealed class AsyncMutex
 {
-    // Guarded by _latch.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex.
+    private readonly Lock _mutex = new();
     private readonly Queue<TaskCompletionSource<FsError>> _waiting = new();
     private bool _isTaken;
 
     /// <summary>Acquires the mutex if it is free.</summary>
     public bool TryEnter()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             bool wasFree = !_isTaken;
             _isTaken = true;
@@ -32,7 +32,7 @@ public sealed class AsyncMutex
         if (cancellationToken.IsCancellationRequested)
             return FsError.Cancelled;
         TaskCompletionSource<FsError> waiter;
-        lock (_latch)
+        lock (_mutex)
         {
             if (!_isTaken)
             {
@@ -51,7 +51,7 @@ public sealed class AsyncMutex
     /// <summary>Releases the mutex.</summary>
     public void Leave()
     {
-        lock (_latch)
+        lock (_mutex)
         {
             Invariant.Require(_isTaken);
             while (_waiting.TryDequeue(out var next))

@@ -65,13 +65,13 @@ public static class CancellableWait
     private static async Task EndOrCancelHereAsync(Task task, CancellationToken cancellationToken)
     {
         var either = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _ = TellEndAsync(task, either);
+        _ = SignalEndAsync(task, either);
         await using var registration = cancellationToken.UnsafeRegister(
             static either => ((TaskCompletionSource)either!).TrySetCanceled(), either);
         await either.Task;
     }
 
-    private static async Task TellEndAsync(Task task, TaskCompletionSource either)
+    private static async Task SignalEndAsync(Task task, TaskCompletionSource either)
     {
         try
         {

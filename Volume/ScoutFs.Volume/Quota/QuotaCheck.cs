@@ -57,7 +57,7 @@ public sealed class QuotaCheck : IQuotaCheck
             return true;
         }
 
-        context.Need(new VerdictNeed(this, limit), releasesLocks: true);
+        context.Need(new VerdictWait(this, limit), releasesLocks: true);
         return false;
     }
 
@@ -110,7 +110,7 @@ public sealed class QuotaCheck : IQuotaCheck
         return FsError.None;
     }
 
-    private sealed class VerdictNeed(QuotaCheck check, QuotaLimit limit) : IPrerequisite
+    private sealed class VerdictWait(QuotaCheck check, QuotaLimit limit) : IPrerequisite
     {
         public ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken) =>
             check.DecideAsync(limit, cancellationToken);

@@ -273,7 +273,7 @@ public sealed class SrchCompactor
         private bool IsToStop() =>
             _writer.DirtyBlocks >= _maxDirtyBlocks
             || _allocator.AvailableBlocks < ChunkBlocks
-            || _allocator.FreeRoomBlocks < ChunkBlocks;
+            || _allocator.FreedListSlots < ChunkBlocks;
 
         // Frees level by level from the leaves up, left to right. No block is modified, so the path from the root stays
         // readable.
@@ -292,7 +292,7 @@ public sealed class SrchCompactor
                 int level = Math.Max(1, (int)input.Pos.Value);
                 if (level == height)
                 {
-                    if (RoomToFree() == 0)
+                    if (FreeBudget() == 0)
                         return (FsError.None, default, input, false);
                     Free(input.File.Ref.Blkno);
                     input.Pos = (ulong)height + 1;
@@ -323,9 +323,9 @@ public sealed class SrchCompactor
                     continue;
                 }
 
-                bool hasRoom = FreeChildren(parent.Bytes, level, ref input);
+                bool hasSpace = FreeChildren(parent.Bytes, level, ref input);
                 parent.Dispose();
-                if (!hasRoom)
+                if (!hasSpace)
                     return (FsError.None, default, input, false);
             }
 
@@ -338,7 +338,7 @@ public sealed class SrchCompactor
             ulong span = SrchRadix.SpanOf(level);
             for (int i = SrchRadix.IndexAt(input.Blk, level); i < refs.Length && input.Blk < input.File.Blocks; i++)
             {
-                if (RoomToFree() == 0)
+                if (FreeBudget() == 0)
                     return false;
                 if (!refs[i].IsNone)
                     Free(refs[i].Blkno);
@@ -348,7 +348,7 @@ public sealed class SrchCompactor
             return true;
         }
 
-        private int RoomToFree() => Math.Min(_allocator.FreeRoomBlocks, _maxFreedBlocks - _freedBlocks);
+        private int FreeBudget() => Math.Min(_allocator.FreedListSlots, _maxFreedBlocks - _freedBlocks);
 
         private void Free(ulong blkno)
         {

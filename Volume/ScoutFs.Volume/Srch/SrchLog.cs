@@ -65,8 +65,8 @@ public sealed class SrchLog
         int leaves = (entries / MinLeafEntries) + 1;
         int blocks = leaves + (leaves / FormatConstants.SrchParentRefs) + (2 * SrchRadix.MaxHeight);
         if (_allocator.AvailableBlocks < blocks
-            || _allocator.FreeRoomBlocks < SrchRadix.MaxHeight
-            || _writer.RoomBlocks < blocks)
+            || _allocator.FreedListSlots < SrchRadix.MaxHeight
+            || _writer.DirtyCapacity < blocks)
         {
             return FsError.NoSpace;
         }
@@ -126,7 +126,7 @@ public sealed class SrchLog
                 return error;
             }
 
-            var result = await _cache.LoadWhenRoomAsync(needed, magic, cancellationToken);
+            var result = await _cache.LoadOrWaitAsync(needed, magic, cancellationToken);
             Fault = result.Corruption;
             if (result.Error != FsError.None)
                 return result.Error;

@@ -15,11 +15,11 @@ namespace ScoutFs.Volume.Transactions;
 public sealed class DataSpace : IPrerequisite
 {
     /// <summary>Blocks of 4 KiB taken from the tree at a time: 128 MiB.</summary>
-    public const ulong PieceBlocks = 32768;
+    public const ulong RefillBlocks = 32768;
 
     /// <summary>More blocks than one operation allocates at a time. Below this, a refill fetches another
     /// chunk.</summary>
-    public const ulong EnoughBlocks = 1024;
+    public const ulong RefillThreshold = 1024;
 
     private readonly Transaction _transaction;
     private readonly Counters _counters;
@@ -69,7 +69,7 @@ public sealed class DataSpace : IPrerequisite
     }
 
     /// <summary>Returns blocks that were allocated in this transaction and never referenced.</summary>
-    public void GiveBack(in FreeExtent extent)
+    public void Relinquish(in FreeExtent extent)
     {
         FreeBlocks += extent.Count;
         AllocatedBlocks -= (long)extent.Count;

@@ -40,5 +40,5 @@ public interface IHeldPrerequisite : IPrerequisite
     ClusterLock? Lock { get; }
 
     /// <summary>Releases the resource, if it is held. Called with the mount lock held.</summary>
-    void GiveBack();
+    void Relinquish();
 }

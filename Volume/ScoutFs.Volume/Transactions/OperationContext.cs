@@ -250,13 +250,13 @@ public sealed class OperationContext
             if (entry.IsCounted)
                 _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
             else if (entry.Mode != LockMode.Read)
-                LockClient.NoteDirty(entry.Lock, TransSeq);
+                LockClient.MarkDirty(entry.Lock, TransSeq);
             entry = default;
         }
 
         _count = 0;
         _borrowed = null;
-        _kept?.GiveBack();
+        _kept?.Relinquish();
         _kept = null;
         Resume();
     }
@@ -275,7 +275,7 @@ public sealed class OperationContext
 
     private void ReleaseAll()
     {
-        _kept?.GiveBack();
+        _kept?.Relinquish();
         _kept = null;
         for (int i = 0; i < _count; i++)
         {

@@ -89,7 +89,7 @@ public sealed partial class Transaction
             {
                 if (IsIsolated)
                     return FsError.Isolated;
-                if (_dataSpace.FreeBlocks >= DataSpace.EnoughBlocks)
+                if (_dataSpace.FreeBlocks >= DataSpace.RefillThreshold)
                     return FsError.None;
 
                 // Only one refill runs at a time, and never concurrently with a commit, which waits for it.
@@ -137,7 +137,7 @@ public sealed partial class Transaction
         if (error != FsError.None)
             return error;
         (error, avail, var taken) = await _extents!.TakeEarlyAsync(
-            avail, DataSpace.PieceBlocks, CancellationToken.None);
+            avail, DataSpace.RefillBlocks, CancellationToken.None);
         lock (_gate)
         {
             if (error == FsError.NoSpace)
@@ -332,12 +332,12 @@ public sealed partial class Transaction
     {
         int needed;
         int available;
-        int room;
+        int capacity;
         lock (_gate)
         {
             needed = NeededBlocks();
             available = AvailableBlocks();
-            room = FreeRoomBlocks();
+            capacity = FreedListSlots();
         }
 
         var error = await OpenAllocatorAsync();
@@ -359,7 +359,7 @@ public sealed partial class Transaction
 
         lock (_gate)
         {
-            int used = Math.Max(available - AvailableBlocks(), room - FreeRoomBlocks());
+            int used = Math.Max(available - AvailableBlocks(), capacity - FreedListSlots());
             OverrunBlocks = Math.Max(OverrunBlocks, used - needed);
             _log.MetaAvail = _allocator!.Avail;
             _log.MetaFreed = _allocator.Freed;
@@ -396,7 +396,7 @@ public sealed partial class Transaction
         {
             while (!_cache.TryGet(_log.BloomRef, BlockMagic.Bloom, out lease))
             {
-                var result = await _cache.LoadWhenRoomAsync(_log.BloomRef, BlockMagic.Bloom, CancellationToken.None);
+                var result = await _cache.LoadOrWaitAsync(_log.BloomRef, BlockMagic.Bloom, CancellationToken.None);
                 if (result.Error != FsError.None)
                     return result.Error;
             }

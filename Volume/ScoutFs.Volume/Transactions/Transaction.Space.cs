@@ -24,7 +24,7 @@ public sealed partial class Transaction
     internal long RefillCount => Interlocked.Read(ref _refillCount);
 
     /// <summary>Whether the mount has too few data blocks for the largest operation.</summary>
-    internal bool IsDataExhausted => _log.DataAvail.TotalLen < DataSpace.EnoughBlocks;
+    internal bool IsDataExhausted => _log.DataAvail.TotalLen < DataSpace.RefillThreshold;
 
     /// <summary>Data blocks of 4 KiB that were freed since the last commit.</summary>
     internal long FreedDataBlocks => _freedDataBlocks;

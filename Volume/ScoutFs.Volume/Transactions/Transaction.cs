@@ -188,7 +188,7 @@ public sealed partial class Transaction : IDisposable
         int needed = NeededBlocks();
         bool isFull = _items.DirtyCount > MaxDirtyItems || _items.DirtyBytes > MaxDirtyBytes
             || LikelyBlocks() > LikelyMaxBlocks || needed > AvailableBlocks()
-            || needed > FreeRoomBlocks() || needed > _writer.RoomBlocks;
+            || needed > FreedListSlots() || needed > _writer.DirtyCapacity;
         if (!isFull)
         {
             ChangeCount++;
@@ -292,7 +292,7 @@ public sealed partial class Transaction : IDisposable
     private void CountDeferral(int neededBlocks)
     {
         bool isAvailLow = neededBlocks > AvailableBlocks();
-        bool isFreedHigh = neededBlocks > FreeRoomBlocks();
+        bool isFreedHigh = neededBlocks > FreedListSlots();
         if (isAvailLow)
             _counters.AddGated(Counter.AllocListAvailLo);
         if (isFreedHigh)
@@ -304,12 +304,12 @@ public sealed partial class Transaction : IDisposable
     private int AvailableBlocks() => _allocator?.AvailableBlocks ?? (int)_log.MetaAvail.FirstNr.Value;
 
     // The allocator replaces a nearly full freed list head with an empty one when it opens.
-    private int FreeRoomBlocks()
+    private int FreedListSlots()
     {
         if (_allocator is not null)
-            return _allocator.FreeRoomBlocks;
-        int room = FormatConstants.ListBlockEntries - (int)_log.MetaFreed.FirstNr.Value;
-        return room < ListAllocator.RotateBelowRoom ? FormatConstants.ListBlockEntries - 2 : room;
+            return _allocator.FreedListSlots;
+        int capacity = FormatConstants.ListBlockEntries - (int)_log.MetaFreed.FirstNr.Value;
+        return capacity < ListAllocator.RotateBelowSlots ? FormatConstants.ListBlockEntries - 2 : capacity;
     }
 
     // An upper bound on the blocks that a commit needs, regardless of the shape of the trees.

@@ -23,7 +23,7 @@ namespace ScoutFs.Cli.Archive.Calls;
 /// <remarks>The ioctls can block for a long time, so they run on the thread pool. Cancellation abandons them.</remarks>
 internal sealed class KernelArchiveFile : IArchiveFile
 {
-    private const int PieceEntries = 4096;
+    private const int BatchEntries = 4096;
     private const int PieceBytes = 1 << 16;
 
     private readonly string _path;
@@ -79,7 +79,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         RunAsync<IReadOnlyList<Allocator>>(
             () =>
             {
-                for (int capacity = PieceEntries; ; capacity *= 4)
+                for (int capacity = BatchEntries; ; capacity *= 4)
                 {
                     byte[] buffer = KernelCalls.MakeBuffer(capacity * Disk.SizeOf<ArchiveAllocDetailEntry>());
                     var detail = new ArchiveAllocDetail
@@ -300,7 +300,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         {
             First = new ArchiveInodeEntry { Major = first.Seq, Ino = first.Ino },
             Last = new ArchiveInodeEntry { Major = last.Seq, Ino = last.Ino, Minor = uint.MaxValue },
-            EntryCount = PieceEntries,
+            EntryCount = BatchEntries,
             Index = index == InodeIndex.MetaSeq ? (byte)0 : (byte)1,
         };
         return ListAsync<ArchiveInodeEntry, InodePlace>(
@@ -324,7 +324,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         RunAsync<IReadOnlyList<ulong>>(
             () =>
             {
-                byte[] buffer = KernelCalls.MakeBuffer(PieceEntries * sizeof(ulong));
+                byte[] buffer = KernelCalls.MakeBuffer(BatchEntries * sizeof(ulong));
                 var wanted = new ArchiveGetAllocatedInos
                 {
                     StartIno = firstIno,
@@ -412,7 +412,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
             LastIno = ulong.MaxValue,
             Name = KernelCalls.AddressOf(nameBuffer),
             NameBytes = (ushort)Math.Min(bytes.Length, ushort.MaxValue),
-            InoCount = PieceEntries,
+            InoCount = BatchEntries,
         };
         return ListAsync<ulong, ulong>(
             buffer =>
@@ -489,7 +489,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         {
             First = ToEntry(first),
             Last = ToEntry(last),
-            EntryCount = PieceEntries,
+            EntryCount = BatchEntries,
         };
         return ListAsync<ArchiveXattrIndexEntry, XattrIndexPlace>(
             buffer =>
@@ -511,7 +511,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
     /// <inheritdoc/>
     public IAsyncEnumerable<QuotaRule> ListQuotaRulesAsync(CancellationToken cancellationToken)
     {
-        var wanted = new ArchiveGetQuotaRules { RuleCount = PieceEntries };
+        var wanted = new ArchiveGetQuotaRules { RuleCount = BatchEntries };
         return ListAsync<ArchiveQuotaRule, QuotaRule>(
             buffer =>
             {
@@ -537,7 +537,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         {
             AfterIno = afterIno,
             AfterBlock = afterBlock,
-            EntryCount = PieceEntries,
+            EntryCount = BatchEntries,
         };
         return ListAsync<ArchiveDataWaitingEntry, WaitingBlock>(
             buffer =>
@@ -625,7 +625,7 @@ internal sealed class KernelArchiveFile : IArchiveFile
         [EnumeratorCancellation] CancellationToken cancellationToken)
         where TFrom : unmanaged
     {
-        byte[] buffer = KernelCalls.MakeBuffer(PieceEntries * Disk.SizeOf<TFrom>());
+        byte[] buffer = KernelCalls.MakeBuffer(BatchEntries * Disk.SizeOf<TFrom>());
         while (true)
         {
             var entries = await RunAsync(() => ReadAll(buffer, fill(buffer), convert), cancellationToken);

@@ -11,7 +11,7 @@ namespace ScoutFs.Cli.Archive.Calls;
 internal static class KernelExtents
 {
     private const uint Request = 0xc020660b;
-    private const int PieceExtents = 512;
+    private const int BatchExtents = 512;
 
     // FIEMAP_FLAG_SYNC: write back dirty data first, so that the mapping is final.
     private const uint Sync = 1;
@@ -31,7 +31,7 @@ internal static class KernelExtents
         // The entries directly follow the header.
         var map = new Map
         {
-            Head = new Head { Start = offset, Length = ulong.MaxValue - offset, Flags = Sync, Capacity = PieceExtents },
+            Head = new Head { Start = offset, Length = ulong.MaxValue - offset, Flags = Sync, Capacity = BatchExtents },
         };
         _ = KernelCalls.Make(file, Request, ref map);
         var bytes = Disk.Bytes(in map);
@@ -78,7 +78,7 @@ internal static class KernelExtents
         public ulong Reserved3;
     }
 
-    [System.Runtime.CompilerServices.InlineArray(PieceExtents)]
+    [System.Runtime.CompilerServices.InlineArray(BatchExtents)]
     private struct Entries
     {
         private Entry _first;

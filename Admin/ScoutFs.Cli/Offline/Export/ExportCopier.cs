@@ -163,11 +163,11 @@ internal sealed class ExportCopier
         }
         catch (VolumeException failure)
         {
-            LeaveOut(step, failure);
+            Omit(step, failure);
         }
         catch (ExportException failure) when (!failure.IsFatal)
         {
-            LeaveOut(step, new VolumeException(failure.Error, failure.Message));
+            Omit(step, new VolumeException(failure.Error, failure.Message));
         }
         finally
         {
@@ -177,7 +177,7 @@ internal sealed class ExportCopier
         }
     }
 
-    private void LeaveOut(Step step, VolumeException failure)
+    private void Omit(Step step, VolumeException failure)
     {
         _target.AbandonNode();
         Summary.SkippedCount++;
@@ -215,7 +215,7 @@ internal sealed class ExportCopier
                 if (TryLink(step))
                     return;
                 byte[] target = await _session.Reader.ReadSymlinkAsync(step.Ino, step.Inode, cancellationToken);
-                bool isToDirectory = _target.AsksForLinkKind
+                bool isToDirectory = _target.NeedsLinkKind
                     && await IsToDirectoryAsync(step.Path, cancellationToken);
                 _target.CreateSymlink(step.Name, target, isToDirectory);
                 break;

@@ -39,7 +39,7 @@ internal abstract class ExportTarget : IDisposable
     public abstract string Destination { get; }
 
     /// <summary>True if creating a symbolic link requires knowing whether its target is a directory.</summary>
-    public virtual bool AsksForLinkKind => false;
+    public virtual bool NeedsLinkKind => false;
 
     /// <summary>Opens the implementation for this OS.</summary>
     /// <param name="destination">Path of the copy. Its parent must exist.</param>
@@ -69,7 +69,7 @@ internal abstract class ExportTarget : IDisposable
     /// <summary>Creates a symbolic link and makes it the current node.</summary>
     /// <param name="name">Its name.</param>
     /// <param name="target">The link target.</param>
-    /// <param name="isToDirectory">See <see cref="AsksForLinkKind"/>.</param>
+    /// <param name="isToDirectory">See <see cref="NeedsLinkKind"/>.</param>
     public abstract void CreateSymlink(ReadOnlySpan<byte> name, ReadOnlySpan<byte> target, bool isToDirectory);
 
     /// <summary>Creates a FIFO, socket or device node and makes it the current node.</summary>

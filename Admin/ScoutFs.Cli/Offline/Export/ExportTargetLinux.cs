@@ -55,10 +55,10 @@ internal sealed class ExportTargetLinux : ExportTarget
             throw ExistsFailure();
         int slash = path.LastIndexOf('/');
         string parent = slash < 0 ? "." : path[..(slash + 1)];
-        _topName = Terminated(VolumePlace.Encode(path[(slash + 1)..]));
+        _topName = Terminated(EntryLocation.Encode(path[(slash + 1)..]));
         int flags = ExportNative.OpenDirectory | ExportNative.OpenCloseOnExec;
         int fd = Libc.OpenAt(
-            ExportNative.AtWorkingDirectory, Terminated(VolumePlace.Encode(parent)), flags, 0);
+            ExportNative.AtWorkingDirectory, Terminated(EntryLocation.Encode(parent)), flags, 0);
         if (fd < 0)
             throw Failure($"open directory {parent}", isFatal: true);
         _base = new SafeFileHandle(fd, ownsHandle: true);

@@ -50,7 +50,7 @@ internal sealed class ExportTargetPortable : ExportTarget
     public override string Destination { get; }
 
     /// <inheritdoc/>
-    public override bool AsksForLinkKind => OperatingSystem.IsWindows();
+    public override bool NeedsLinkKind => OperatingSystem.IsWindows();
 
     /// <inheritdoc/>
     public override void EnterDirectory(ReadOnlySpan<byte> name, bool isTop)

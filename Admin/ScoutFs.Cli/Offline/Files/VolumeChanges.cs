@@ -92,7 +92,7 @@ internal static class VolumeChanges
                 cancellationToken.ThrowIfCancellationRequested();
                 try
                 {
-                    await change(mount, VolumePlace.Encode(path));
+                    await change(mount, EntryLocation.Encode(path));
                 }
                 catch (VolumeException failure) when (failure.Error is not (FsError.Isolated or FsError.NoSpace))
                 {

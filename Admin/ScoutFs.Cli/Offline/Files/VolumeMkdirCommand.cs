@@ -50,9 +50,9 @@ internal static class VolumeMkdirCommand
     private static async Task MakeAsync(
         VolumeMount mount, byte[] path, bool withParents, uint permissions, CancellationToken cancellationToken)
     {
-        if (withParents && VolumePlace.Split(path) is { Name.Length: > 0 } split)
+        if (withParents && EntryLocation.Split(path) is { Name.Length: > 0 } split)
             await MakeAboveAsync(mount, split.Parent, permissions, cancellationToken);
-        var place = await VolumePlace.FindAsync(mount.Paths, mount, path, cancellationToken);
+        var place = await EntryLocation.FindAsync(mount.Paths, mount, path, cancellationToken);
         if (withParents && place.IsDirectory)
             return;
         if (place.Found is not null)

@@ -111,7 +111,7 @@ internal sealed class VolumeMount : IPathNodes
 
     /// <summary>Resolves a path from the command line.</summary>
     public ValueTask<ResolvedPath> FindAsync(string path, bool followsLast, CancellationToken cancellationToken) =>
-        Paths.ResolveAsync(VolumePlace.Encode(path), followsLast, cancellationToken);
+        Paths.ResolveAsync(EntryLocation.Encode(path), followsLast, cancellationToken);
 
     /// <inheritdoc/>
     public async ValueTask<InodeItem> GetRootAsync(CancellationToken cancellationToken)
@@ -175,13 +175,13 @@ internal sealed class VolumeMount : IPathNodes
         string reported = "";
         node.Mount.Transaction.OnRetry = error =>
         {
-            string trouble = RawBlockDevice.TroubleOf(meta, data);
-            if (error == FsError.None || trouble == reported)
+            string errors = RawBlockDevice.ErrorsOf(meta, data);
+            if (error == FsError.None || errors == reported)
                 return;
-            reported = trouble;
+            reported = errors;
             console.Note(
                 $"Changes cannot be committed ({FsErrorTable.TextOf(error)}); retrying every few seconds."
-                + trouble);
+                + errors);
         };
     }
 

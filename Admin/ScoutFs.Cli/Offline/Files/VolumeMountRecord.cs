@@ -15,7 +15,7 @@ namespace ScoutFs.Cli.Offline.Files;
 internal sealed class VolumeMountRecord : IDisposable
 {
     private readonly CliConsole _console;
-    private readonly LocalMountRegistry _records = LocalMountRegistry.OfMachine();
+    private readonly LocalMountRegistry _records = LocalMountRegistry.ForHost();
     private readonly List<ulong> _recovered = [];
     private readonly IDisposable? _record;
     private readonly bool _areLocalImages;
@@ -59,8 +59,8 @@ internal sealed class VolumeMountRecord : IDisposable
         else
         {
             var verdict = _isTakeOver
-                ? await _proof.JudgeTakeOverAsync(holder.Rid, cancellationToken)
-                : await _proof.JudgeAsync(holder.Rid, cancellationToken);
+                ? await _proof.CheckTakeOverAsync(holder.Rid, cancellationToken)
+                : await _proof.EvaluateAsync(holder.Rid, cancellationToken);
             if (!verdict.IsDead)
                 return false;
             proof = _isTakeOver ? $"which is dead {verdict.Reason}" : $"which is dead: {verdict.Reason}";

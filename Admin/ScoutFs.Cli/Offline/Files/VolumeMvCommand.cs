@@ -38,8 +38,8 @@ internal static class VolumeMvCommand
             operands.Read(parse),
             mount => MoveAsync(
                 mount,
-                VolumePlace.Encode(parse.GetRequiredValue(from)),
-                VolumePlace.Encode(parse.GetRequiredValue(to)),
+                EntryLocation.Encode(parse.GetRequiredValue(from)),
+                EntryLocation.Encode(parse.GetRequiredValue(to)),
                 parse.GetValue(isNoReplace),
                 cancellationToken),
             cancellationToken));
@@ -49,7 +49,7 @@ internal static class VolumeMvCommand
     private static async Task<int> MoveAsync(
         VolumeMount mount, byte[] from, byte[] to, bool isNoReplace, CancellationToken cancellationToken)
     {
-        var source = await VolumePlace.FindAsync(mount.Paths, mount, from, cancellationToken);
+        var source = await EntryLocation.FindAsync(mount.Paths, mount, from, cancellationToken);
         if (source.Found is null)
             throw new VolumeException(FsError.NotFound, $"{source.ShownPath} does not exist in the volume.");
         if (source.Name.Length == 0)
@@ -67,17 +67,17 @@ internal static class VolumeMvCommand
     }
 
     // A symbolic link to a directory is followed only if the path has a trailing slash.
-    private static async ValueTask<VolumePlace> FindTargetAsync(
-        VolumeMount mount, VolumePlace source, byte[] to, CancellationToken cancellationToken)
+    private static async ValueTask<EntryLocation> FindTargetAsync(
+        VolumeMount mount, EntryLocation source, byte[] to, CancellationToken cancellationToken)
     {
         if (to is not [.., (byte)'/'])
         {
-            var place = await VolumePlace.FindAsync(mount.Paths, mount, to, cancellationToken);
+            var place = await EntryLocation.FindAsync(mount.Paths, mount, to, cancellationToken);
             if (!place.IsDirectory)
                 return place;
         }
 
-        var target = await VolumePlace.FindForAsync(mount.Paths, mount, to, source.Name, cancellationToken);
+        var target = await EntryLocation.FindForAsync(mount.Paths, mount, to, source.Name, cancellationToken);
         if (!source.IsDirectory)
             target.RequireForFile();
         return target;

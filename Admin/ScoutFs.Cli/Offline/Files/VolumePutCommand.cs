@@ -58,7 +58,7 @@ internal static class VolumePutCommand
                 async mount =>
                 {
                     var place = await FindPlaceAsync(
-                        mount, VolumePlace.Encode(parse.GetRequiredValue(path)), name, cancellationToken);
+                        mount, EntryLocation.Encode(parse.GetRequiredValue(path)), name, cancellationToken);
                     await PutAsync(mount, input, place, parse.GetValue(mode), cancellationToken);
                     return 0;
                 },
@@ -73,7 +73,7 @@ internal static class VolumePutCommand
             return File.OpenRead(path);
         var handle = new SafeFileHandle(
             Libc.OpenAt(
-                ExportNative.AtWorkingDirectory, [.. VolumePlace.Encode(path), 0], ExportNative.OpenCloseOnExec, 0),
+                ExportNative.AtWorkingDirectory, [.. EntryLocation.Encode(path), 0], ExportNative.OpenCloseOnExec, 0),
             ownsHandle: true);
         if (!handle.IsInvalid)
             return new FileStream(handle, FileAccess.Read);
@@ -82,11 +82,11 @@ internal static class VolumePutCommand
             CliErrors.ErrorOfNumber(number), $"Cannot open {path}: {Marshal.GetPInvokeErrorMessage(number)}.");
     }
 
-    private static async Task<VolumePlace> FindPlaceAsync(
+    private static async Task<EntryLocation> FindPlaceAsync(
         VolumeMount mount, byte[] path, string name, CancellationToken cancellationToken)
     {
-        byte[]? ownName = name == "-" ? null : VolumePlace.Encode(Path.GetFileName(name));
-        var place = await VolumePlace.FindForAsync(mount.Paths, mount, path, ownName, cancellationToken);
+        byte[]? ownName = name == "-" ? null : EntryLocation.Encode(Path.GetFileName(name));
+        var place = await EntryLocation.FindForAsync(mount.Paths, mount, path, ownName, cancellationToken);
         place.RequireForFile();
         if (place.IsDirectory)
             throw new VolumeException(FsError.IsDirectory, $"{place.ShownPath} is a directory. Specify a file.");
@@ -101,7 +101,7 @@ internal static class VolumePutCommand
 
     // Use a named temporary file, because linking an unnamed one cannot replace an existing entry.
     private static async Task PutAsync(
-        VolumeMount mount, Stream input, VolumePlace place, uint? mode, CancellationToken cancellationToken)
+        VolumeMount mount, Stream input, EntryLocation place, uint? mode, CancellationToken cancellationToken)
     {
         uint permissions = mode ?? (place.Found?.Inode.Mode & FileMode.PermissionMask) ?? 0x1a4;
         byte[] name = TemporaryName(place.Name);

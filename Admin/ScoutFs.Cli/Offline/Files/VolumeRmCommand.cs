@@ -66,10 +66,10 @@ internal static class VolumeRmCommand
 
         public async Task RemoveAsync(VolumeMount mount, byte[] path, CancellationToken cancellationToken)
         {
-            VolumePlace place;
+            EntryLocation place;
             try
             {
-                place = await VolumePlace.FindAsync(mount.Paths, mount, path, cancellationToken);
+                place = await EntryLocation.FindAsync(mount.Paths, mount, path, cancellationToken);
                 if (place.Found is null)
                     throw new VolumeException(FsError.NotFound, $"{place.ShownPath} does not exist in the volume.");
             }
@@ -96,12 +96,12 @@ internal static class VolumeRmCommand
         }
 
         // Iterative, because a deep tree would overflow the stack. Each directory is read until no entries remain.
-        private async Task RemoveTreeAsync(VolumeMount mount, VolumePlace place, CancellationToken cancellationToken)
+        private async Task RemoveTreeAsync(VolumeMount mount, EntryLocation place, CancellationToken cancellationToken)
         {
             var stack = new Stack<Level>();
             stack.Push(new Level(
                 place.Directory, place.Name, place.Found!.Value.Ino,
-                VolumePlace.Join(place.DirectoryPath, place.Name)));
+                EntryLocation.Join(place.DirectoryPath, place.Name)));
             var page = new List<ListedEntry>();
             long failed = 0;
             while (stack.TryPeek(out var here))
@@ -114,7 +114,7 @@ internal static class VolumeRmCommand
                 {
                     cancellationToken.ThrowIfCancellationRequested();
                     here.NextPos = entry.Pos + 1;
-                    byte[] path = VolumePlace.Join(here.Path, entry.Name);
+                    byte[] path = EntryLocation.Join(here.Path, entry.Name);
                     if (entry.Type == DirentType.Directory)
                     {
                         stack.Push(new Level(here.Ino, entry.Name, entry.Ino, path));

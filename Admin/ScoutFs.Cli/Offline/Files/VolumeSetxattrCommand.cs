@@ -95,7 +95,7 @@ internal static class VolumeSetxattrCommand
                 + "setfacl on a mounted volume, or import a file that has it.");
         }
 
-        byte[] bytes = VolumePlace.Encode(name);
+        byte[] bytes = EntryLocation.Encode(name);
         var error = await mount.Fs.SetXattrAsync(found.Ino, bytes, value, XattrMode.Any, cancellationToken);
         string verb = $"{(value is null ? "remove" : "set")} {name} of {shown}";
         ThrowIfNamed(error);

@@ -152,11 +152,11 @@ internal static class ImportCommand
             return _summary.FailedCount == 0 ? 0 : 1;
         }
 
-        private async Task<VolumePlace> FindPlaceAsync(
+        private async Task<EntryLocation> FindPlaceAsync(
             ImportTarget target, byte[]? fileName, CancellationToken cancellationToken)
         {
-            var place = await VolumePlace.FindForAsync(
-                target.Paths, target, VolumePlace.Encode(path), fileName, cancellationToken);
+            var place = await EntryLocation.FindForAsync(
+                target.Paths, target, EntryLocation.Encode(path), fileName, cancellationToken);
             if (fileName is not null)
                 place.RequireForFile();
             return place;

@@ -67,7 +67,7 @@ internal sealed class ImportCopier
     /// <param name="place">The destination: an existing directory or a new name.</param>
     /// <param name="cancellationToken">Cancels the copy. Partial files are removed.</param>
     /// <exception cref="VolumeException">The volume is full or isolated.</exception>
-    public Task CopyTreeAsync(ImportFolder folder, VolumePlace place, CancellationToken cancellationToken) =>
+    public Task CopyTreeAsync(ImportFolder folder, EntryLocation place, CancellationToken cancellationToken) =>
         RunAsync(
             async stop => await WalkAsync(await EnterTopAsync(folder, place, stop), stop), cancellationToken);
 
@@ -77,7 +77,7 @@ internal sealed class ImportCopier
     /// <param name="place">The destination.</param>
     /// <param name="cancellationToken">Cancels the copy. A partial file is removed.</param>
     public async Task CopyOneAsync(
-        ImportFolder folder, byte[] name, VolumePlace place, CancellationToken cancellationToken)
+        ImportFolder folder, byte[] name, EntryLocation place, CancellationToken cancellationToken)
     {
         try
         {
@@ -115,7 +115,7 @@ internal sealed class ImportCopier
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private async Task<ImportFrame> EnterTopAsync(ImportFolder folder, VolumePlace place, CancellationToken stop)
+    private async Task<ImportFrame> EnterTopAsync(ImportFolder folder, EntryLocation place, CancellationToken stop)
     {
         try
         {
@@ -132,7 +132,7 @@ internal sealed class ImportCopier
                 ?? await _target.CreateAsync(place.Directory, place.Name, node, [], stop);
             if (place.Found is null)
                 _summary.AddCreated(FileMode.Directory, replaces: false);
-            byte[] path = place.Name.Length == 0 ? [] : VolumePlace.Join(place.DirectoryPath, place.Name);
+            byte[] path = place.Name.Length == 0 ? [] : EntryLocation.Join(place.DirectoryPath, place.Name);
             return new ImportFrame(folder, node, ino, place.Found?.Inode, path);
         }
         catch
@@ -264,7 +264,7 @@ internal sealed class ImportCopier
     private async Task<ImportFrame?> TryEnterAsync(
         ImportFrame parent, byte[] name, ImportNode node, CancellationToken stop)
     {
-        byte[] path = VolumePlace.Join(parent.Path, name);
+        byte[] path = EntryLocation.Join(parent.Path, name);
         ImportFolder? folder = null;
         try
         {
@@ -563,5 +563,5 @@ internal sealed class ImportCopier
         $"{folder.ShownPath.TrimEnd('/')}/{NameText.Printable(name)}";
 
     private static string ShownInVolume(ImportJob job) =>
-        NameText.Printable(VolumePlace.Join(job.Frame.Path, job.Name));
+        NameText.Printable(EntryLocation.Join(job.Frame.Path, job.Name));
 }

@@ -153,7 +153,7 @@ internal sealed class ImportFolderLinux : ImportFolder
     private static byte[] Terminated(byte[] name) => [.. name, 0];
 
     private static SafeFileHandle Path(string path, int flags) => new(
-        Libc.OpenAt(ExportNative.AtWorkingDirectory, [.. VolumePlace.Encode(path), 0], flags, 0),
+        Libc.OpenAt(ExportNative.AtWorkingDirectory, [.. EntryLocation.Encode(path), 0], flags, 0),
         ownsHandle: true);
 
     private static byte[] ReadLink(SafeFileHandle directory, byte[] name, string shown)

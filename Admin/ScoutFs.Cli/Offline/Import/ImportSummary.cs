@@ -104,12 +104,12 @@ internal sealed class ImportSummary(CliConsole console)
     }
 
     /// <summary>Counts and reports a path that failed.</summary>
-    public void AddFailed(string sentence)
+    public void AddFailed(string message)
     {
         lock (_lock)
         {
             _failed++;
-            console.Note(sentence);
+            console.Note(message);
         }
     }
 
@@ -121,10 +121,10 @@ internal sealed class ImportSummary(CliConsole console)
     }
 
     /// <summary>Prints a note without counting it.</summary>
-    public void Note(string sentence)
+    public void Note(string message)
     {
         lock (_lock)
-            console.Note(sentence);
+            console.Note(message);
     }
 
     /// <summary>Prints the losses, then the totals.</summary>

@@ -48,7 +48,7 @@ internal sealed class TreeReader(FileSystem fs, WinFspOperations windows)
             path, OpenOptions.None, AccessRights.ReadData, 0, CancellationToken.None);
         if (status != NtStatus.Success)
             return new SeenFile(0, [], new SortedDictionary<string, string> { ["opening"] = status.ToString() });
-        var facts = opened.Facts;
+        var facts = opened.Stat;
         byte[] contents = new byte[facts.SizeBytes];
         if (contents.Length > 0)
             _ = await fs.ReadAsync(facts.Ino, 0, contents, CancellationToken.None);

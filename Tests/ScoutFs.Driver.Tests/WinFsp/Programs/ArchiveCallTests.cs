@@ -81,7 +81,7 @@ internal sealed class ArchiveCallTests : DriveFixture
         Assert.That(Call(file, ControlFunction.GetAttributes, wanted), Is.EqualTo(NtStatus.Success));
         Assert.That(await CountsAsync(ino), Is.EqualTo((0UL, 2UL)));
         Assert.That(await VersionAsync(ino), Is.EqualTo(77));
-        Assert.That(Facts(@"X:\restored").Size, Is.EqualTo(8192));
+        Assert.That(Stat(@"X:\restored").Size, Is.EqualTo(8192));
 
         // Everybody may ask for them.
         Assert.That(
@@ -175,7 +175,7 @@ internal sealed class ArchiveCallTests : DriveFixture
             { (1UL, WindowsAttributes.Pinned), (2UL, WindowsAttributes.Unpinned), (0UL, default), (0UL, default) })
         {
             Assert.That(Call(file, ControlFunction.SetPin, [number]), Is.EqualTo(NtStatus.Success));
-            Assert.That((WindowsAttributes)Facts(@"X:\a").Attributes & pins, Is.EqualTo(attribute));
+            Assert.That((WindowsAttributes)Stat(@"X:\a").Attributes & pins, Is.EqualTo(attribute));
         }
 
         Assert.That(Call(file, ControlFunction.SetPin, [3]), Is.EqualTo(NtStatus.InvalidParameter));

@@ -129,13 +129,13 @@ internal abstract class DriveFixture(bool isCached = false) : MountedFixture
         return [.. files.Select(static file => file.Name).Where(static name => name is not ("." or ".."))];
     }
 
-    protected ScoutFs.WinFsp.Host.Win32.FileInformation Facts(string name)
+    protected ScoutFs.WinFsp.Host.Win32.FileInformation Stat(string name)
     {
         Assert.That(Calls.GetFileAttributesEx(name, out var facts), Is.EqualTo(Success), name);
         return facts;
     }
 
-    protected ScoutFs.WinFsp.Host.Win32.FileInformation Facts(NtFile file)
+    protected ScoutFs.WinFsp.Host.Win32.FileInformation Stat(NtFile file)
     {
         Assert.That(Calls.GetFileInformationByHandle(file, out var facts), Is.EqualTo(Success));
         return facts;

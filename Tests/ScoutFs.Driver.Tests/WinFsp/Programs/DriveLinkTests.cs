@@ -28,7 +28,7 @@ internal sealed class DriveLinkTests : DriveFixture
     public void DirectoryLink_WhateverItsTarget_StaysOne(string target)
     {
         Expect(Calls.CreateDirectory(@"X:\target"), Calls.CreateSymbolicLink(@"X:\link", target, isDirectory: true));
-        Assert.That(Facts(@"X:\link").Attributes, Is.EqualTo(DirectoryLink));
+        Assert.That(Stat(@"X:\link").Attributes, Is.EqualTo(DirectoryLink));
         Expect(Calls.RemoveDirectory(@"X:\target"), Calls.RemoveDirectory(@"X:\link"));
     }
 
@@ -36,7 +36,7 @@ internal sealed class DriveLinkTests : DriveFixture
     public void FileLink_ToADirectory_StaysOne()
     {
         Expect(Calls.CreateDirectory(@"X:\target"), Calls.CreateSymbolicLink(@"X:\link", "target", isDirectory: false));
-        Assert.That((Facts(@"X:\link").Attributes, Facts(@"X:\link").Size), Is.EqualTo((FileLink, 0L)));
+        Assert.That((Stat(@"X:\link").Attributes, Stat(@"X:\link").Size), Is.EqualTo((FileLink, 0L)));
         Expect(Calls.DeleteFile(@"X:\link"));
     }
 
@@ -65,7 +65,7 @@ internal sealed class DriveLinkTests : DriveFixture
     {
         Expect(Calls.CreateSymbolicLink(@"X:\link", "missing", isDirectory));
         Expect(Calls.SetFileAttributes(@"X:\link", Hidden));
-        Assert.That(Facts(@"X:\link").Attributes, Is.EqualTo(Hidden | (isDirectory ? DirectoryLink : 0x400)));
+        Assert.That(Stat(@"X:\link").Attributes, Is.EqualTo(Hidden | (isDirectory ? DirectoryLink : 0x400)));
     }
 
     [Test]
@@ -75,7 +75,7 @@ internal sealed class DriveLinkTests : DriveFixture
         var link = Open(@"X:\link", ReadWrite, flags: Itself);
         var stream = Open(@"X:\link:s", ReadWrite, FileMode.CreateNew, flags: Itself);
         Expect(Calls.WriteFile(link, "data"u8, out _), Calls.WriteFile(stream, "stream"u8, out _));
-        Assert.That((Read(link), Read(stream), Facts(link).Size), Is.EqualTo(("data", "stream", 4L)));
+        Assert.That((Read(link), Read(stream), Stat(link).Size), Is.EqualTo(("data", "stream", 4L)));
         Expect(Calls.CloseHandle(stream));
         Assert.That(InodeAccess.IsSymlink(await InodeAsync(await InoAsync("link"))), Is.True);
         Assert.That(Kernel.FsControl(link, DeleteReparsePoint, SymlinkTag, []).Status, Is.Zero);

@@ -31,7 +31,7 @@ internal sealed class DriveMetadataTests : DriveFixture
         Write(@"X:\f:s", "old");
         var stream = Open(@"X:\f:s");
         Write(@"X:\f", "text");
-        Assert.That((Read(stream), Facts(stream).Size), Is.EqualTo(("old", 3L)));
+        Assert.That((Read(stream), Stat(stream).Size), Is.EqualTo(("old", 3L)));
         Assert.That(Kernel.Create(Path + ":s", new(), out _).Status, Is.EqualTo(STATUS_DELETE_PENDING));
         Expect(Calls.CloseHandle(stream));
         Assert.That(TryOpen(@"X:\f:s", out _), Is.EqualTo(FileNotFound));
@@ -84,9 +84,9 @@ internal sealed class DriveMetadataTests : DriveFixture
         Expect(Calls.SetFileTime(file, 0, 0, OldTime), Calls.CloseHandle(file));
         file = Open(@"X:\f", ReadWrite);
         Expect(Calls.SetFileTime(file, 0, 0, -1), Calls.WriteFile(file, "a"u8, out _));
-        Assert.That(Facts(file).LastWriteTime, Is.EqualTo(OldTime));
+        Assert.That(Stat(file).LastWriteTime, Is.EqualTo(OldTime));
         Expect(Calls.SetFileTime(file, 0, 0, -2), Calls.WriteFile(file, "b"u8, out _));
-        Assert.That(Facts(file).LastWriteTime, Is.GreaterThan(OldTime));
+        Assert.That(Stat(file).LastWriteTime, Is.GreaterThan(OldTime));
         Expect(Calls.CloseHandle(file));
     }
 
@@ -96,7 +96,7 @@ internal sealed class DriveMetadataTests : DriveFixture
         var file = Open(@"X:\f", ReadWrite, FileMode.CreateNew);
         Expect(Calls.SetFileTime(file, 0, 0, OldTime), Calls.SetFileTime(file, 0, 0, -2));
         Expect(Calls.WriteFile(file, "a"u8, out _), Calls.CloseHandle(file));
-        Assert.That(Facts(@"X:\f").LastWriteTime, Is.GreaterThan(OldTime));
+        Assert.That(Stat(@"X:\f").LastWriteTime, Is.GreaterThan(OldTime));
     }
 
     [Test]
@@ -105,7 +105,7 @@ internal sealed class DriveMetadataTests : DriveFixture
         const uint temporary = 0x100;
         Write(@"X:\f", "text");
         Expect(Calls.SetFileAttributes(@"X:\f", temporary));
-        Assert.That(Facts(@"X:\f").Attributes, Is.EqualTo(temporary));
+        Assert.That(Stat(@"X:\f").Attributes, Is.EqualTo(temporary));
     }
 
     [Test]

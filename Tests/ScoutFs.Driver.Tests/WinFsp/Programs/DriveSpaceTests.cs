@@ -36,7 +36,7 @@ internal sealed class DriveSpaceTests(bool isCached) : DriveFixture(isCached)
         Write(@"X:\f", "text");
         var file = Open(@"X:\f", ReadWrite);
         Assert.That(Kernel.SetEndOfFile(file, Tebibyte).Status, Is.EqualTo(STATUS_DISK_FULL));
-        Assert.That(Facts(file).Size, Is.EqualTo(4));
+        Assert.That(Stat(file).Size, Is.EqualTo(4));
         Expect(Calls.CloseHandle(file));
     }
 
@@ -79,7 +79,7 @@ internal sealed class DriveSpaceTests(bool isCached) : DriveFixture(isCached)
         Assert.That(await Fs.FallocateAsync(filler, 0, bytes, true, None), Is.EqualTo(FsError.None));
         var file = Open(@"X:\f", ReadWrite, FileMode.CreateNew);
         Assert.That(Kernel.Write(file, 0, new byte[4 << 20]).Status, Is.EqualTo(STATUS_DISK_FULL));
-        Assert.That(Facts(file).Size, Is.Zero);
+        Assert.That(Stat(file).Size, Is.Zero);
         Expect(Calls.CloseHandle(file));
     }
 
@@ -88,11 +88,11 @@ internal sealed class DriveSpaceTests(bool isCached) : DriveFixture(isCached)
     {
         Assert.That(Create(Disposition.Create, 65536, out var first), Is.Zero);
         var second = Open(@"X:\f", ReadWrite);
-        Assert.That(Facts(second).AllocationSize, Is.EqualTo(65536));
+        Assert.That(Stat(second).AllocationSize, Is.EqualTo(65536));
         Assert.That(Kernel.SetAllocation(second, 8192).Status, Is.Zero);
-        Assert.That(Facts(first!).AllocationSize, Is.EqualTo(8192));
+        Assert.That(Stat(first!).AllocationSize, Is.EqualTo(8192));
         Expect(Calls.CloseHandle(first!), Calls.CloseHandle(second));
-        Assert.That(Facts(@"X:\f").AllocationSize, Is.Zero);
+        Assert.That(Stat(@"X:\f").AllocationSize, Is.Zero);
     }
 
     [Test]
@@ -101,7 +101,7 @@ internal sealed class DriveSpaceTests(bool isCached) : DriveFixture(isCached)
         Write(@"X:\f", "text");
         ulong ino = await InoAsync("f");
         Assert.That(await Fs.FallocateAsync(ino, 0, 1 << 30, true, None), Is.EqualTo(FsError.None));
-        Assert.That(Facts(@"X:\f").AllocationSize, Is.EqualTo(1 << 30));
+        Assert.That(Stat(@"X:\f").AllocationSize, Is.EqualTo(1 << 30));
         var file = Open(@"X:\f", ReadWrite);
         Assert.That(Kernel.SetAllocation(file, 8192).Status, Is.Zero);
         Assert.That(await ExtentsAsync(ino), Is.EqualTo("0-1 1-2u"));

@@ -75,7 +75,7 @@ internal sealed class EverydayProgramTests(bool isCached) : DriveFixture(isCache
         Expect(Calls.SetFileTime(file, created, 0, written), Calls.CloseHandle(file));
         Expect(Calls.SetFileAttributes(@"X:\copy\data.bin", ReadOnly | Archive));
         _ = Calls.FindFiles(@"X:\copy\*.bin", out var found);
-        var facts = found.Single().Facts;
+        var facts = found.Single().Stat;
         Assert.That(
             (facts.Size, facts.LastWriteTime, facts.CreationTime, facts.Attributes),
             Is.EqualTo((100_000L, written, created, ReadOnly | Archive)));

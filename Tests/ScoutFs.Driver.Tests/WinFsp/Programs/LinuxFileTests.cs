@@ -21,10 +21,10 @@ internal sealed class LinuxFileTests : DriveFixture
     {
         const uint administrators = 544;
         _ = await CreateAsync("object", mode: FileMode.Regular | 0x124, uid: administrators);
-        Assert.That(Facts(@"X:\object").Attributes, Is.EqualTo(ReadOnly | Archive));
+        Assert.That(Stat(@"X:\object").Attributes, Is.EqualTo(ReadOnly | Archive));
         Assert.That(Calls.DeleteFile(@"X:\object"), Is.EqualTo(AccessDenied));
         Expect(Calls.SetFileAttributes(@"X:\object", Archive));
-        Assert.That(Facts(@"X:\object").Attributes, Is.EqualTo(Archive));
+        Assert.That(Stat(@"X:\object").Attributes, Is.EqualTo(Archive));
         Expect(Calls.DeleteFile(@"X:\object"));
     }
 
@@ -32,7 +32,7 @@ internal sealed class LinuxFileTests : DriveFixture
     public void Folder_ThatGetsANameWithADot_IsNotHidden()
     {
         Expect(Calls.CreateDirectory(@"X:\New folder"), Calls.MoveFileEx(@"X:\New folder", @"X:\.settings"));
-        Assert.That(Facts(@"X:\.settings").Attributes & Hidden, Is.Zero);
+        Assert.That(Stat(@"X:\.settings").Attributes & Hidden, Is.Zero);
     }
 
     [Test]

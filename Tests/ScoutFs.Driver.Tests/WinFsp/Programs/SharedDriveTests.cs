@@ -34,7 +34,7 @@ internal sealed class SharedDriveTests : DriveFixture
         await Task.WhenAll(calls);
         Assert.That(failed, Is.Zero);
         Assert.That(List(@"X:\*"), Has.Length.EqualTo(1));
-        Assert.That(Facts(@"X:\log.txt").Size, Is.EqualTo(4 * programs));
+        Assert.That(Stat(@"X:\log.txt").Size, Is.EqualTo(4 * programs));
     }
 
     [Test]
@@ -126,7 +126,7 @@ internal sealed class SharedDriveTests : DriveFixture
         ulong version = await VersionAsync(ino);
         _ = await Fs.ReleaseAsync(ino, 0, 8192, version, None);
         Assert.That(
-            Facts(@"X:\old").Attributes & (uint)WindowsAttributes.RecallOnDataAccess,
+            Stat(@"X:\old").Attributes & (uint)WindowsAttributes.RecallOnDataAccess,
             Is.EqualTo((uint)WindowsAttributes.RecallOnDataAccess));
         var file = Open(@"X:\old");
         byte[] read = new byte[8192];

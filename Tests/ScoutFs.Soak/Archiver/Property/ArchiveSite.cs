@@ -179,6 +179,6 @@ internal sealed class ArchiveSite : IDisposable
     {
         foreach (var process in _started)
             process.Kill();
-        _volume?.GiveUp();
+        _volume?.Abandon();
     }
 }

@@ -43,15 +43,15 @@ internal sealed class BtreeBlockChecker
     /// <summary>How much of a block is usable.</summary>
     /// <param name="ItemCount">Usable items.</param>
     /// <param name="IsComplete">No item was skipped.</param>
-    /// <param name="HasGoodOrder">Keys are ascending, so a parent's keys define its children's ranges.</param>
-    /// <param name="HasGoodRange">All keys are within the range of the block's position.</param>
-    public readonly record struct Verdict(int ItemCount, bool IsComplete, bool HasGoodOrder, bool HasGoodRange);
+    /// <param name="IsOrdered">Keys are ascending, so a parent's keys define its children's ranges.</param>
+    /// <param name="IsInRange">All keys are within the range of the block's position.</param>
+    public readonly record struct Verdict(int ItemCount, bool IsComplete, bool IsOrdered, bool IsInRange);
 
     /// <summary>Checks a block whose header has been verified.</summary>
     /// <param name="block">65536 bytes.</param>
     /// <param name="place">Its position in the tree.</param>
     /// <param name="order">Receives the byte offsets of the usable items: in ascending key order for a leaf, and for a
-    /// parent with <see cref="Verdict.HasGoodOrder"/>. Must hold <see cref="BtreeShape.MaxParentItems"/>
+    /// parent with <see cref="Verdict.IsOrdered"/>. Must hold <see cref="BtreeShape.MaxParentItems"/>
     /// elements.</param>
     public Verdict Check(ReadOnlySpan<byte> block, in Place place, Span<ushort> order)
     {
@@ -238,22 +238,22 @@ internal sealed class BtreeBlockChecker
     {
         if (order.Length == 0)
             return true;
-        bool isGood = true;
+        bool isValid = true;
         ref readonly var first = ref KeyAt(block, order[0]);
         ref readonly var last = ref KeyAt(block, order[^1]);
         if (first < place.Start)
         {
             Report("I25", $"Key {first} is less than {place.Start}, where the block's range starts.");
-            isGood = false;
+            isValid = false;
         }
 
         if (last > place.End)
         {
             Report("I25", $"Key {last} is greater than {place.End}, where the block's range ends.");
-            isGood = false;
+            isValid = false;
         }
 
-        return isGood;
+        return isValid;
     }
 
     private void CheckRightSpine(ReadOnlySpan<byte> block, ReadOnlySpan<ushort> order)
@@ -317,7 +317,7 @@ internal sealed class BtreeBlockChecker
     private bool CheckItems(ReadOnlySpan<byte> block, int nrItems, int level, out bool hasKeyPad)
     {
         hasKeyPad = false;
-        bool isGood = true;
+        bool isValid = true;
         int itemsEnd = BtreeBlock.OffsetOf(nrItems);
         int valueEnd = BtreeBlockBuilder.ValueEnd(level);
         Array.Clear(_valueUnits);
@@ -346,10 +346,10 @@ internal sealed class BtreeBlockChecker
                 MarkOverlapping(items, i);
             }
 
-            isGood &= !_isUnusable[i];
+            isValid &= !_isUnusable[i];
         }
 
-        return isGood;
+        return isValid;
     }
 
     private bool CheckValue(in BtreeItem item, int itemsEnd, int valueEnd)
@@ -451,7 +451,7 @@ internal sealed class BtreeBlockChecker
             return true;
         }
 
-        bool isGood = true;
+        bool isValid = true;
         var view = new BtreeBlock(block);
         foreach (ushort offset in order)
         {
@@ -459,7 +459,7 @@ internal sealed class BtreeBlockChecker
             ref readonly var key = ref KeyAt(block, offset);
             if (view.FindInLeaf(key) == offset || (hasKeyPad && !key.HasZeroPad))
                 continue;
-            if (isGood && isReported)
+            if (isValid && isReported)
             {
                 Report(
                     "I33",
@@ -467,10 +467,10 @@ internal sealed class BtreeBlockChecker
             }
 
             _isUnusable[IndexOfOffset(offset)] = true;
-            isGood = false;
+            isValid = false;
         }
 
-        return isGood;
+        return isValid;
     }
 
     private int KeepUsable(Span<ushort> order, ref bool isComplete)

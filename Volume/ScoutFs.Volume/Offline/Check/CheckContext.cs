@@ -79,7 +79,7 @@ internal sealed class CheckContext : IDisposable
     public CheckContext Quietly() => new(
         Meta,
         Super,
-        SilentFindings.Instance,
+        NullFindingSink.Instance,
         new CheckOptions { CacheBytes = 4 << 20 },
         new MetaAccounting(Accounting.TotalBlocks),
         sources: 1,
@@ -184,10 +184,10 @@ internal sealed class CheckContext : IDisposable
 }
 
 /// <summary>Discards findings. Used by repeat passes, whose findings have already been reported.</summary>
-internal sealed class SilentFindings : IFindingSink
+internal sealed class NullFindingSink : IFindingSink
 {
     /// <summary>The one instance; it has no state.</summary>
-    public static readonly SilentFindings Instance = new();
+    public static readonly NullFindingSink Instance = new();
 
     /// <inheritdoc/>
     public void Report(

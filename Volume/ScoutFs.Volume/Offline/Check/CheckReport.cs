@@ -103,14 +103,14 @@ public sealed class CheckReport : IFindingSink
     }
 
     /// <summary>Records that something could not be checked and why. Ignores duplicates.</summary>
-    internal void AddNotChecked(string sentence)
+    internal void AddNotChecked(string message)
     {
-        if (!_notChecked.Contains(sentence))
-            _notChecked.Add(sentence);
+        if (!_notChecked.Contains(message))
+            _notChecked.Add(message);
     }
 
     /// <summary>Records an informational message.</summary>
-    internal void AddNote(string sentence) => _notes.Add(sentence);
+    internal void AddNote(string message) => _notes.Add(message);
 
     /// <summary>Sets a statistic.</summary>
     internal void SetStatistic(string name, long value) => _statistics[name] = value;

@@ -222,10 +222,10 @@ internal sealed class CheckedTreeWalk : IDisposable
         level.ReadAheadTo = 0;
         var verdict = _checker.Check(lease.Bytes, level.Place, level.Order);
         level.Count = verdict.ItemCount;
-        level.HasGoodOrder = verdict.HasGoodOrder;
+        level.IsOrdered = verdict.IsOrdered;
 
         // Out-of-range keys were reported for this block. Do not report them again for its children.
-        if (!verdict.HasGoodRange)
+        if (!verdict.IsInRange)
             level.Place = level.Place with { Start = ItemKey.Min, End = ItemKey.Max };
         if (!verdict.IsComplete)
             Lose();
@@ -274,10 +274,10 @@ internal sealed class CheckedTreeWalk : IDisposable
 
         // Keys that are out of order, and a right edge that is not all ones, were reported for this block. Do not use
         // them as bounds for the children.
-        var start = level.Index == 0 || !level.HasGoodOrder
+        var start = level.Index == 0 || !level.IsOrdered
             ? level.Place.Start
             : KeyAt(bytes, level.Order[level.Index - 1]).Next();
-        var end = isRightSpine || !level.HasGoodOrder ? level.Place.End : item.Key;
+        var end = isRightSpine || !level.IsOrdered ? level.Place.End : item.Key;
         ReadAhead(level, bytes);
         SetPending(
             Disk.Ref<BlockRef>(bytes, item.ValOff),
@@ -309,7 +309,7 @@ internal sealed class CheckedTreeWalk : IDisposable
         public BlockLease Lease;
         public BtreeBlockChecker.Place Place;
         public int Count;
-        public bool HasGoodOrder;
+        public bool IsOrdered;
         public int Index;
         public int ReadAheadTo;
     }

@@ -36,7 +36,7 @@ internal sealed class MetaAccounting
     public IReadOnlyCollection<ulong> Doubles => _doubles;
 
     /// <summary>Number of blocks with multiple owners beyond the recorded ones.</summary>
-    public ulong DoublesNotKept { get; private set; }
+    public ulong DoublesOmitted { get; private set; }
 
     /// <summary>Creates an accounting for another pass that records the owners of the given blocks.</summary>
     public static MetaAccounting Watch(ulong totalBlocks, IEnumerable<ulong> blocks)
@@ -145,6 +145,6 @@ internal sealed class MetaAccounting
         if (_doubles.Count < MaxDoubles)
             _ = _doubles.Add(blkno);
         else
-            DoublesNotKept++;
+            DoublesOmitted++;
     }
 }

@@ -223,10 +223,10 @@ internal sealed class SrchFileCheck
         {
         }
 
-        bool isGood = file.Height == 0
+        bool isValid = file.Height == 0
             ? file.Ref.IsNone && file.Blocks == 0
             : !file.Ref.IsNone && file.Blocks > 0 && file.Height == needed;
-        if (!isGood)
+        if (!isValid)
         {
             _context.Findings.Report(
                 "I70",
@@ -236,7 +236,7 @@ internal sealed class SrchFileCheck
                 + "inconsistent.");
         }
 
-        return isGood;
+        return isValid;
     }
 
     private void LoseBlocks(bool hasEntries)
@@ -365,7 +365,7 @@ internal sealed class SrchFileCheck
                 CultureInfo.InvariantCulture, $"logical block {logicalBlock}, block {header.Header.Blkno.Value}");
             var encoded = block[Disk.SizeOf<SrchLeafHeader>()..];
             var previous = default(SrchEntry);
-            var least = default(SrchEntry);
+            var min = default(SrchEntry);
             var greatest = default(SrchEntry);
             int at = 0;
             bool isMinimal = true;
@@ -385,7 +385,7 @@ internal sealed class SrchFileCheck
                 isMinimal &= SrchEntryCodec.Encode(_encoded, before, previous) >= bytes;
                 at += bytes;
                 isOrdered &= _total == 0 || SrchEntry.Compare(_last, previous) <= 0;
-                least = i == 0 || SrchEntry.Compare(previous, least) < 0 ? previous : least;
+                min = i == 0 || SrchEntry.Compare(previous, min) < 0 ? previous : min;
                 greatest = i == 0 || SrchEntry.Compare(previous, greatest) > 0 ? previous : greatest;
                 _last = previous;
                 _least = _total == 0 || SrchEntry.Compare(previous, _least) < 0 ? previous : _least;
@@ -405,7 +405,7 @@ internal sealed class SrchFileCheck
                     FindingSeverity.Warning);
             if (_isSorted && !isOrdered)
                 _findings.Report("I73", _structure, where, "The entries of a sorted file do not ascend.");
-            CheckBounds(header, where, least, greatest, previous);
+            CheckBounds(header, where, min, greatest, previous);
         }
 
         public void Finish(in SrchFile file)
@@ -431,7 +431,7 @@ internal sealed class SrchFileCheck
         }
 
         private void CheckBounds(
-            in SrchLeafHeader header, string where, in SrchEntry least, in SrchEntry greatest, in SrchEntry tail)
+            in SrchLeafHeader header, string where, in SrchEntry min, in SrchEntry greatest, in SrchEntry tail)
         {
             if (header.EntryNr == 0)
             {
@@ -442,13 +442,13 @@ internal sealed class SrchFileCheck
 
             if (header.Tail != tail)
                 _findings.Report("I74", _structure, where, $"The tail is {header.Tail}, the last entry {tail}.");
-            if (header.First != least || header.Last != greatest)
+            if (header.First != min || header.Last != greatest)
             {
                 _findings.Report(
                     "I74",
                     _structure,
                     where,
-                    $"The block's bounds are {header.First} to {header.Last}, its entries go from {least} to "
+                    $"The block's bounds are {header.First} to {header.Last}, its entries go from {min} to "
                     + $"{greatest}.");
             }
         }

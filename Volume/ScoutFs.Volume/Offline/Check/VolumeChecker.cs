@@ -66,7 +66,7 @@ public sealed class VolumeChecker : ICheckPasses
     /// <inheritdoc/>
     async ValueTask ICheckPasses.PassItemsAsync(IItemSink sink, CancellationToken cancellationToken)
     {
-        using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
+        using var context = NewContext(NullFindingSink.Instance, new MetaAccounting(_super.TotalMetaBlocks));
         context.Enter("identifying differences between items");
         using var pass = new ItemPass(context, _logs, _mergeSeq, sink);
         _ = await pass.RunAsync(cancellationToken);
@@ -75,7 +75,7 @@ public sealed class VolumeChecker : ICheckPasses
     /// <inheritdoc/>
     async ValueTask ICheckPasses.PassSrchEntriesAsync(ISrchEntrySink sink, CancellationToken cancellationToken)
     {
-        using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
+        using var context = NewContext(NullFindingSink.Instance, new MetaAccounting(_super.TotalMetaBlocks));
         context.Enter("identifying differences between srch entries");
         await CheckSrchAsync(context, new AllocatorCheck(context, _prng.Fork("srch"), null), sink, cancellationToken);
     }
@@ -241,7 +241,7 @@ public sealed class VolumeChecker : ICheckPasses
         if (accounting.Doubles.Count > 0)
         {
             var watch = MetaAccounting.Watch(accounting.TotalBlocks, accounting.Doubles);
-            using var second = NewContext(SilentFindings.Instance, watch);
+            using var second = NewContext(NullFindingSink.Instance, watch);
             await WalkAllAsync(
                 second, IgnoreItems.Instance, IgnoreItems.Instance, static (_, _, _) => { }, false, cancellationToken);
             foreach (ulong blkno in accounting.Doubles)
@@ -254,13 +254,13 @@ public sealed class VolumeChecker : ICheckPasses
             }
         }
 
-        if (accounting.DoublesNotKept > 0)
+        if (accounting.DoublesOmitted > 0)
         {
             _report.Report(
                 "I60",
                 "metadata device",
                 string.Empty,
-                $"{accounting.DoublesNotKept} more blocks have more than one owner.");
+                $"{accounting.DoublesOmitted} more blocks have more than one owner.");
         }
 
         if (!context.MetaBlocksLost)
@@ -296,10 +296,10 @@ public sealed class VolumeChecker : ICheckPasses
 
     private async ValueTask PassDataAsync(Action<ulong, ulong, string> onExtent, CancellationToken cancellationToken)
     {
-        using var context = NewContext(SilentFindings.Instance, new MetaAccounting(_super.TotalMetaBlocks));
+        using var context = NewContext(NullFindingSink.Instance, new MetaAccounting(_super.TotalMetaBlocks));
         context.Enter("identifying owners of data blocks");
         var files = new FsItemsCheck(
-            _super, SilentFindings.Instance, new NamedExtentSink(onExtent), _prng.Fork("naming"));
+            _super, NullFindingSink.Instance, new NamedExtentSink(onExtent), _prng.Fork("naming"));
         await WalkAllAsync(context, files, IgnoreItems.Instance, onExtent, isFirst: false, cancellationToken);
     }
 

@@ -190,8 +190,8 @@ public sealed record FormatPlan
 
         if (bytes >= MinDeviceBytes)
             return;
-        string least = SizeText.OfCount(MinDeviceBytes, 1);
-        string text = $"{SizeText.OfCount(bytes, 1)} too small for min {least} {role} device";
+        string min = SizeText.OfCount(MinDeviceBytes, 1);
+        string text = $"{SizeText.OfCount(bytes, 1)} too small for min {min} {role} device";
         if (!request.AllowSmall)
         {
             throw new VolumeException(
@@ -203,14 +203,14 @@ public sealed record FormatPlan
 
     private static void RequireZone(ulong zone, ulong dataBlocks)
     {
-        ulong least = Math.Max(MinZoneBlocks, (dataBlocks + FormatConstants.DataZones - 1) / FormatConstants.DataZones);
-        if (zone >= least && zone <= dataBlocks)
+        ulong min = Math.Max(MinZoneBlocks, (dataBlocks + FormatConstants.DataZones - 1) / FormatConstants.DataZones);
+        if (zone >= min && zone <= dataBlocks)
             return;
         throw new VolumeException(
             FsError.Invalid,
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"data_alloc_zone_blocks {zone} is outside {least} to {dataBlocks}: zones have at least 4 GiB, ")
+                $"data_alloc_zone_blocks {zone} is outside {min} to {dataBlocks}: zones have at least 4 GiB, ")
             + $"there are at most {FormatConstants.DataZones} of them, and none is larger than the data device.");
     }
 

@@ -104,12 +104,12 @@ public sealed class FilePieceReader
         }
     }
 
-    private int WholeBlocks(ulong countBytes)
+    private int WholeBlocks(ulong byteCount)
     {
         const ulong BlockBytes = FormatConstants.SmallBlockBytes;
-        return countBytes >= (ulong)_pieceBytes
+        return byteCount >= (ulong)_pieceBytes
             ? _pieceBytes
-            : (int)((countBytes + BlockBytes - 1) / BlockBytes * BlockBytes);
+            : (int)((byteCount + BlockBytes - 1) / BlockBytes * BlockBytes);
     }
 
     /// <summary>A buffer and what is being read into it.</summary>

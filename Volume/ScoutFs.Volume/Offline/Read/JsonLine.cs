@@ -29,7 +29,7 @@ public sealed class JsonLine
 
     /// <summary>Truncates the buffer to the start of a line.</summary>
     /// <param name="lengthBytes">The value of <see cref="WrittenBytes"/> at the start of that line.</param>
-    public void CutTo(int lengthBytes)
+    public void TruncateTo(int lengthBytes)
     {
         byte[] kept = _bytes.WrittenSpan[..lengthBytes].ToArray();
         _bytes.ResetWrittenCount();

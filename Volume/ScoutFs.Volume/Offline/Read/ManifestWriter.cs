@@ -121,7 +121,7 @@ public sealed class ManifestWriter
         }
         catch (VolumeException failure) when (!_hasFlushedPart)
         {
-            _line.CutTo(lineStart);
+            _line.TruncateTo(lineStart);
             _ = _hash.GetHashAndReset(_digest);
             onProblem(new VolumeException(
                 failure.Error, $"{NameText.Printable(walk.Path.Span)}: {failure.Message}", failure.Fault));

@@ -68,8 +68,8 @@ public sealed partial class VolumeReader
         ulong last = key.Second;
         ulong count = key.Third;
         var extent = new FileExtent(last - count + 1, item.Blkno, count, item.Flags);
-        bool isGood = extent.IsValid(_volume.Super.TotalDataBlocks) && extent.LogicalBlock >= previousEnd;
-        return isGood
+        bool isValid = extent.IsValid(_volume.Super.TotalDataBlocks) && extent.LogicalBlock >= previousEnd;
+        return isValid
             ? extent
             : throw Damage(
                 new Corruption(CorruptionSite.ExtentShape, _cursor.LeafBlkno, previousEnd, last),

@@ -84,33 +84,33 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
 
         // Order matters: entries explain link counts, link counts explain orphans, and all three explain the inode
         // count.
-        differences.Entries.Judge(_findings);
+        differences.Entries.Evaluate(_findings);
         differences.Inodes.Finish();
-        JudgeSuspicions(differences);
-        differences.Inodes.Judge(_findings);
-        differences.XattrIndex.Judge(_findings);
-        differences.Totals.Judge(_findings);
-        differences.Srch.Judge(_findings);
-        JudgeInodeCount(scope.ExpectedInodes);
+        ResolveDeferred(differences);
+        differences.Inodes.Evaluate(_findings);
+        differences.XattrIndex.Evaluate(_findings);
+        differences.Totals.Evaluate(_findings);
+        differences.Srch.Evaluate(_findings);
+        VerifyInodeCount(scope.ExpectedInodes);
     }
 
-    private void JudgeSuspicions(ItemsCrossDifferences differences)
+    private void ResolveDeferred(ItemsCrossDifferences differences)
     {
         foreach (var suspicion in _findings.Suspicions)
         {
             if (suspicion.Kind == DeferredFindingKind.Links)
-                JudgeLinks(suspicion, differences);
+                VerifyLinks(suspicion, differences);
             else if (Holds(suspicion, differences.Entries))
                 Report(suspicion, suspicion.What!, suspicion.Severity);
         }
 
-        if (_findings.SuspicionsNotKept > 0)
+        if (_findings.DeferredOmitted > 0)
         {
             _findings.Report(
                 "I94",
                 "file system items",
                 string.Empty,
-                $"Something is missing or miscounted in {_findings.SuspicionsNotKept} more places than are listed.");
+                $"Something is missing or miscounted in {_findings.DeferredOmitted} more places than are listed.");
         }
     }
 
@@ -132,14 +132,14 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
         }
     }
 
-    private void JudgeLinks(DeferredFinding suspicion, ItemsCrossDifferences differences)
+    private void VerifyLinks(DeferredFinding suspicion, ItemsCrossDifferences differences)
     {
         long missing = differences.Entries.MissingBackrefsOf(suspicion.Ino);
-        var verdict = suspicion.Links.Judge(missing, differences.Inodes.HasStrayOrphan(suspicion.Ino));
+        var verdict = suspicion.Links.Evaluate(missing, differences.Inodes.HasStrayOrphan(suspicion.Ino));
         if (verdict == LinksVerdict.Right)
             return;
         bool isLeak = verdict == LinksVerdict.NeverLinked;
-        _findings.Blame(
+        _findings.AddDefect(
             suspicion.Ino, isLeak ? KnownInodeDefects.Links | KnownInodeDefects.NeverLinked : KnownInodeDefects.Links);
         var severity = isLeak ? FindingSeverity.Warning : FindingSeverity.Error;
         Report(suspicion, suspicion.Links.Describe(verdict, missing), severity);
@@ -148,7 +148,7 @@ public sealed class FsItemsCheck : IItemSink, ISrchEntrySink
     private void Report(DeferredFinding suspicion, string what, FindingSeverity severity) =>
         _findings.Report(suspicion.Invariant, suspicion.Structure, suspicion.Where, what, severity);
 
-    private void JudgeInodeCount(ulong expected)
+    private void VerifyInodeCount(ulong expected)
     {
         ulong seen = InodesSeen;
         if (IsExpected(seen) || IsExpected(seen - _findings.UncountedInodes))

@@ -117,7 +117,7 @@ internal sealed class ItemPass : IDisposable
         var winner = _sources[_heap[0]];
         var key = winner.Key;
         bool isTotal = key.Zone == KeyZone.XattrTotal;
-        bool isGood = true;
+        bool isValid = true;
         var sum = default(TotalsSum);
         ulong seq = 0;
         int versions = 0;
@@ -137,12 +137,12 @@ internal sealed class ItemPass : IDisposable
             }
 
             if (isTotal)
-                isGood &= AddTotal(ref sum, source, item.Seq);
+                isValid &= AddTotal(ref sum, source, item.Seq);
             _toMove[_toMoveCount++] = index;
         }
 
         if (isTotal)
-            DeliverTotal(key, seq, sum, isGood);
+            DeliverTotal(key, seq, sum, isValid);
         else if ((winner.Walk.Item.Flags & BtreeItem.FlagDeletion) == 0)
             Deliver(key, seq, winner.Walk.Value);
     }
@@ -154,9 +154,9 @@ internal sealed class ItemPass : IDisposable
         _sink.OnItem(key, seq, value);
     }
 
-    private void DeliverTotal(in ItemKey key, ulong seq, in TotalsSum sum, bool isGood)
+    private void DeliverTotal(in ItemKey key, ulong seq, in TotalsSum sum, bool isValid)
     {
-        if (!isGood)
+        if (!isValid)
             return;
         var result = sum.Result();
         if (result.Total == 0 && result.Count == 0)

@@ -81,7 +81,7 @@ internal sealed class ItemsCrossDifferences : ItemsCrossReferences, ISrchEntrySi
 
     /// <inheritdoc/>
     public override void EntryItem(
-        EntryItemKind kind, in EntryPlace place, EntryDefects defects, ReadOnlySpan<byte> value)
+        EntryItemKind kind, in EntryIdentity place, EntryDefects defects, ReadOnlySpan<byte> value)
     {
         if (Entries.IsSelected(EntryBucket(place)))
             Entries.Add(kind, place, defects, value, EntryValueDigest(place.Ino, value));

@@ -56,7 +56,7 @@ internal sealed class ItemsCrossFingerprints : ItemsCrossReferences
 
     /// <inheritdoc/>
     public override void EntryItem(
-        EntryItemKind kind, in EntryPlace place, EntryDefects defects, ReadOnlySpan<byte> value)
+        EntryItemKind kind, in EntryIdentity place, EntryDefects defects, ReadOnlySpan<byte> value)
     {
         ulong entry = EntryDigest(place);
         ulong digest = EntryValueDigest(entry ^ place.Ino, value);

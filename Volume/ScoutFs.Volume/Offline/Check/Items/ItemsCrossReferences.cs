@@ -51,7 +51,7 @@ internal enum EntryDefects : byte
 /// <param name="Pos">The position in the directory, from the key.</param>
 /// <param name="Ino">The target inode: from the key for back references, otherwise from the value.</param>
 /// <param name="KeyHash">The hash in a dirent's key, else 0.</param>
-internal readonly record struct EntryPlace(ulong Dir, ulong Pos, ulong Ino, ulong KeyHash = 0);
+internal readonly record struct EntryIdentity(ulong Dir, ulong Pos, ulong Ino, ulong KeyHash = 0);
 
 /// <summary>
 /// Receives both sides of every cross-reference: the items that exist, and the items that other items require. In a
@@ -81,7 +81,7 @@ internal abstract class ItemsCrossReferences
     /// <param name="defects">Defects of the item itself.</param>
     /// <param name="value">Its value.</param>
     public abstract void EntryItem(
-        EntryItemKind kind, in EntryPlace place, EntryDefects defects, ReadOnlySpan<byte> value);
+        EntryItemKind kind, in EntryIdentity place, EntryDefects defects, ReadOnlySpan<byte> value);
 
     /// <summary>Records an existing inode index item.</summary>
     public abstract void IndexItem(byte type, ulong seq, ulong ino);
@@ -114,10 +114,10 @@ internal abstract class ItemsCrossReferences
     public abstract void SrchNeed(in SrchEntry entry);
 
     /// <summary>Returns the bucket for all items of one directory entry.</summary>
-    protected int EntryBucket(in EntryPlace place) => MultisetFingerprint.BucketOf(EntryDigest(place));
+    protected int EntryBucket(in EntryIdentity place) => MultisetFingerprint.BucketOf(EntryDigest(place));
 
     /// <summary>Returns the digest of an entry's directory and position.</summary>
-    protected ulong EntryDigest(in EntryPlace place) => _digest.Of(place.Dir, place.Pos);
+    protected ulong EntryDigest(in EntryIdentity place) => _digest.Of(place.Dir, place.Pos);
 
     /// <summary>Returns the digest of an entry item's value, excluding its unused bytes.</summary>
     protected ulong EntryValueDigest(ulong seed, ReadOnlySpan<byte> value)

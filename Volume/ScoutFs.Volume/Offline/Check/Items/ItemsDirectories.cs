@@ -114,7 +114,7 @@ internal sealed class ItemsDirectories
     public void OnBackref(in ItemKey key, ReadOnlySpan<byte> value)
     {
         _backrefs++;
-        var place = new EntryPlace(key.Second, key.Third, key.First);
+        var place = new EntryIdentity(key.Second, key.Third, key.First);
         var defects = key.Fourth == 0 ? EntryDefects.None : EntryDefects.KeyRest;
         if (!IsLengthRight(key, value))
         {
@@ -158,7 +158,7 @@ internal sealed class ItemsDirectories
             _group.Ino == FormatConstants.RootIno,
             isEmpty,
             isEmpty && !hasExtents && (_group.Inode.Size == 0 || _group.TypeBits == FileMode.Symlink));
-        if (links.Judge() != LinksVerdict.Right)
+        if (links.Evaluate() != LinksVerdict.Right)
             SuspectLinks(links);
         if (isUnclear)
             return;
@@ -244,7 +244,7 @@ internal sealed class ItemsDirectories
     {
         ulong ino = _group.Ino;
         if (_otherTypeBackrefs == _typedBackrefs)
-            _findings.Blame(ino, KnownInodeDefects.TypeUnclear);
+            _findings.AddDefect(ino, KnownInodeDefects.TypeUnclear);
         string byMode = ItemsGroup.NameOfType(ItemsGroup.TypeOf(_group.TypeBits));
         string others = _otherTypeBackrefs == 1 ? string.Empty : $" So do {_otherTypeBackrefs - 1} more entries.";
         _findings.Suspect(new DeferredFinding(

@@ -42,7 +42,7 @@ internal sealed class ItemsEntryDifferences
 
     /// <summary>Records one item of an entry.</summary>
     public void Add(
-        EntryItemKind kind, in EntryPlace place, EntryDefects defects, ReadOnlySpan<byte> value, ulong digest)
+        EntryItemKind kind, in EntryIdentity place, EntryDefects defects, ReadOnlySpan<byte> value, ulong digest)
     {
         ref var state = ref _table.At(new EntryId(place.Dir, place.Pos));
         ref var side = ref state.Sides[(int)kind];
@@ -87,7 +87,7 @@ internal sealed class ItemsEntryDifferences
     }
 
     /// <summary>Reports all entries that do not agree.</summary>
-    public void Judge(ItemsFindings findings)
+    public void Evaluate(ItemsFindings findings)
     {
         _table.Finish();
         foreach (var (id, state) in _table.Kept)

@@ -108,7 +108,7 @@ internal sealed class ItemsFindings
     public IReadOnlyList<DeferredFinding> Suspicions => _suspicions;
 
     /// <summary>Number of deferred findings that were only counted.</summary>
-    public ulong SuspicionsNotKept { get; private set; }
+    public ulong DeferredOmitted { get; private set; }
 
     /// <summary>Number of inodes that findings refer to but that have no inode item.</summary>
     public ulong MissingInodes { get; set; }
@@ -137,7 +137,7 @@ internal sealed class ItemsFindings
         if (_suspicions.Count < MaxSuspicions)
             _suspicions.Add(suspicion);
         else
-            SuspicionsNotKept++;
+            DeferredOmitted++;
     }
 
     /// <summary>Defers a finding that is valid only if all items were readable.</summary>
@@ -150,17 +150,17 @@ internal sealed class ItemsFindings
         Suspect(new DeferredFinding(DeferredFindingKind.Plain, invariant, structure, where, what, severity));
 
     /// <summary>Records a defect of an inode.</summary>
-    public void Blame(ulong ino, KnownInodeDefects fault)
+    public void AddDefect(ulong ino, KnownInodeDefects fault)
     {
         if (_blame.TryGetValue(ino, out var faults) || _blame.Count < MaxBlamed)
             _blame[ino] = faults | fault;
     }
 
     /// <summary>Records that an xattr's name or value is unreadable.</summary>
-    public void BlameXattr(ulong ino)
+    public void AddXattrDefect(ulong ino)
     {
         UnknownXattrs++;
-        Blame(ino, KnownInodeDefects.XattrUnknown);
+        AddDefect(ino, KnownInodeDefects.XattrUnknown);
     }
 
     /// <summary>Returns true if the inode has any of the given defects.</summary>

@@ -85,15 +85,15 @@ internal sealed class ItemsInodeDifferences
     }
 
     /// <summary>Reports all inconsistent inodes, except where another finding is the cause.</summary>
-    public void Judge(ItemsFindings findings)
+    public void Evaluate(ItemsFindings findings)
     {
         foreach (var (id, state) in _table.Kept)
         {
             // Every inode that can be read needs to be in the index.
             if (state.Meta.IsNeeded)
-                JudgeInode(findings, id.Ino, state);
+                VerifyInode(findings, id.Ino, state);
             else if (!findings.HasFault(id.Ino, KnownInodeDefects.Missing | KnownInodeDefects.Unreadable))
-                JudgeNoInode(findings, id.Ino, state);
+                VerifyNoInode(findings, id.Ino, state);
         }
 
         if (_table.IsIncomplete)
@@ -110,7 +110,7 @@ internal sealed class ItemsInodeDifferences
         return ref state.Data;
     }
 
-    private static void JudgeInode(ItemsFindings findings, ulong ino, in InodeState state)
+    private static void VerifyInode(ItemsFindings findings, ulong ino, in InodeState state)
     {
         // Linux scoutfs indexes and counts a new inode only after it has added the directory entry.
         if (findings.HasFault(ino, KnownInodeDefects.NeverLinked) && state.Meta.Items + state.Data.Items == 0)
@@ -120,9 +120,9 @@ internal sealed class ItemsInodeDifferences
         }
 
         if (!findings.HasFault(ino, KnownInodeDefects.MetaSeq))
-            JudgeIndex(findings, ino, KeyType.MetaSeq, state.Meta);
+            VerifyIndex(findings, ino, KeyType.MetaSeq, state.Meta);
         if (!findings.HasFault(ino, KnownInodeDefects.DataSeq | KnownInodeDefects.TypeUnclear))
-            JudgeIndex(findings, ino, KeyType.DataSeq, state.Data);
+            VerifyIndex(findings, ino, KeyType.DataSeq, state.Data);
 
         // If the link count is wrong, the orphan item may well be right. An nlink that was corrupted to or from 0 is
         // therefore reported as I94. I98 is reported only for a missing or extra orphan item when the entries and the
@@ -148,7 +148,7 @@ internal sealed class ItemsInodeDifferences
             FindingSeverity.Warning);
     }
 
-    private static void JudgeIndex(ItemsFindings findings, ulong ino, byte type, in IndexSide side)
+    private static void VerifyIndex(ItemsFindings findings, ulong ino, byte type, in IndexSide side)
     {
         if (side.IsRight)
             return;
@@ -177,7 +177,7 @@ internal sealed class ItemsInodeDifferences
         findings.Report("I97", structure, where, what);
     }
 
-    private static void JudgeNoInode(ItemsFindings findings, ulong ino, in InodeState state)
+    private static void VerifyNoInode(ItemsFindings findings, ulong ino, in InodeState state)
     {
         bool hasIndex = state.Meta.Items + state.Data.Items > 0;
         if (state.HasOrphan && hasIndex)

@@ -59,7 +59,7 @@ internal sealed class ItemsInodes
             CountUnissued(key.First);
         if (value.Length < InodeItem.Version1Bytes)
         {
-            _findings.Blame(key.First, KnownInodeDefects.Unreadable);
+            _findings.AddDefect(key.First, KnownInodeDefects.Unreadable);
             return;
         }
 
@@ -139,7 +139,7 @@ internal sealed class ItemsInodes
     private void SuspectMissing()
     {
         ulong ino = _group.Ino;
-        _findings.Blame(ino, KnownInodeDefects.Missing);
+        _findings.AddDefect(ino, KnownInodeDefects.Missing);
         string items = _group.AttachedItems == 1 ? "1 item belongs" : $"{_group.AttachedItems} items belong";
         string root = ino == FormatConstants.RootIno ? "The root directory" : "The inode";
         _findings.Suspect(new DeferredFinding(
@@ -175,7 +175,7 @@ internal sealed class ItemsInodes
 
     private void ReportMode(in ItemKey key)
     {
-        _findings.Blame(_group.Ino, KnownInodeDefects.TypeUnclear);
+        _findings.AddDefect(_group.Ino, KnownInodeDefects.TypeUnclear);
         string octal = Convert.ToString(_group.Inode.Mode.Value, 8);
         _findings.Report(
             "I91",
@@ -186,7 +186,7 @@ internal sealed class ItemsInodes
 
     private void ReportRootType()
     {
-        _findings.Blame(_group.Ino, KnownInodeDefects.TypeUnclear);
+        _findings.AddDefect(_group.Ino, KnownInodeDefects.TypeUnclear);
         string type = ItemsGroup.NameOfType(ItemsGroup.TypeOf(_group.TypeBits));
         _findings.Report(
             "I94",
@@ -200,9 +200,9 @@ internal sealed class ItemsInodes
         ulong ino = _group.Ino;
         bool isMeta = _group.Inode.MetaSeq > _superSeq;
         if (isMeta)
-            _findings.Blame(ino, KnownInodeDefects.MetaSeq);
+            _findings.AddDefect(ino, KnownInodeDefects.MetaSeq);
         if (_group.Inode.DataSeq > _superSeq)
-            _findings.Blame(ino, KnownInodeDefects.DataSeq);
+            _findings.AddDefect(ino, KnownInodeDefects.DataSeq);
         if (_futureSeqs++ == 0)
         {
             _futureSeqExample = isMeta

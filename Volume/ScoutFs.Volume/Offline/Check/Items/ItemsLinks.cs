@@ -40,10 +40,10 @@ internal readonly record struct ItemsLinks(
     /// <summary>Checks the link count.</summary>
     /// <param name="missingBackrefs">Missing back references minus extra ones.</param>
     /// <param name="hasOrphanItem">Whether the inode has an orphan item.</param>
-    public LinksVerdict Judge(long missingBackrefs = 0, bool hasOrphanItem = false)
+    public LinksVerdict Evaluate(long missingBackrefs = 0, bool hasOrphanItem = false)
     {
         ulong links = Backrefs + (ulong)missingBackrefs;
-        var verdict = IsDirectory ? JudgeDirectory(links) : JudgeOther(links);
+        var verdict = IsDirectory ? VerifyDirectory(links) : VerifyOther(links);
         if (verdict == LinksVerdict.Right || (IsTypeUnclear && IsRightAsOther(links)))
             return LinksVerdict.Right;
 
@@ -57,7 +57,7 @@ internal readonly record struct ItemsLinks(
 
     /// <summary>Returns a human-readable description of the problem.</summary>
     /// <param name="verdict">The verdict, not <see cref="LinksVerdict.Right"/>.</param>
-    /// <param name="missingBackrefs">As for <see cref="Judge"/>.</param>
+    /// <param name="missingBackrefs">As for <see cref="Evaluate"/>.</param>
     public string Describe(LinksVerdict verdict, long missingBackrefs = 0)
     {
         ulong links = Backrefs + (ulong)missingBackrefs;
@@ -89,9 +89,9 @@ internal readonly record struct ItemsLinks(
 
     private static string LowerFirst(string text) => char.ToLowerInvariant(text[0]) + text[1..];
 
-    private LinksVerdict JudgeOther(ulong links) => Nlink == links ? LinksVerdict.Right : LinksVerdict.Wrong;
+    private LinksVerdict VerifyOther(ulong links) => Nlink == links ? LinksVerdict.Right : LinksVerdict.Wrong;
 
-    private LinksVerdict JudgeDirectory(ulong links)
+    private LinksVerdict VerifyDirectory(ulong links)
     {
         if (Nlink == 0 && links == 0 && IsEmpty && !IsRoot)
             return LinksVerdict.Right;
@@ -102,5 +102,5 @@ internal readonly record struct ItemsLinks(
 
     // Checks a directory as if it were a non-directory, and vice versa.
     private bool IsRightAsOther(ulong links) =>
-        (IsDirectory ? JudgeOther(links) : JudgeDirectory(links)) == LinksVerdict.Right;
+        (IsDirectory ? VerifyOther(links) : VerifyDirectory(links)) == LinksVerdict.Right;
 }

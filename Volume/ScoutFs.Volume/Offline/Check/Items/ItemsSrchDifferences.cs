@@ -44,7 +44,7 @@ internal sealed class ItemsSrchDifferences
     }
 
     /// <summary>Reports all inconsistent entries, except where another finding is the cause.</summary>
-    public void Judge(ItemsFindings findings)
+    public void Evaluate(ItemsFindings findings)
     {
         _table.Finish();
         foreach (var (id, state) in _table.Kept)

@@ -53,7 +53,7 @@ internal sealed class ItemsTotalDifferences
     }
 
     /// <summary>Reports all inconsistent totals, except where another finding is the cause.</summary>
-    public void Judge(ItemsFindings findings)
+    public void Evaluate(ItemsFindings findings)
     {
         _table.Finish();
         ulong unknownXattrs = findings.UnknownXattrs;

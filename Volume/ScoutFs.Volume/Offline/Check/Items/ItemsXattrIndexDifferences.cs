@@ -47,7 +47,7 @@ internal sealed class ItemsXattrIndexDifferences
     }
 
     /// <summary>Reports all inconsistent keys, except where another finding is the cause.</summary>
-    public void Judge(ItemsFindings findings)
+    public void Evaluate(ItemsFindings findings)
     {
         _table.Finish();
         foreach (var (id, state) in _table.Kept)

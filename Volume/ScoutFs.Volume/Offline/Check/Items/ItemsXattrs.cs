@@ -209,7 +209,7 @@ internal sealed class ItemsXattrs
         _isFaulty = true;
         if (_nextPart == 0)
         {
-            _findings.BlameXattr(_group.Ino);
+            _findings.AddXattrDefect(_group.Ino);
 
             // The xattrs of an unlinked inode are deleted one item per transaction, so a crash may leave later parts,
             // which the next mount deletes. The items required by the tags were deleted with the first part.
@@ -233,7 +233,7 @@ internal sealed class ItemsXattrs
     private void ReportUnreadable(in ItemKey key, string what)
     {
         _isFaulty = true;
-        _findings.BlameXattr(_group.Ino);
+        _findings.AddXattrDefect(_group.Ino);
         _findings.Report("I101", _group.Structure, key.ToString(), what);
     }
 
@@ -255,7 +255,7 @@ internal sealed class ItemsXattrs
 
     private void ReportTag(in ItemKey key, string invariant, ReadOnlySpan<byte> name, string what)
     {
-        _findings.BlameXattr(_group.Ino);
+        _findings.AddXattrDefect(_group.Ino);
         _findings.Report(invariant, _group.Structure, key.ToString(), $"The xattr {Quote(name)} {what}");
     }
 

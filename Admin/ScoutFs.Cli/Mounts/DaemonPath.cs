@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cli.Mounts;
 
 /// <summary>Locates the daemon, <c>scoutfsd</c>.</summary>
-internal static class NodeProgram
+internal static class DaemonPath
 {
     /// <summary>Environment variable that overrides the daemon's path.</summary>
     public const string Variable = "SCOUTFSD";
@@ -29,7 +29,7 @@ internal static class NodeProgram
         {
             try
             {
-                return CliTyping.OfProgram(Find());
+                return CliQuoting.OfProgram(Find());
             }
             catch (VolumeException)
             {

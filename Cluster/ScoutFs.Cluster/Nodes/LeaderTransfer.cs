@@ -11,7 +11,7 @@ namespace ScoutFs.Cluster.Nodes;
 /// <summary>Transfers leadership to another node.</summary>
 /// <remarks>The leader first stops and records that, so it need not be fenced. Mounts then reconnect as after any other
 /// change of leader.</remarks>
-internal static class LeaderHandover
+internal static class LeaderTransfer
 {
     // Covers the time from the old leader's last commit to the new one's first response, including lock recovery.
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(30);

@@ -10,7 +10,7 @@ namespace ScoutFs.Driver.WinFsp.Security;
 /// <param name="GroupId">GID inherited from a setgid directory, or null.</param>
 /// <param name="Linux">The WSL attributes that the application specified.</param>
 /// <param name="Directory">The directory service mappings that were used.</param>
-internal sealed record NewRights(
+internal sealed record NewPermissions(
     byte[] Descriptor, uint Type, uint? GroupId, LinuxAttributes Linux, DirectoryIds Directory)
 {
     /// <summary>Owner.</summary>

@@ -15,10 +15,10 @@ namespace ScoutFs.Cluster.Leader;
 /// commit, and delays the next transaction of the mount that is short until they have.</remarks>
 /// <param name="peers">Sends the requests to commit.</param>
 /// <param name="time">Clock.</param>
-internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
+internal sealed class SpaceRebalancer(ILeaderPeers peers, TimeProvider time)
 {
     // Less than this is not split: neither half would be enough for the largest operation.
-    private const ulong MinSplitBlocks = 2 * DataSpace.EnoughBlocks;
+    private const ulong MinSplitBlocks = 2 * DataSpace.RefillThreshold;
 
     // A mount ignores a request that arrives while its previous commit is ending.
     private const int PollsPerRequest = 20;
@@ -28,8 +28,8 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
 
-    // Guarded by _latch: a wait can end outside the leader's transaction. Mounts that wait for data blocks.
-    private readonly Lock _latch = new();
+    // Guarded by _mutex: a wait can end outside the leader's transaction. Mounts that wait for data blocks.
+    private readonly Lock _mutex = new();
     private readonly Dictionary<ulong, Shortage> _waiting = [];
 
     // Owned by the holder. The transaction that each mount was last asked to commit, and when.
@@ -77,7 +77,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
         NoteAsked(transaction, donors);
         try
         {
-            lock (_latch)
+            lock (_mutex)
                 _waiting[rid] = shortage;
             for (int poll = 0; ShortageOf(transaction, rid) == shortage; poll++)
             {
@@ -85,7 +85,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
                 if (donors.Count == 0)
                     break;
                 if (poll % PollsPerRequest == 0)
-                    AskToCommit(transaction, donors);
+                    RequestCommits(transaction, donors);
                 var error = await transaction.PauseAsync(Poll, time, cancellationToken);
                 if (error != FsError.None)
                     return error;
@@ -95,7 +95,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
         }
         finally
         {
-            lock (_latch)
+            lock (_mutex)
                 _ = _waiting.Remove(rid);
         }
     }
@@ -104,7 +104,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
     public ulong DataLimitOf(LeaderTransaction transaction, in LogTrees log)
     {
         bool isUrgent;
-        lock (_latch)
+        lock (_mutex)
         {
             isUrgent = _waiting.ContainsValue(Shortage.UrgentData);
             if (!isUrgent && !_waiting.ContainsValue(Shortage.Data))
@@ -122,7 +122,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
         if (transaction.Clients.Count < 2)
             return Shortage.None;
         bool hasLog = transaction.TryLastLogTrees(rid, out var log);
-        if (DataOf(log) + transaction.Super.DataAlloc.TotalLen.Value >= DataSpace.EnoughBlocks)
+        if (DataOf(log) + transaction.Super.DataAlloc.TotalLen.Value >= DataSpace.RefillThreshold)
             return transaction.WillBeMetaLow(log) ? Shortage.Meta : Shortage.None;
 
         // Finalizing a log tree clears the flag too. That counts as a request, because it may have erased one.
@@ -141,7 +141,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
             }),
     ];
 
-    private void AskToCommit(LeaderTransaction transaction, List<LogTrees> donors)
+    private void RequestCommits(LeaderTransaction transaction, List<LogTrees> donors)
     {
         foreach (var donor in donors)
         {
@@ -164,7 +164,7 @@ internal sealed class SpaceSharing(ILeaderPeers peers, TimeProvider time)
     // The timeout runs from the first request for a transaction, so an unresponsive mount delays others only once.
     private bool IsExpected(LeaderTransaction transaction, LogTrees donor, Shortage shortage)
     {
-        lock (_latch)
+        lock (_mutex)
         {
             if (_waiting.GetValueOrDefault(donor.Rid) >= shortage)
                 return false;

@@ -6,7 +6,7 @@ namespace ScoutFs.Service.Windows;
 
 /// <summary>The Windows domain that this host belongs to.</summary>
 [SupportedOSPlatform("windows")]
-internal static class MachineDomain
+internal static class HostDomain
 {
     private const int ViewLocalInformation = 1;
     private const int PrimaryDomain = 3;
@@ -65,7 +65,7 @@ internal static class MachineDomain
     private struct DomainInformation
     {
         public ushort NameBytes;
-        public ushort NameRoom;
+        public ushort NameCapacity;
         public nint Name;
         public nint Sid;
     }

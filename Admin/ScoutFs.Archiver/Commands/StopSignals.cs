@@ -5,13 +5,13 @@ using System.Threading;
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary>Handles SIGINT and SIGTERM: the first signal cancels the work, and a second kills the process.</summary>
-internal sealed class EndSignals : IDisposable
+internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _end = new();
     private readonly PosixSignalRegistration[] _registrations;
 
     /// <summary>Registers the handlers, which remain until disposal.</summary>
-    public EndSignals() => _registrations =
+    public StopSignals() => _registrations =
     [
         PosixSignalRegistration.Create(PosixSignal.SIGINT, Take),
         PosixSignalRegistration.Create(PosixSignal.SIGTERM, Take),

@@ -11,7 +11,7 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <remarks>An unmount waits for the notifications in flight and blocks new ones. A notification may wait for a page
 /// under readahead, whose READ waits for a recall or for a lock that only a new notification can release. No
 /// application has a file open at that point, so the READs can fail.</remarks>
-internal static class UnmountWatch
+internal static class UnmountMonitor
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 

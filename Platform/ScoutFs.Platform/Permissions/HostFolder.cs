@@ -8,7 +8,7 @@ namespace ScoutFs.Platform.Permissions;
 /// <summary>Prepares the folder that holds the service's configuration, state and logs.</summary>
 /// <remarks>Any user can create %ProgramData%\ScoutFs before the installation. Taking ownership of what the user put
 /// there would make the service trust it, so it is renamed instead. Nothing is deleted.</remarks>
-public static class MachineFolder
+public static class HostFolder
 {
     private const string Role = "configuration folder";
     private const string Marker = ".untrusted-";

@@ -11,7 +11,7 @@ using ScoutFs.Hosting;
 namespace ScoutFs.Archiver.Commands;
 
 /// <summary>Refuses places for an archive or a rebuild that would cost data.</summary>
-internal static class PlaceChecks
+internal static class LocationChecks
 {
     /// <summary>Refuses a mount point that does not exist. The volume need not be mounted there yet.</summary>
     public static void RequireMountPoint(string volume)

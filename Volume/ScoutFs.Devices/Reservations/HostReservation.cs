@@ -12,7 +12,7 @@ namespace ScoutFs.Devices.Reservations;
 /// <param name="disks">Metadata disk and data disk, with any key; the caller keeps ownership.</param>
 /// <param name="address">IPv4 address from which the leader sees this host connect.</param>
 /// <param name="users">Mounts that the volume records.</param>
-public sealed class MachineReservation(
+public sealed class HostReservation(
     IReadOnlyList<DiskReservation> disks, uint address, IReadOnlyList<DiskUser> users)
 {
     private readonly DiskUser _machine = new(0, address);
@@ -36,7 +36,7 @@ public sealed class MachineReservation(
         {
             ulong key = isInUse ? state.Keys.FirstOrDefault(ended.SuccessorKey) : ended.SuccessorKey;
             if (!isInUse || !state.IsReserved)
-                Require(disk.WithKey(key).Enrol(state.Keys));
+                Require(disk.WithKey(key).RegisterKey(state.Keys));
         }
     }
 
@@ -74,7 +74,7 @@ public sealed class MachineReservation(
     }
 
     // Warnings are errors here: an unregistered path would cause reservation conflicts later.
-    private static void Require(ReservationAnswer answer)
+    private static void Require(ReservationResult answer)
     {
         if (!answer.IsHeld || answer.Text.Length > 0)
             throw new VolumeException(FsError.Io, answer.Text);
@@ -86,6 +86,6 @@ public sealed class MachineReservation(
     private (ulong[] Keys, bool IsReserved) Read(DiskReservation disk)
     {
         Require(disk.Read(out var keys, out bool isReserved));
-        return ([.. keys.Where(_machine.IsMachineKey).Distinct()], isReserved);
+        return ([.. keys.Where(_machine.IsHostKey).Distinct()], isReserved);
     }
 }

@@ -12,15 +12,15 @@ namespace ScoutFs.Cluster.Nodes;
 /// </summary>
 /// <param name="fencing">Receives the signs of life.</param>
 /// <param name="time">Clock.</param>
-internal sealed class HeardVoters(IFencing fencing, TimeProvider time)
+internal sealed class VoterLiveness(IFencing fencing, TimeProvider time)
 {
-    private readonly Lock _latch = new();
+    private readonly Lock _mutex = new();
     private readonly long?[] _heardAt = new long?[FormatConstants.QuorumSlots];
 
     /// <summary>Records a message from a slot.</summary>
     public void OnMessage(int slot)
     {
-        lock (_latch)
+        lock (_mutex)
             _heardAt[slot] = time.GetTimestamp();
     }
 
@@ -32,7 +32,7 @@ internal sealed class HeardVoters(IFencing fencing, TimeProvider time)
         // A voter writes its block before it sends. Copying the times first therefore never credits a message to the
         // previous, dead owner of the slot.
         long?[] heardAt;
-        lock (_latch)
+        lock (_mutex)
             heardAt = [.. _heardAt];
         var (error, snapshot) = await records.ReadAllAsync(skipUnreadable: false, cancellationToken);
         var ages = new Dictionary<ulong, TimeSpan>();

@@ -14,7 +14,7 @@ namespace ScoutFs.Service.Observability;
 /// <param name="meta">Display name of the metadata device.</param>
 /// <param name="data">Data device.</param>
 /// <param name="log">Receives the warnings.</param>
-internal sealed class SpaceWatch(string meta, string data, ILogger log)
+internal sealed class SpaceMonitor(string meta, string data, ILogger log)
 {
     private const ulong LowPercent = 5;
     private const ulong EnoughPercent = 7;
@@ -37,7 +37,7 @@ internal sealed class SpaceWatch(string meta, string data, ILogger log)
                 // This fails while the leader is unreachable, but then no node can write either.
                 var (error, space) = await fs.GetSpaceAsync(cancellationToken);
                 if (error == FsError.None)
-                    Look(space);
+                    Sample(space);
                 await Task.Delay(Interval, time, cancellationToken);
             }
         }
@@ -48,14 +48,14 @@ internal sealed class SpaceWatch(string meta, string data, ILogger log)
     }
 
     /// <summary>Checks one sample of the free space.</summary>
-    public void Look(in VolumeSpace space)
+    public void Sample(in VolumeSpace space)
     {
-        Look(
+        Sample(
             meta, space.FreeMetaBlocks, space.TotalMetaBlocks, FormatConstants.LargeBlockBytes, ref _isMetaLow);
-        Look(data, space.FreeDataBlocks, space.TotalDataBlocks, FormatConstants.SmallBlockBytes, ref _isDataLow);
+        Sample(data, space.FreeDataBlocks, space.TotalDataBlocks, FormatConstants.SmallBlockBytes, ref _isDataLow);
     }
 
-    private void Look(string device, ulong free, ulong total, ulong blockBytes, ref bool isLow)
+    private void Sample(string device, ulong free, ulong total, ulong blockBytes, ref bool isLow)
     {
         bool wasLow = isLow;
         isLow = free < total / 100 * (wasLow ? EnoughPercent : LowPercent);

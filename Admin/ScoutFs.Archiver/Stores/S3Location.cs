@@ -7,4 +7,4 @@ namespace ScoutFs.Archiver.Stores;
 /// <param name="Region">The region. Services other than Amazon S3 accept any.</param>
 /// <param name="Bucket">An existing bucket.</param>
 /// <param name="Prefix">The prefix of all keys. It is empty or ends in "/".</param>
-internal sealed record S3Place(Uri? Endpoint, string Region, string Bucket, string Prefix);
+internal sealed record S3Location(Uri? Endpoint, string Region, string Bucket, string Prefix);

@@ -9,7 +9,7 @@ namespace ScoutFs.Integration.Tests;
 /// <summary>Where the node program is looked for.</summary>
 [Platform("Linux")]
 [SupportedOSPlatform("linux")]
-internal sealed class NodeProgramTests
+internal sealed class DaemonPathTests
 {
     private DirectoryInfo _tree = null!;
 
@@ -25,21 +25,21 @@ internal sealed class NodeProgramTests
         string own = Path.Combine(_tree.FullName, "bin", "ScoutFs.Cli", "release") + "/";
         string inPath = Make("usr", "bin", "scoutfsd");
         string searchPath = $"/nowhere::{Path.GetDirectoryName(inPath)}";
-        Assert.That(NodeProgram.Find(own, null, searchPath), Is.EqualTo(inPath));
+        Assert.That(DaemonPath.Find(own, null, searchPath), Is.EqualTo(inPath));
         string built = Make("bin", "ScoutFs.Service", "release", "scoutfsd");
-        Assert.That(NodeProgram.Find(own, "", searchPath), Is.EqualTo(built));
+        Assert.That(DaemonPath.Find(own, "", searchPath), Is.EqualTo(built));
         string beside = Make("bin", "ScoutFs.Cli", "release", "scoutfsd");
-        Assert.That(NodeProgram.Find(own, null, searchPath), Is.EqualTo(beside));
-        Assert.That(NodeProgram.Find(own, inPath, searchPath), Is.EqualTo(inPath));
+        Assert.That(DaemonPath.Find(own, null, searchPath), Is.EqualTo(beside));
+        Assert.That(DaemonPath.Find(own, inPath, searchPath), Is.EqualTo(inPath));
     }
 
     [Test]
     public void Find_Nowhere_SaysWhereAndHowToGetIt()
     {
-        var failure = Assert.Throws<VolumeException>(() => NodeProgram.Find(_tree.FullName, null, null))!;
+        var failure = Assert.Throws<VolumeException>(() => DaemonPath.Find(_tree.FullName, null, null))!;
         Assert.That(failure.Message, Does.Contain(_tree.FullName).And.Contains("dotnet build Driver/ScoutFs.Service"));
-        failure = Assert.Throws<VolumeException>(() => NodeProgram.Find(_tree.FullName, "/no/scoutfsd", "/usr/bin"))!;
-        Assert.That(failure.Message, Does.Contain("/no/scoutfsd").And.Contains(NodeProgram.Variable));
+        failure = Assert.Throws<VolumeException>(() => DaemonPath.Find(_tree.FullName, "/no/scoutfsd", "/usr/bin"))!;
+        Assert.That(failure.Message, Does.Contain("/no/scoutfsd").And.Contains(DaemonPath.Variable));
     }
 
     [Test]
@@ -47,7 +47,7 @@ internal sealed class NodeProgramTests
     {
         string program = Make("tool", "scoutfsd");
         File.SetUnixFileMode(program, UnixFileMode.UserRead);
-        NodeProgram.MakeExecutable(program);
+        DaemonPath.MakeExecutable(program);
         Assert.That(File.GetUnixFileMode(program) & UnixFileMode.UserExecute, Is.Not.Zero);
     }
 

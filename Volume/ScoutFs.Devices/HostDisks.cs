@@ -6,7 +6,7 @@ using System.Threading.Tasks;
 namespace ScoutFs.Devices;
 
 /// <summary>Lists the disks of this host.</summary>
-public static class MachineDisks
+public static class HostDisks
 {
     /// <summary>Finds disks, and whether a volume can use them.</summary>
     /// <param name="name">An id or a path, or null for all.</param>

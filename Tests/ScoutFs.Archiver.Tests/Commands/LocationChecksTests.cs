@@ -10,14 +10,14 @@ using ScoutFs.Hosting;
 namespace ScoutFs.Archiver.Tests.Commands;
 
 /// <summary>Places that would cost data are refused.</summary>
-internal sealed class PlaceChecksTests
+internal sealed class LocationChecksTests
 {
     [Test]
     public async Task Store_OnTheVolume_IsRefused([Values("", "store", "..store")] string name)
     {
         string volume = Path.Combine(Path.GetTempPath(), "volume");
         await Assert.ThatAsync(
-            () => PlaceChecks.RequireOffVolumeAsync(Path.Combine(volume, name), volume, CancellationToken.None),
+            () => LocationChecks.RequireOffVolumeAsync(Path.Combine(volume, name), volume, CancellationToken.None),
             Throws.Exception.With.Message.Contain("is on the volume"));
     }
 
@@ -41,11 +41,11 @@ internal sealed class PlaceChecksTests
         }
 
         Task RequireAsync() =>
-            PlaceChecks.RequireRebuildTargetAsync(volume.FullName, store, 1, 2, CancellationToken.None);
+            LocationChecks.RequireRebuildTargetAsync(volume.FullName, store, 1, 2, CancellationToken.None);
     }
 
     [Test]
     public void MountPoint_ThatDoesNotExist_IsRefused() => Assert.That(
-        () => PlaceChecks.RequireMountPoint(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())),
+        () => LocationChecks.RequireMountPoint(Path.Combine(Path.GetTempPath(), Path.GetRandomFileName())),
         Throws.TypeOf<NodeException>().With.Message.Contain("no directory"));
 }

@@ -5,7 +5,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Service.Archive;
 
 /// <summary>Converts quota rules between their on-disk and protobuf forms.</summary>
-internal static class QuotaRuleForm
+internal static class QuotaRuleCodec
 {
     private const int Names = 3;
     private const byte Selected = 1;

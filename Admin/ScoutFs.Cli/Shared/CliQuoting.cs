@@ -5,7 +5,7 @@ using System.Linq;
 namespace ScoutFs.Cli.Shared;
 
 /// <summary>Formats command lines in messages so that they can be pasted into a shell.</summary>
-internal static class CliTyping
+internal static class CliQuoting
 {
     /// <summary>How to invoke scoutfs: by name if it is in PATH, otherwise by full path, as for a fresh
     /// build.</summary>

@@ -7,7 +7,7 @@ namespace ScoutFs.Service.Tests.Fencing;
 
 /// <summary>Two machines with the Linux module and a node of this product on the same reservations.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-internal sealed class MachineReservationTests
+internal sealed class HostReservationTests
 {
     private static readonly DiskUser First = new(0x1111_1111_1111_1111, 0x0a000001);
     private static readonly DiskUser Second = new(0x2222_2222_2222_2222, 0x0a000002);
@@ -76,7 +76,7 @@ internal sealed class MachineReservationTests
     public void Join_AgainWhenAPathIsBack_RegistersIt()
     {
         var disk = _disks[0];
-        var machine = new MachineReservation(
+        var machine = new HostReservation(
             [new DiskReservation("disk", [disk.Connect("a"), disk.Connect("b")], 0)], First.Address, [First]);
         _ = disk.Broken.Add("b");
         Assert.That(() => machine.Join(isInUse: true), Throws.TypeOf<VolumeException>());
@@ -105,7 +105,7 @@ internal sealed class MachineReservationTests
             Assert.That(disk.MayReserve([First, Second]).IsHeld && disk.Register().IsHeld, Is.True);
     }
 
-    private MachineReservation On(DiskUser machine) => new(DisksOf(machine), machine.Address, [First, Second, Ours]);
+    private HostReservation On(DiskUser machine) => new(DisksOf(machine), machine.Address, [First, Second, Ours]);
 
     private DiskReservation[] DisksOf(DiskUser user) =>
         [.. _disks.Select(disk => new DiskReservation("disk", [disk.Connect($"{user.Address}")], user.Rid))];

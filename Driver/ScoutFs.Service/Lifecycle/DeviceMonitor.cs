@@ -16,7 +16,7 @@ namespace ScoutFs.Service.Lifecycle;
 /// <param name="isolate">Isolates the mount with a reason.</param>
 /// <param name="removed">Called after a removal has isolated the mount.</param>
 /// <param name="log">Logger.</param>
-internal sealed class DeviceWatch(
+internal sealed class DeviceMonitor(
     Func<IBlockDevice, DeviceLoss?> findLoss, Action<string> isolate, Action removed, ILogger log) : IDisposable
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(5);

@@ -7,7 +7,7 @@ namespace ScoutFs.Cli.Mounts;
 
 /// <summary>Validates mount points. Linux needs an existing directory. Windows needs a free drive letter, or a path
 /// that does not exist yet.</summary>
-internal static class MountPlace
+internal static class MountPointRules
 {
     /// <summary>Checks a mount point before the daemon is started.</summary>
     /// <param name="mountPoint">From <see cref="MountPointPath.Resolve"/>.</param>
@@ -22,7 +22,7 @@ internal static class MountPlace
         {
             throw new VolumeException(
                 FsError.NotFound,
-                $"Mount point {mountPoint} does not exist. Create it with \"mkdir -p {CliTyping.Quote(mountPoint)}\".");
+                $"Mount point {mountPoint} does not exist. Create it with \"mkdir -p {CliQuoting.Quote(mountPoint)}\".");
         }
     }
 

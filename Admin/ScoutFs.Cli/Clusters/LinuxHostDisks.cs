@@ -16,7 +16,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cli.Clusters;
 
 /// <summary>The disks of a volume on a host that mounts it with the Linux kernel module.</summary>
-internal sealed class LinuxMachineDisks : IAsyncDisposable
+internal sealed class LinuxHostDisks : IAsyncDisposable
 {
     private readonly string[] _paths;
     private readonly List<IBlockDevice> _devices = [];
@@ -24,20 +24,20 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
     private DiskUser[] _users = [];
     private uint _address;
 
-    private LinuxMachineDisks(string[] paths) => _paths = paths;
+    private LinuxHostDisks(string[] paths) => _paths = paths;
 
     /// <summary>This host's SCSI reservation operations on the disks.</summary>
-    public MachineReservation Reservation => new(_disks, _address, _users);
+    public HostReservation Reservation => new(_disks, _address, _users);
 
     /// <summary>The address by which the leader identifies this host.</summary>
     public string AddressText => QuorumSlot.TextOf(_address);
 
     /// <summary>Opens both disks read-only.</summary>
     /// <exception cref="VolumeException">The devices hold no volume, or do not support reservations.</exception>
-    public static async Task<LinuxMachineDisks> OpenAsync(
+    public static async Task<LinuxHostDisks> OpenAsync(
         (string Meta, string Data) paths, CancellationToken cancellationToken)
     {
-        var disks = new LinuxMachineDisks([paths.Meta, paths.Data]);
+        var disks = new LinuxHostDisks([paths.Meta, paths.Data]);
         try
         {
             await disks.ReadAsync(cancellationToken);
@@ -84,7 +84,7 @@ internal sealed class LinuxMachineDisks : IAsyncDisposable
                 FsError.Unsupported, $"{refusal} Use another fencing method, such as power fencing."));
         }
 
-        _address = MachineAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
+        _address = HostAddresses.KnownTo(QuorumSlot.Of(super.QuorumConfig));
         var (_, use) = await StandaloneOwnership.InspectAsync(_devices[0], cancellationToken);
         var holders = use is { IsComplete: true } ? use.Holders : throw new VolumeException(
             FsError.Io,

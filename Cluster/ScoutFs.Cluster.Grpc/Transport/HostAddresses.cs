@@ -10,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Grpc.Transport;
 
 /// <summary>IPv4 addresses of this host.</summary>
-public static class MachineAddresses
+public static class HostAddresses
 {
     /// <summary>All addresses.</summary>
     public static IReadOnlySet<string> All() => Find(static _ => true);

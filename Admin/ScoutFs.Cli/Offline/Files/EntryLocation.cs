@@ -14,7 +14,7 @@ namespace ScoutFs.Cli.Offline.Files;
 /// <param name="Name">The name; empty for the root itself.</param>
 /// <param name="Found">The existing inode, or null.</param>
 /// <param name="IsNamedDirectory">The path had a trailing slash, so it must be a directory.</param>
-internal readonly record struct VolumePlace(
+internal readonly record struct EntryLocation(
     ulong Directory, byte[] DirectoryPath, byte[] Name, (ulong Ino, InodeItem Inode)? Found, bool IsNamedDirectory)
 {
     /// <summary>Path for messages.</summary>
@@ -41,14 +41,14 @@ internal readonly record struct VolumePlace(
     /// <param name="cancellationToken">Checked between block reads.</param>
     /// <exception cref="VolumeException">The parent does not exist, the last component is "." or "..", or a trailing
     /// slash follows a non-directory.</exception>
-    public static async ValueTask<VolumePlace> FindAsync(
+    public static async ValueTask<EntryLocation> FindAsync(
         PathLookup paths, IPathNodes nodes, byte[] path, CancellationToken cancellationToken)
     {
         var (parent, name) = Split(path);
         if (name.Length == 0)
         {
             var root = await nodes.GetRootAsync(cancellationToken);
-            return new VolumePlace(FormatConstants.RootIno, [], [], (FormatConstants.RootIno, root), true);
+            return new EntryLocation(FormatConstants.RootIno, [], [], (FormatConstants.RootIno, root), true);
         }
 
         if (!DirectoryEntry.IsUsable(name))
@@ -67,7 +67,7 @@ internal readonly record struct VolumePlace(
         }
 
         var found = await nodes.FindAsync(directory.Ino, name, cancellationToken);
-        var place = new VolumePlace(directory.Ino, directory.Path, name, found, path[^1] == (byte)'/');
+        var place = new EntryLocation(directory.Ino, directory.Path, name, found, path[^1] == (byte)'/');
         if (found is null || place.IsDirectory || !place.IsNamedDirectory)
             return place;
         throw new VolumeException(
@@ -81,7 +81,7 @@ internal readonly record struct VolumePlace(
     /// <param name="path">The path.</param>
     /// <param name="name">The source's name, or null if it has none or is copied onto the directory itself.</param>
     /// <param name="cancellationToken">Checked between block reads.</param>
-    public static async ValueTask<VolumePlace> FindForAsync(
+    public static async ValueTask<EntryLocation> FindForAsync(
         PathLookup paths, IPathNodes nodes, byte[] path, byte[]? name, CancellationToken cancellationToken)
     {
         byte[] plain = path.AsSpan().TrimEnd((byte)'/').ToArray();

@@ -13,7 +13,7 @@ namespace ScoutFs.Archiver.Copies;
 /// <summary>The background work of an archiver on its stores: health checks, replication, repairs and the scrub.
 /// </summary>
 /// <remarks>Every archiver checks the stores and repairs what its recalls find. One replicates and scrubs.</remarks>
-internal sealed class CopyKeeper(
+internal sealed class StoreMaintenance(
     IArchiveVolume volume, ContentsArchive contents, ArchiverSettings settings, MoverReport report, TimeProvider time)
     : IDisposable
 {
@@ -142,7 +142,7 @@ internal sealed class CopyKeeper(
         SortedDictionary<string, long>? copied = null;
         long compared = 0;
         long comparedAll = 0;
-        for (var pause = PollInterval; ; await Task.Delay(pause, time, cancellationToken))
+        for (var delay = PollInterval; ; await Task.Delay(delay, time, cancellationToken))
         {
             if (!isLeader())
                 continue;
@@ -158,12 +158,12 @@ internal sealed class CopyKeeper(
             // An unavailable store is cheap to poll, and the health check reports it.
             if (fault is null || replica.Fault is not null)
             {
-                pause = PollInterval;
+                delay = PollInterval;
                 continue;
             }
 
             report.Say(Replicator.Describe(replica, fault));
-            pause = pause * 2 < MaxBackoff ? pause * 2 : MaxBackoff;
+            delay = delay * 2 < MaxBackoff ? delay * 2 : MaxBackoff;
         }
     }
 

@@ -6,7 +6,7 @@ using ScoutFs.Platform.Text;
 namespace ScoutFs.Cli.Shared;
 
 /// <summary>Accepts common aliases for help and version, and suggests corrections for mistyped commands.</summary>
-internal static class CliHabits
+internal static class CliSuggestions
 {
     private const string Help = "--help";
 
