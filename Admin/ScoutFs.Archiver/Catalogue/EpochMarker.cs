@@ -20,9 +20,9 @@ internal readonly record struct EpochMarker(ulong Life, ulong Seq)
     /// <summary>Parses an xattr name; null if it is not a marker of this archive.</summary>
     public static EpochMarker? TryParse(string name, string archive) =>
         IsAttribute(name) && name[Prefix.Length..].Split('.') is [var id, var first, var second] && id == archive
-        && ulong.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out ulong life)
+        && ulong.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out ulong epoch)
         && ulong.TryParse(second, NumberStyles.None, CultureInfo.InvariantCulture, out ulong seq)
-            ? new EpochMarker(life, seq)
+            ? new EpochMarker(epoch, seq)
             : null;
 
     /// <summary>The xattr name of this marker for the archive with the given <see cref="StoreMark.Id"/>.</summary>

@@ -63,16 +63,16 @@ internal sealed class ArchiverSession : IDisposable
     /// <summary>The volume's number in the archive. A rollback of volume or store is reported.</summary>
     public async Task<ulong> FindNumberAsync(CancellationToken cancellationToken)
     {
-        var life = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
-        if (life.Notice is { } notice)
+        var epoch = await VolumeEpoch.FindAsync(Volume, Store, cancellationToken);
+        if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
-        if (await life.FindStoreRollbackAsync(cancellationToken) is not null)
+        if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
         {
             await Console.Error.WriteLineAsync(
                 $"The archive {Store.Name} was rolled back. \"scoutfs-archiver run\" repairs it from the volume.");
         }
 
-        return life.Number;
+        return epoch.Number;
     }
 
     /// <summary>Prints the <see cref="PathWarnings"/> of the configuration.</summary>

@@ -39,12 +39,12 @@ internal static class CleanCommand
             await session.FillFirstAsync(number, cancellationToken);
         var cleaner = new CatalogueCleaner(
             session.Volume, session.Store, session.Settings.Clean, TimeProvider.System);
-        long looked = 0;
+        long examined = 0;
         var result = new CleanResult();
         await ProgressLine.RunAsync(
-            () => string.Create(CultureInfo.InvariantCulture, $"{looked} inodes checked"),
+            () => string.Create(CultureInfo.InvariantCulture, $"{examined} inodes checked"),
             async _ => result = await cleaner.CleanAsync(
-                number, isDry, count => Volatile.Write(ref looked, count), cancellationToken));
+                number, isDry, count => Volatile.Write(ref examined, count), cancellationToken));
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{result.InodeCount} inodes in the catalogue, {result.DeletedCount} deleted since the last cleaning; ")

@@ -48,7 +48,7 @@ internal static class DryRun
             }
         }
 
-        int countReleases = 0;
+        int releaseCount = 0;
         if (await LinuxReaders.WhyNotReleaseAsync(volume, settings.Release, cancellationToken) is { } refusal)
         {
             Console.WriteLine(refusal);
@@ -70,7 +70,7 @@ internal static class DryRun
                 if (FilePlan.WhyNotRelease(inode, tag, isExcluded, policy, now) is not null)
                     continue;
                 used -= Math.Min(used, inode.OnlineBlocks);
-                countReleases++;
+                releaseCount++;
                 var lastUse = DateTimeOffset.FromUnixTimeSeconds((long)file.Used);
                 string since = lastUse.ToString("u", CultureInfo.InvariantCulture);
                 await PrintAsync("release", file.Ino, $"It has a copy, and was last used {since}.");
@@ -79,7 +79,7 @@ internal static class DryRun
 
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{copyCount} files to copy ({ByteText.Of(bytes)}), {countReleases} to release; ")
+            $"{copyCount} files to copy ({ByteText.Of(bytes)}), {releaseCount} to release; ")
             + string.Create(CultureInfo.InvariantCulture, $"the volume is {space.UsedPercent:0.#} % full."));
         return ExitCodes.Success;
 

@@ -53,16 +53,16 @@ internal static class FileCommands
     {
         var (volume, store, settings) = (session.Volume, session.Store, session.Settings);
         await session.RequireAccessAsync(cancellationToken);
-        var life = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
-        if (await life.FindStoreRollbackAsync(cancellationToken) is not null)
+        var epoch = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
+        if (await epoch.FindStoreRollbackAsync(cancellationToken) is not null)
             throw new StoreException($"{store.Name} was rolled back. Let \"scoutfs-archiver run\" repair it first.");
 
         // No mover may have run yet, and a rebuild finds volumes by this record.
         await VolumeRecord.WriteAsync(
-            store, life.Number, settings.Volume, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), cancellationToken);
+            store, epoch.Number, settings.Volume, DateTimeOffset.UtcNow.ToUnixTimeSeconds(), cancellationToken);
         var contents = ContentsOf(session);
         var archiver = new ChangeArchiver(volume, store, settings.Archive, contents, report, TimeProvider.System);
-        return new FileArchiving(volume, life, archiver, contents, new ExcludedPaths(settings.Archive.Exclude));
+        return new FileArchiving(volume, epoch, archiver, contents, new ExcludedPaths(settings.Archive.Exclude));
     }
 
     /// <summary>Passes new copies on from the first store to the others.</summary>

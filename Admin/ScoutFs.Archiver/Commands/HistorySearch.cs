@@ -45,10 +45,10 @@ internal sealed class HistorySearch
         ArchiverSession session, ulong? from, CancellationToken cancellationToken)
     {
         // Not the session's FindNumberAsync, which takes a replica that stands in for the first store as rolled back.
-        var life = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
-        if (life.Notice is { } notice)
+        var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
+        if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
-        ulong own = life.Number;
+        ulong own = epoch.Number;
         return new HistorySearch(session.Volume, new CatalogueScan(session.Store, from ?? own), (from ?? own) == own);
     }
 

@@ -38,11 +38,11 @@ internal static class StatusCommand
     {
         using var session = await ArchiverSession.OpenAsync(config, cancellationToken);
         session.WarnOfPaths();
-        var life = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
-        if (life.Notice is { } notice)
+        var epoch = await VolumeEpoch.FindAsync(session.Volume, session.Store, cancellationToken);
+        if (epoch.Notice is { } notice)
             await Console.Error.WriteLineAsync(notice);
         var status = await new StatusReader(session.Volume, session.Store, TimeProvider.System)
-            .ReadAsync(life, session.Settings.Release, cancellationToken);
+            .ReadAsync(epoch, session.Settings.Release, cancellationToken);
         var problems = status.ListProblems(session.Settings).ToList();
         if (isJson)
         {

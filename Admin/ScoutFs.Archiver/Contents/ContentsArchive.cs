@@ -21,7 +21,7 @@ internal sealed class ContentsArchive
     private const ulong BlockBytes = 4096;
 
     // A restore takes hours. It is requested again in case it has failed or expired.
-    private static readonly TimeSpan RestoreAgain = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan RestoreInterval = TimeSpan.FromMinutes(30);
 
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
@@ -273,7 +273,7 @@ internal sealed class ContentsArchive
             return;
         }
 
-        foreach (var expired in _restores.Where(restore => Time.GetElapsedTime(restore.Value) > RestoreAgain))
+        foreach (var expired in _restores.Where(restore => Time.GetElapsedTime(restore.Value) > RestoreInterval))
             _ = _restores.TryRemove(expired);
         if (!_restores.TryAdd(copy.Key, Time.GetTimestamp()))
             return;

@@ -17,7 +17,7 @@ namespace ScoutFs.Archiver.Contents;
 internal sealed class ContentsRecall
 {
     // Bounds the retries for a file that is written continuously, and so has a new data_version at each attempt.
-    private const int MaxTries = 100;
+    private const int MaxAttempts = 100;
     private const ulong BlockBytes = 4096;
 
     // Files that are described in one call. The files of a container are usually neighbors in a tree.
@@ -44,7 +44,7 @@ internal sealed class ContentsRecall
         ulong ino, ulong offset, ulong length, CancellationToken cancellationToken)
     {
         ulong recalled = 0;
-        for (int tries = 1; ; tries++)
+        for (int attempt = 1; ; attempt++)
         {
             try
             {
@@ -63,7 +63,7 @@ internal sealed class ContentsRecall
             {
                 return recalled;
             }
-            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed && tries < MaxTries)
+            catch (VolumeCallException exception) when (exception.Fault == VolumeFault.Changed && attempt < MaxAttempts)
             {
                 // A process wrote to another part of the file. Retry, because this range is still offline.
             }
@@ -72,16 +72,16 @@ internal sealed class ContentsRecall
 
     /// <summary>Recalls whole files, one container at a time. A failed file does not stop the others.</summary>
     /// <param name="inos">The files; those of a directory should be next to each other.</param>
-    /// <param name="countParallel">The number of containers and separate objects to read concurrently.</param>
+    /// <param name="parallelCount">The number of containers and separate objects to read concurrently.</param>
     /// <param name="done">Called once for each file, on any thread.</param>
     /// <param name="cancellationToken">Cancels the recall. Blocks already staged stay online.</param>
     /// <exception cref="VolumeCallException">The mount has ended.</exception>
     public async Task RecallManyAsync(
-        IEnumerable<ulong> inos, int countParallel, Action<RecallOutcome> done, CancellationToken cancellationToken)
+        IEnumerable<ulong> inos, int parallelCount, Action<RecallOutcome> done, CancellationToken cancellationToken)
     {
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = countParallel,
+            MaxDegreeOfParallelism = parallelCount,
             CancellationToken = cancellationToken,
         };
         foreach (ulong[] batch in inos.Distinct().Chunk(FilesOfBatch))
@@ -214,7 +214,7 @@ internal sealed class ContentsRecall
             // A map is kept only while it leads to good data.
             if (!maps.Remove(archive, out var pieces))
                 pieces = await _sources.ReadMapAsync(inode.Ino, copy, archive, end);
-            int next = FirstBehind(pieces, parts.Key);
+            int next = FirstPieceFrom(pieces, parts.Key);
             int filled = 0;
             while (next < pieces.Count && pieces[next].Offset < parts.Key + ContentsPiece.MaxBytes)
             {
@@ -256,7 +256,7 @@ internal sealed class ContentsRecall
 
     private static ulong WindowOf(ulong offset) => offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
 
-    private static int FirstBehind(IReadOnlyList<ContentsPiece> pieces, ulong offset)
+    private static int FirstPieceFrom(IReadOnlyList<ContentsPiece> pieces, ulong offset)
     {
         ulong window = WindowOf(offset);
         var (low, high) = (0, pieces.Count);

@@ -14,7 +14,7 @@ namespace ScoutFs.Archiver.Files;
 
 /// <summary>Archives inodes now, without their quiet time. A mover finds them done when it reaches them.</summary>
 internal sealed class FileArchiving(
-    IArchiveVolume volume, VolumeEpoch life, ChangeArchiver archiver, ContentsArchive contents, ExcludedPaths excluded)
+    IArchiveVolume volume, VolumeEpoch epoch, ChangeArchiver archiver, ContentsArchive contents, ExcludedPaths excluded)
     : IFileOperation
 {
     private const int ParallelCount = 8;
@@ -28,10 +28,10 @@ internal sealed class FileArchiving(
             .ToDictionary(found => found.Inode.Ino);
         var repaired = await RepairAsync(before.Values, cancellationToken);
         ulong committed = await CommitAsync(cancellationToken);
-        ulong reached = await life.ReachAsync(committed, committed, cancellationToken);
+        ulong reached = await epoch.ReachAsync(committed, committed, cancellationToken);
         var positions = new ChangePositions();
         await archiver.ArchiveNowAsync(
-            life.Number, positions, before.Keys.Select(ino => new ChangedInode(reached, ino)), cancellationToken);
+            epoch.Number, positions, before.Keys.Select(ino => new ChangedInode(reached, ino)), cancellationToken);
 
         // What changed after the commit was passed over, and is archived as a file that keeps changing is.
         var after = await DescribeAsync(before.Keys, cancellationToken);
@@ -42,7 +42,7 @@ internal sealed class FileArchiving(
             .ToList();
         if (busy.Count > 0)
         {
-            _ = await archiver.ArchiveBusyAsync(life.Number, positions, busy, MarkAsync, cancellationToken);
+            _ = await archiver.ArchiveBusyAsync(epoch.Number, positions, busy, MarkAsync, cancellationToken);
             after = await DescribeAsync(before.Keys, cancellationToken);
         }
 
@@ -86,7 +86,7 @@ internal sealed class FileArchiving(
         if (copied.Count == 0)
             return results;
         var check = await CopyCheck.BeginAsync(contents, null, cancellationToken);
-        var repair = new CopyRepair(volume, life.Number, contents);
+        var repair = new CopyRepair(volume, epoch.Number, contents);
         var options = new ParallelOptions
         {
             MaxDegreeOfParallelism = ParallelCount,
@@ -114,5 +114,5 @@ internal sealed class FileArchiving(
     }
 
     private async Task MarkAsync(CancellationToken cancellationToken) =>
-        await life.MarkAsync(await CommitAsync(cancellationToken), cancellationToken);
+        await epoch.MarkAsync(await CommitAsync(cancellationToken), cancellationToken);
 }

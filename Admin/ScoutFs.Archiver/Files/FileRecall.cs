@@ -10,7 +10,7 @@ using ScoutFs.Archiver.Volumes;
 namespace ScoutFs.Archiver.Files;
 
 /// <summary>Recalls whole files. It needs no running mover.</summary>
-internal sealed class FileRecall(ContentsRecall recall, int countParallel) : IFileOperation
+internal sealed class FileRecall(ContentsRecall recall, int parallelCount) : IFileOperation
 {
     /// <inheritdoc/>
     public Task RunAsync(
@@ -21,7 +21,7 @@ internal sealed class FileRecall(ContentsRecall recall, int countParallel) : IFi
         foreach (ulong ino in isOffline[false])
             finish(ino, FileResult.Unchanged);
         return recall.RecallManyAsync(
-            isOffline[true], countParallel, outcome => finish(outcome.Ino, ResultOf(outcome)), cancellationToken);
+            isOffline[true], parallelCount, outcome => finish(outcome.Ino, ResultOf(outcome)), cancellationToken);
     }
 
     private static FileResult ResultOf(RecallOutcome outcome) => outcome switch

@@ -37,7 +37,7 @@ internal sealed class ChangeArchiver
     private const int MaxDirectories = 100_000;
 
     // How long a directory in _directories may go without being recorded again.
-    private static readonly TimeSpan DirectoriesAgain = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DirectoryInterval = TimeSpan.FromHours(1);
 
     private readonly IArchiveVolume _volume;
     private readonly IObjectStore _store;
@@ -87,11 +87,11 @@ internal sealed class ChangeArchiver
     public async Task<int> ArchiveAsync(
         ulong fsid,
         ChangePositions positions,
-        IReadOnlySet<int> shares,
+        IReadOnlySet<int> shards,
         ulong lastSeq,
         CancellationToken cancellationToken)
     {
-        ulong first = positions.FirstOpen(shares);
+        ulong first = positions.FirstOpen(shards);
         if (first > lastSeq)
             return 0;
         int count = 0;
@@ -104,7 +104,7 @@ internal sealed class ChangeArchiver
             await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
             {
                 _report.See(1);
-                if (!shares.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
+                if (!shards.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
                     continue;
 
                 // A position covers a whole seq, so the last seq of a batch may be read again after a restart.
@@ -151,7 +151,7 @@ internal sealed class ChangeArchiver
             var packing = PackAsync(fsid, batch, ending.Token);
             await Task.WhenAll(before, packing);
             ulong durableAt = await RecordBatchAsync(fsid, batch, await packing, ending.Token);
-            positions.Finish(position, shares, durableAt);
+            positions.Finish(position, shards, durableAt);
         }
     }
 
@@ -183,9 +183,9 @@ internal sealed class ChangeArchiver
     /// <summary>Records changes of the root directory and of quota rules, if the root is in one of the given
     /// shards.</summary>
     /// <remarks>Each <see cref="EpochMarker"/> moves the root's seq past the changes that may be archived.</remarks>
-    public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shares, CancellationToken cancellationToken)
+    public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
-        if (!shares.Contains(ShardAssignment.ShareOf(InodeState.RootIno))
+        if (!shards.Contains(ShardAssignment.ShareOf(InodeState.RootIno))
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);
@@ -442,7 +442,7 @@ internal sealed class ChangeArchiver
     // would have the files but not their paths.
     private async Task AddDirectoriesAsync(List<InodeRecord> records, CancellationToken cancellationToken)
     {
-        if (_time.GetElapsedTime(_directoriesSince) > DirectoriesAgain || _directories.Count > MaxDirectories)
+        if (_time.GetElapsedTime(_directoriesSince) > DirectoryInterval || _directories.Count > MaxDirectories)
         {
             _directories.Clear();
             _directoriesSince = _time.GetTimestamp();

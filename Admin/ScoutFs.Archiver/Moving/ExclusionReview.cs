@@ -48,9 +48,9 @@ internal sealed class ExclusionReview
     }
 
     /// <summary>Checks the excluded files of the given shards.</summary>
-    public Task ReviewAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken) => RequeueAsync(
+    public Task ReviewAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken) => RequeueAsync(
         _volume.ListExcludedAsync(cancellationToken)
-            .Where(ino => shares.Contains(ShardAssignment.ShareOf(ino)))
+            .Where(ino => shards.Contains(ShardAssignment.ShareOf(ino)))
             .Where(MayHaveLeftAsync),
         areIndexed: true,
         cancellationToken);

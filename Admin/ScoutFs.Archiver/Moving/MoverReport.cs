@@ -27,7 +27,7 @@ internal sealed class MoverReport
     private readonly Figure _warnings;
 
     // Guarded by _mutex.
-    private readonly Dictionary<string, long> _said = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _logged = new(StringComparer.Ordinal);
 
     /// <summary>Creates a report with all counters at zero.</summary>
     /// <param name="time">Clock.</param>
@@ -114,11 +114,11 @@ internal sealed class MoverReport
         lock (_mutex)
         {
             long now = _time.GetTimestamp();
-            if (_said.TryGetValue(message, out long last) && _time.GetElapsedTime(last, now) < Repeat)
+            if (_logged.TryGetValue(message, out long last) && _time.GetElapsedTime(last, now) < Repeat)
                 return;
-            if (_said.Count > 1000)
-                _said.Clear();
-            _said[message] = now;
+            if (_logged.Count > 1000)
+                _logged.Clear();
+            _logged[message] = now;
         }
 
         _warn(NameText.Escape(message));

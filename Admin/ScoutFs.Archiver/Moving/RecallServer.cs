@@ -23,7 +23,7 @@ internal sealed class RecallServer : IDisposable
     private const ulong AllFiles = 0;
 
     // The node reports each waiter only once. List them again periodically, to retry those that were not served.
-    private static readonly TimeSpan ListAgain = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RelistInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private readonly IArchiveVolume _volume;
@@ -97,7 +97,7 @@ internal sealed class RecallServer : IDisposable
     // Returns false if the node ended the stream.
     private async Task<bool> WatchAsync(CancellationToken cancellationToken)
     {
-        using var time = new CancellationTokenSource(ListAgain, _time);
+        using var time = new CancellationTokenSource(RelistInterval, _time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, time.Token);
         try
         {

@@ -56,12 +56,12 @@ internal sealed class SpaceReleaser
 
     /// <summary>Releases files of the given shards until enough space is free or no candidate is left.</summary>
     /// <returns>Files that were released.</returns>
-    public async Task<int> ReleaseAsync(IReadOnlySet<int> shares, CancellationToken cancellationToken)
+    public async Task<int> ReleaseAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
         var space = await _volume.GetSpaceAsync(cancellationToken);
         if (space.UsedPercent < _settings.StartPercent || await IsRefusedAsync(cancellationToken))
             return 0;
-        var (count, isEnough) = await ReleaseAsync(space, _settings, shares, cancellationToken);
+        var (count, isEnough) = await ReleaseAsync(space, _settings, shards, cancellationToken);
         bool hasMinAge = _settings.MinAge > TimeSpan.Zero
             || _settings.Policies.Any(policy => policy.MinAge > TimeSpan.Zero);
         if (count == 0 && !isEnough && hasMinAge
@@ -70,7 +70,7 @@ internal sealed class SpaceReleaser
             _report.Say(
                 $"The volume is {_settings.EmergencyPercent} % full or more (release.emergencyPercent): recently used "
                 + "files are released, too.");
-            (count, isEnough) = await ReleaseAsync(space, _settings.WithoutMinAge(), shares, cancellationToken);
+            (count, isEnough) = await ReleaseAsync(space, _settings.WithoutMinAge(), shards, cancellationToken);
         }
 
         if (count == 0 && !isEnough && _settings.StopPercent > 0)
@@ -137,7 +137,7 @@ internal sealed class SpaceReleaser
     }
 
     private async Task<(int Count, bool IsEnough)> ReleaseAsync(
-        VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shares, CancellationToken cancellationToken)
+        VolumeSpace space, ReleaseSettings settings, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
         int count = 0;
         long freed = 0;
@@ -151,20 +151,20 @@ internal sealed class SpaceReleaser
         var some = ListUntilEnoughAsync().Chunk(FilesOfCall);
         await Parallel.ForEachAsync(some, options, async (files, cancellation) =>
         {
-            var (countReleased, blocks) = await ReleaseAsync(files, settings, check, cancellation);
+            var (releasedCount, blocks) = await ReleaseAsync(files, settings, check, cancellation);
             _ = Interlocked.Add(ref freed, (long)blocks);
-            _ = Interlocked.Add(ref count, countReleased);
+            _ = Interlocked.Add(ref count, releasedCount);
         });
         return (count, isEnough);
 
         async IAsyncEnumerable<IndexedFile> ListUntilEnoughAsync()
         {
-            int looked = 0;
+            int examined = 0;
             var own = ListIndexedAsync(settings, cancellationToken)
-                .Where(file => shares.Contains(ShardAssignment.ShareOf(file.Ino)));
+                .Where(file => shards.Contains(ShardAssignment.ShareOf(file.Ino)));
             await foreach (var file in ReorderAsync(own, isDry: false, cancellationToken))
             {
-                if (++looked % FilesBetweenChecks == 0)
+                if (++examined % FilesBetweenChecks == 0)
                 {
                     space = await _volume.GetSpaceAsync(cancellationToken);
                     _ = Interlocked.Exchange(ref freed, 0);

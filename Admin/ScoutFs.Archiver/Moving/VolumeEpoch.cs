@@ -48,16 +48,16 @@ internal sealed class VolumeEpoch
         IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
     {
         ulong fsid = (await volume.GetSpaceAsync(cancellationToken)).Fsid;
-        for (ulong life = 0; ; life++)
+        for (ulong epoch = 0; ; epoch++)
         {
             // Read the store first, because other movers write the volume first.
-            ulong number = unchecked(fsid + life);
+            ulong number = unchecked(fsid + epoch);
             var seqs = await ListReachedAsync(store, number, cancellationToken);
-            var stored = new EpochMarker(life, seqs.DefaultIfEmpty().Max());
+            var stored = new EpochMarker(epoch, seqs.DefaultIfEmpty().Max());
             var mark = await volume.FindMarkAsync(cancellationToken);
-            if (mark.Life > life || (seqs.Count > 0 && mark.IsBefore(stored)))
+            if (mark.Life > epoch || (seqs.Count > 0 && mark.IsBefore(stored)))
                 continue;
-            ulong? earlier = mark.Life < life ? unchecked(fsid + mark.Life) : null;
+            ulong? earlier = mark.Life < epoch ? unchecked(fsid + mark.Life) : null;
             return new VolumeEpoch(volume, store, stored) { Number = number, Earlier = earlier };
         }
     }

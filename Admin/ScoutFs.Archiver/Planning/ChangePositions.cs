@@ -49,8 +49,8 @@ internal sealed class ChangePositions
             ulong[] durable = [.. _committed];
             foreach (var (ino, seq) in _failed)
             {
-                int share = ShardAssignment.ShareOf(ino);
-                durable[share] = Math.Min(durable[share], seq - 1);
+                int shard = ShardAssignment.ShareOf(ino);
+                durable[shard] = Math.Min(durable[shard], seq - 1);
             }
 
             return durable;
@@ -62,10 +62,10 @@ internal sealed class ChangePositions
     {
         lock (_mutex)
         {
-            for (int share = 0; share < Math.Min(positions.Count, _done.Length); share++)
+            for (int shard = 0; shard < Math.Min(positions.Count, _done.Length); shard++)
             {
-                _committed[share] = Math.Max(_committed[share], positions[share]);
-                _done[share] = Math.Max(_done[share], positions[share]);
+                _committed[shard] = Math.Max(_committed[shard], positions[shard]);
+                _done[shard] = Math.Max(_done[shard], positions[shard]);
             }
         }
     }
@@ -79,13 +79,13 @@ internal sealed class ChangePositions
 
     /// <summary>Notes that changes up to a position are done, and will be durable once the volume has committed a
     /// seq.</summary>
-    public void Finish(ulong position, IReadOnlyCollection<int> shares, ulong durableAt)
+    public void Finish(ulong position, IReadOnlyCollection<int> shards, ulong durableAt)
     {
         lock (_mutex)
         {
-            foreach (int share in shares)
-                _done[share] = Math.Max(_done[share], position);
-            _waiting.Enqueue((position, shares, durableAt));
+            foreach (int shard in shards)
+                _done[shard] = Math.Max(_done[shard], position);
+            _waiting.Enqueue((position, shards, durableAt));
         }
     }
 
@@ -154,8 +154,8 @@ internal sealed class ChangePositions
             while (_waiting.TryPeek(out var next) && next.DurableAt <= committedSeq)
             {
                 _ = _waiting.Dequeue();
-                foreach (int share in next.Shares)
-                    _committed[share] = Math.Max(_committed[share], next.Position);
+                foreach (int shard in next.Shares)
+                    _committed[shard] = Math.Max(_committed[shard], next.Position);
             }
         }
     }
@@ -174,9 +174,9 @@ internal sealed class ChangePositions
     }
 
     /// <summary>The first seq that is unprocessed in any of the given shards.</summary>
-    public ulong FirstOpen(IReadOnlyCollection<int> shares)
+    public ulong FirstOpen(IReadOnlyCollection<int> shards)
     {
         lock (_mutex)
-            return shares.Count == 0 ? ulong.MaxValue : shares.Min(share => _done[share]) + 1;
+            return shards.Count == 0 ? ulong.MaxValue : shards.Min(shard => _done[shard]) + 1;
     }
 }

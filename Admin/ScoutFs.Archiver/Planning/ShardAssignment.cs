@@ -24,17 +24,17 @@ internal static class ShardAssignment
     public static int ShareOf(ulong ino) => (int)((ino >> GroupShift) % Count);
 
     /// <summary>The mover of a shard: the one with the greatest hash of name and shard.</summary>
-    /// <param name="share">The shard.</param>
+    /// <param name="shard">The shard.</param>
     /// <param name="movers">The names of the running movers; at least one.</param>
-    public static string MoverOf(int share, IEnumerable<string> movers) =>
-        movers.MaxBy(name => (Mix(name, share), name))
+    public static string MoverOf(int shard, IEnumerable<string> movers) =>
+        movers.MaxBy(name => (Mix(name, shard), name))
         ?? throw new ArgumentException("There is no mover.", nameof(movers));
 
     // FNV-1a, with a finalizer that spreads small differences over all bits.
-    private static ulong Mix(string name, int share)
+    private static ulong Mix(string name, int shard)
     {
         ulong hash = 14695981039346656037;
-        foreach (byte letter in Encoding.UTF8.GetBytes(name).Append((byte)share))
+        foreach (byte letter in Encoding.UTF8.GetBytes(name).Append((byte)shard))
             hash = unchecked((hash ^ letter) * 1099511628211);
         hash = unchecked((hash ^ (hash >> 33)) * 0xff51afd7ed558ccd);
         return hash ^ (hash >> 33);

@@ -15,9 +15,9 @@ namespace ScoutFs.Archiver.Rebuilding;
 internal sealed class NameConflictResolver
 {
     // A 128 MiB bitmap. A hash collision only causes a name to be checked in the second pass.
-    private const int CountBits = 1 << 30;
+    private const int BitCount = 1 << 30;
 
-    private readonly BitArray _seen = new(CountBits);
+    private readonly BitArray _seen = new(BitCount);
     private readonly Dictionary<ulong, (ulong Seq, ulong Ino)> _contested = [];
 
     /// <summary>Some names were seen more than once.</summary>
@@ -29,7 +29,7 @@ internal sealed class NameConflictResolver
         foreach (var link in record.Links)
         {
             ulong hash = HashOf(link);
-            int bit = (int)(hash % CountBits);
+            int bit = (int)(hash % BitCount);
             if (_seen[bit])
                 _contested[hash] = default;
             _seen[bit] = true;

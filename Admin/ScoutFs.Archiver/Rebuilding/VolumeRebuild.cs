@@ -59,10 +59,10 @@ internal sealed class VolumeRebuild
     /// <param name="fsid">The lost volume's number in the archive.</param>
     /// <param name="number">The new volume's number in the archive.</param>
     /// <param name="time">The point in time to restore, in seconds since 1970.</param>
-    /// <param name="countParallel">The number of files to create concurrently.</param>
+    /// <param name="parallelCount">The number of files to create concurrently.</param>
     /// <param name="cancellationToken">Cancels the rebuild. The next run resumes it.</param>
     public async Task RunAsync(
-        ulong fsid, ulong number, long time, int countParallel, CancellationToken cancellationToken)
+        ulong fsid, ulong number, long time, int parallelCount, CancellationToken cancellationToken)
     {
         var parts = await CatalogueReader.ListAsync(_store, fsid, cancellationToken);
         var damage = new HashSet<string>(StringComparer.Ordinal);
@@ -99,7 +99,7 @@ internal sealed class VolumeRebuild
             await MakeDirectoryAsync(directory, cancellationToken);
         var options = new ParallelOptions
         {
-            MaxDegreeOfParallelism = countParallel,
+            MaxDegreeOfParallelism = parallelCount,
             CancellationToken = cancellationToken,
         };
         await Parallel.ForEachAsync(
@@ -178,14 +178,14 @@ internal sealed class VolumeRebuild
     // Creates missing ancestors first, without recursion, so that any depth works.
     private async Task MakeDirectoryAsync(InodeRecord directory, CancellationToken cancellationToken)
     {
-        var way = new Stack<InodeRecord>();
-        for (InodeRecord? next = directory; next is not null && !_made.ContainsKey(next.Ino) && !way.Contains(next);)
+        var chain = new Stack<InodeRecord>();
+        for (InodeRecord? next = directory; next is not null && !_made.ContainsKey(next.Ino) && !chain.Contains(next);)
         {
-            way.Push(next);
+            chain.Push(next);
             next = next.Links is [var name, ..] ? _directories.GetValueOrDefault(name.Directory) : null;
         }
 
-        while (way.TryPop(out var next))
+        while (chain.TryPop(out var next))
         {
             var link = next.Links is [var first, ..] ? first : null;
             var (parent, name) = await FindPlaceAsync(next, link, cancellationToken);

@@ -11,7 +11,7 @@ namespace ScoutFs.Archiver.Stores;
 /// <remarks>Failures are <see cref="StoreException"/>: they say nothing about the object.</remarks>
 internal sealed class ResumingStream : ReadOnlyStream
 {
-    private const int MaxTries = 3;
+    private const int MaxAttempts = 3;
 
     private readonly Func<long, CancellationToken, Task<Stream>> _resume;
     private readonly string _name;
@@ -32,7 +32,7 @@ internal sealed class ResumingStream : ReadOnlyStream
     public override async ValueTask<int> ReadAsync(
         Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        for (int tries = 1; ; tries++)
+        for (int attempt = 1; ; attempt++)
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             end.CancelAfter(_stallTimeout);
@@ -46,7 +46,7 @@ internal sealed class ResumingStream : ReadOnlyStream
                 or OperationCanceledException or AmazonClientException)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                if (tries == MaxTries || exception is AmazonClientException)
+                if (attempt == MaxAttempts || exception is AmazonClientException)
                 {
                     string reason = end.IsCancellationRequested ? "The response has stalled." : exception.Message;
                     throw new StoreException($"Cannot read {_name}: {reason}", inner: exception);

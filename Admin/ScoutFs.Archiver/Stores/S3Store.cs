@@ -110,9 +110,9 @@ internal sealed class S3Store : IObjectStore
         var request = new GetObjectMetadataRequest { BucketName = _place.Bucket, Key = _place.Prefix + key };
         try
         {
-            var answer = await CallAsync(
+            var response = await CallAsync(
                 "find", key, end => _client.GetObjectMetadataAsync(request, end), cancellationToken);
-            return answer.ContentLength;
+            return response.ContentLength;
         }
         catch (StoreException exception)
             when (exception.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound })
@@ -122,8 +122,8 @@ internal sealed class S3Store : IObjectStore
 
         try
         {
-            using var answer = await GetAsync(key, null, null, cancellationToken);
-            return answer.ContentLength;
+            using var response = await GetAsync(key, null, null, cancellationToken);
+            return response.ContentLength;
         }
         catch (StoreException exception) when (exception.IsMissing)
         {
@@ -138,15 +138,15 @@ internal sealed class S3Store : IObjectStore
         var request = new ListObjectsV2Request { BucketName = _place.Bucket, Prefix = _place.Prefix + folder };
         do
         {
-            var answer = await CallAsync(
+            var response = await CallAsync(
                 "list", folder, end => _client.ListObjectsV2Async(request, end), cancellationToken);
 
             // The SDK takes any well-formed web page for an empty list.
-            if (answer.IsTruncated is null && answer.S3Objects is null or [])
+            if (response.IsTruncated is null && response.S3Objects is null or [])
                 await RequireAvailableAsync(cancellationToken);
-            foreach (var found in answer.S3Objects ?? [])
+            foreach (var found in response.S3Objects ?? [])
                 yield return new StoredObject(found.Key[_place.Prefix.Length..], found.Size ?? 0);
-            request.ContinuationToken = answer.NextContinuationToken;
+            request.ContinuationToken = response.NextContinuationToken;
         }
         while (request.ContinuationToken is not null);
     }
@@ -205,17 +205,17 @@ internal sealed class S3Store : IObjectStore
         var request = new ListMultipartUploadsRequest { BucketName = _place.Bucket, Prefix = _place.Prefix };
         while (true)
         {
-            var answer = await CallAsync(
+            var response = await CallAsync(
                 "list", "uploads", end => _client.ListMultipartUploadsAsync(request, end), cancellationToken);
-            foreach (var upload in (answer.MultipartUploads ?? []).Where(IsOwn))
+            foreach (var upload in (response.MultipartUploads ?? []).Where(IsOwn))
             {
                 var begun = upload.Initiated ?? await FindFirstPartAsync(upload, cancellationToken);
                 if (begun?.ToUniversalTime() < before)
                     _ = await AbortAsync(upload.Key, upload.UploadId, cancellationToken);
             }
 
-            var next = (answer.NextKeyMarker, answer.NextUploadIdMarker);
-            if (answer.IsTruncated != true || next == (request.KeyMarker, request.UploadIdMarker))
+            var next = (response.NextKeyMarker, response.NextUploadIdMarker);
+            if (response.IsTruncated != true || next == (request.KeyMarker, request.UploadIdMarker))
                 return;
             (request.KeyMarker, request.UploadIdMarker) = next;
         }
@@ -240,10 +240,10 @@ internal sealed class S3Store : IObjectStore
         };
         try
         {
-            var answer = await CallAsync("read", key, end => _client.GetObjectAsync(request, end), cancellationToken);
-            if (range is not { Start: > 0 } || answer.HttpStatusCode == HttpStatusCode.PartialContent)
-                return answer;
-            answer.Dispose();
+            var response = await CallAsync("read", key, end => _client.GetObjectAsync(request, end), cancellationToken);
+            if (range is not { Start: > 0 } || response.HttpStatusCode == HttpStatusCode.PartialContent)
+                return response;
+            response.Dispose();
             throw new StoreException($"Cannot read {key} in {Name}: the response is not the requested range.");
         }
         catch (StoreException exception) when (exception.IsMissing && key != StoreMark.Key)
@@ -262,9 +262,9 @@ internal sealed class S3Store : IObjectStore
             Key = upload.Key,
             UploadId = upload.UploadId,
         };
-        var answer = await CallAsync(
+        var response = await CallAsync(
             "list parts of", upload.Key, end => _client.ListPartsAsync(request, end), cancellationToken);
-        return (answer.Parts ?? []).Select(part => part.LastModified).Min();
+        return (response.Parts ?? []).Select(part => part.LastModified).Min();
     }
 
     private Task<AbortMultipartUploadResponse> AbortAsync(
@@ -280,9 +280,9 @@ internal sealed class S3Store : IObjectStore
         string key, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
         where T : AmazonWebServiceResponse
     {
-        var answer = await CallAsync("write", key, call, UploadTimeout, cancellationToken);
-        return answer.ContentLength <= 0
-            ? answer
+        var response = await CallAsync("write", key, call, UploadTimeout, cancellationToken);
+        return response.ContentLength <= 0
+            ? response
             : throw new StoreException($"Cannot write {key} in {Name}: the response is not from an S3 service.");
     }
 
@@ -470,9 +470,9 @@ internal sealed class S3Store : IObjectStore
                     MD5Digest = DigestOf(part),
                     UseChunkEncoding = false,
                 };
-                var answer = await _store.UploadAsync(
+                var response = await _store.UploadAsync(
                     _key, end => _store._client.UploadPartAsync(request, end), _ending.Token);
-                return new PartETag(number, answer.ETag);
+                return new PartETag(number, response.ETag);
             }
         }
 

@@ -25,7 +25,7 @@ internal sealed class FileOperationTests
 
     private ExcludedPaths Excluded => new(_archive.Archive.Exclude);
 
-    private FileRecall Recall => new(new ContentsRecall(_archive.Volume, _archive.Contents), countParallel: 1);
+    private FileRecall Recall => new(new ContentsRecall(_archive.Volume, _archive.Contents), parallelCount: 1);
 
     private FileReleasing Releasing => new(
         _archive.Volume,

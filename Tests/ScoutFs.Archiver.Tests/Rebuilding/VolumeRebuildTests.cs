@@ -114,7 +114,7 @@ internal sealed class VolumeRebuildTests
     private async Task<RebuildResult> RebuildAsync()
     {
         var rebuild = new VolumeRebuild(Volume, _lost.Store, _said.Add);
-        await rebuild.RunAsync(SimulatedVolume.Fsid, Number, long.MaxValue, countParallel: 1, None);
+        await rebuild.RunAsync(SimulatedVolume.Fsid, Number, long.MaxValue, parallelCount: 1, None);
         return rebuild.Result;
     }
 }
