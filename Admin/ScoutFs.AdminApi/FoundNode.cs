@@ -1,5 +1,5 @@
 using System.Collections.Generic;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.AdminApi;
 

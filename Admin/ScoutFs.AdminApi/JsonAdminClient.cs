@@ -7,8 +7,8 @@ using System.Threading;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using Grpc.Core;
-using ScoutFs.AdminApi.Admin;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Admin;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.AdminApi;
 

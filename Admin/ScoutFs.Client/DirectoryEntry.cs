@@ -1,5 +1,5 @@
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
 

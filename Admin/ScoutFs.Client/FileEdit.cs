@@ -1,8 +1,8 @@
 using System;
 using Google.Protobuf;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
-using NodeChange = ScoutFs.AdminApi.Archive.FileChange;
+using ScoutFs.Cluster.Grpc.Archive;
+using NodeChange = ScoutFs.Cluster.Grpc.Archive.FileChange;
 
 namespace ScoutFs.Client;
 

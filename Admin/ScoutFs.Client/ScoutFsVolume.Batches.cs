@@ -6,7 +6,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
 

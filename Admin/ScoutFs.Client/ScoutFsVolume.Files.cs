@@ -4,7 +4,7 @@ using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
 
@@ -119,7 +119,7 @@ public sealed partial class ScoutFsVolume
         ulong ino, long offset, long length, CancellationToken cancellationToken = default) =>
         ListExtentsAsync(ino, offset, length, cancellationToken);
 
-    private static FileState ToState(AdminApi.Archive.FileState file) => new()
+    private static FileState ToState(Cluster.Grpc.Archive.FileState file) => new()
     {
         Version = new FileVersion(file.Ino, file.DataVersion),
         Mode = file.Mode,

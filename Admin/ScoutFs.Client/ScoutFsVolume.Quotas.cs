@@ -2,8 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Archive;
-using NodeRule = ScoutFs.AdminApi.Archive.QuotaRule;
+using ScoutFs.Cluster.Grpc.Archive;
+using NodeRule = ScoutFs.Cluster.Grpc.Archive.QuotaRule;
 
 namespace ScoutFs.Client;
 

@@ -2,8 +2,8 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Archive;
-using NodeOperation = ScoutFs.AdminApi.Archive.WaitingOperation;
+using ScoutFs.Cluster.Grpc.Archive;
+using NodeOperation = ScoutFs.Cluster.Grpc.Archive.WaitingOperation;
 
 namespace ScoutFs.Client;
 

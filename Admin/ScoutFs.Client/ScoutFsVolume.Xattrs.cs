@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Client;
 
@@ -106,6 +106,6 @@ public sealed partial class ScoutFsVolume
     // ENODATA.
     private const int NoXattr = 61;
 
-    private static AdminApi.Archive.XattrIndexPlace ToNode(ScoutFs.Client.XattrIndexPlace place) =>
+    private static Cluster.Grpc.Archive.XattrIndexPlace ToNode(ScoutFs.Client.XattrIndexPlace place) =>
         new() { Major = place.Major, Minor = place.Minor, Ino = place.Ino };
 }

@@ -3,8 +3,8 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NUnit.Framework;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Mounts;
+using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.Integration.Tests;
 

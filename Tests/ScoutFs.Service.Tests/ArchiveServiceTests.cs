@@ -8,12 +8,12 @@ using Google.Protobuf;
 using Grpc.Core;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Testing;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;
 using FileMode = ScoutFs.Volume.Format.FileMode;
-using InodeIndex = ScoutFs.AdminApi.Archive.InodeIndex;
+using InodeIndex = ScoutFs.Cluster.Grpc.Archive.InodeIndex;
 
 namespace ScoutFs.Service.Tests;
 

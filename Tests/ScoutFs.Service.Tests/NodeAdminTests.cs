@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 using Grpc.Core;
 using NUnit.Framework;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Admin;
 using ScoutFs.Testing.Nodes;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Linq;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Cli.Archive;
 

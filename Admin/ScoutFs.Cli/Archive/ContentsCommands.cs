@@ -5,9 +5,9 @@ using System.Globalization;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Offline.Read;
 

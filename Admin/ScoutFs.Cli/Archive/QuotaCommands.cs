@@ -4,9 +4,9 @@ using System.CommandLine;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 
 namespace ScoutFs.Cli.Archive;
 

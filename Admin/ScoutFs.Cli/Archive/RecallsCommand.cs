@@ -7,9 +7,9 @@ using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Platform.Text;
 using ScoutFs.Volume.Primitives;
 

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Platform.Hosts;
 using ScoutFs.Volume.Primitives;
 

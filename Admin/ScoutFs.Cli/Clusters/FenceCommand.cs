@@ -77,7 +77,7 @@ internal static class FenceCommand
         return 0;
     }
 
-    private static int Print(CliConsole console, AdminApi.Admin.NodeStatus status)
+    private static int Print(CliConsole console, Cluster.Grpc.Admin.NodeStatus status)
     {
         if (status.Cluster is not { Fences.Count: > 0 } cluster)
         {

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Mounts;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Cli.Clusters;

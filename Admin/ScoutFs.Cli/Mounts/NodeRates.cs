@@ -1,5 +1,5 @@
 using System;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.Cli.Mounts;
 

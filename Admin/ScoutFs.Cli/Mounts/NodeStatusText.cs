@@ -3,7 +3,7 @@ using System.Collections.Generic;
 using System.Globalization;
 using System.Linq;
 using System.Text.Json;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Platform.Text;
 
 namespace ScoutFs.Cli.Mounts;

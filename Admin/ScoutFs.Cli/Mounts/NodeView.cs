@@ -1,7 +1,7 @@
 using System;
 using System.Collections.Generic;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

@@ -4,8 +4,8 @@ using System.Threading;
 using System.Threading.Tasks;
 using Grpc.Core;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Platform.Processes;
 using ScoutFs.Volume.Primitives;
 

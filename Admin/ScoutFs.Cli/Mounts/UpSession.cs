@@ -5,8 +5,8 @@ using System.Threading;
 using System.Threading.Channels;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Admin;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Platform.Processes;
 using Spectre.Console;
 

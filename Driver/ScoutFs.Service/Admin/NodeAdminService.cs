@@ -2,7 +2,7 @@ using System;
 using System.Linq;
 using System.Threading.Tasks;
 using Grpc.Core;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Clusters;
 using ScoutFs.Service.Lifecycle;

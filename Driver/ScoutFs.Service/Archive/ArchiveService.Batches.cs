@@ -5,7 +5,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;

@@ -5,7 +5,7 @@ using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Driver;
 using ScoutFs.Volume.Blocks;
 using ScoutFs.Volume.Format;

@@ -1,7 +1,7 @@
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Primitives;

@@ -4,7 +4,7 @@ using System.Linq;
 using System.Threading.Tasks;
 using Google.Protobuf.Collections;
 using Grpc.Core;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Driver;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;
@@ -13,7 +13,7 @@ using ScoutFs.Volume.Mounting;
 using ScoutFs.Volume.Primitives;
 using ScoutFs.Volume.Quota;
 using EngineIndex = ScoutFs.Volume.Inodes.InodeIndex;
-using InodeIndex = ScoutFs.AdminApi.Archive.InodeIndex;
+using InodeIndex = ScoutFs.Cluster.Grpc.Archive.InodeIndex;
 
 namespace ScoutFs.Service.Archive;
 

@@ -1,6 +1,6 @@
 using System.Threading.Tasks;
 using Grpc.Core;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Service.Archive;

@@ -5,7 +5,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Google.Protobuf;
 using Grpc.Core;
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Service.Lifecycle;
 using ScoutFs.Volume.Data;
 using ScoutFs.Volume.Format;

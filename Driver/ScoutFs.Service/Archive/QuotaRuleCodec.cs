@@ -1,4 +1,4 @@
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Primitives;
 

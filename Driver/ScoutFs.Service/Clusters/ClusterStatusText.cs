@@ -1,6 +1,6 @@
 using System.Collections.Generic;
 using System.Linq;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Service.Fencing;
 
@@ -32,7 +32,7 @@ internal static class ClusterStatusText
         };
         foreach (var refused in node?.RefusedLinuxNodes ?? [])
         {
-            status.RefusedLinuxNodes.Add(new AdminApi.Admin.RefusedLinuxNode
+            status.RefusedLinuxNodes.Add(new Cluster.Grpc.Admin.RefusedLinuxNode
             {
                 Address = refused.AddressText,
                 AtMs = refused.At.ToUnixTimeMilliseconds(),
@@ -43,7 +43,7 @@ internal static class ClusterStatusText
         var pending = fences.Pending;
         foreach (var wait in pending)
         {
-            status.Fences.Add(new AdminApi.Admin.FenceWait
+            status.Fences.Add(new Cluster.Grpc.Admin.FenceWait
             {
                 Rid = wait.Request.Rid,
                 Address = wait.Address,

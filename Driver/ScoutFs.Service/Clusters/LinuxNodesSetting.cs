@@ -1,7 +1,7 @@
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Hosting;
 using ScoutFs.Volume.Format;

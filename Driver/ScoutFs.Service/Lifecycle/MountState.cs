@@ -1,5 +1,5 @@
 using System.Threading;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 
 namespace ScoutFs.Service.Lifecycle;
 

@@ -5,7 +5,7 @@ using System.Reflection;
 using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.Extensions.Logging;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Nodes;
 using ScoutFs.Devices;

@@ -5,7 +5,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
-using ScoutFs.AdminApi.Admin;
+using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Service.Lifecycle;
 

@@ -6,8 +6,8 @@ using System.Text.Json.Nodes;
 using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Archive.Calls;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Testing;
 
 namespace ScoutFs.Integration.Tests.Archive;

@@ -1,4 +1,4 @@
-using ScoutFs.AdminApi.Archive;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Driver;
 
 namespace ScoutFs.Cli.Archive.Calls;

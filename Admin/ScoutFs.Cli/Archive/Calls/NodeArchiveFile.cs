@@ -7,8 +7,8 @@ using System.Runtime.InteropServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.AdminApi;
-using ScoutFs.AdminApi.Archive;
 using ScoutFs.Cli.Shared;
+using ScoutFs.Cluster.Grpc.Archive;
 using ScoutFs.Cluster.Quorum;
 using ScoutFs.Volume.Format;
 
