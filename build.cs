@@ -1,41 +1,53 @@
 #:property PublishAot=false
 #:property IncludeProjectNameInArtifactsPaths=true
 
-// The build, in one file and with no tool but the SDK:
-//
-//     dotnet run build.cs [verb] [arguments]
-//
-// Without a verb it does what every change must pass: format check, build, tests. `help` lists verbs.
+// The build script. It needs only the .NET SDK; `dotnet run build.cs help` lists the verbs.
 
 using System;
 using System.Diagnostics;
-using System.Globalization;
 using System.IO;
 using System.Linq;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 
 Directory.SetCurrentDirectory(Root());
 const string Solution = "ScoutFs.Windows.sln";
+
+// Most processes of a test run are short-lived. These settings save them a third of their CPU time in the JIT compiler.
+if (args is [] or ["check" or "test" or "test-system", ..])
+{
+    Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
+    Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "800");
+    Environment.SetEnvironmentVariable("DOTNET_EnableWriteXorExecute", "0");
+}
+
 string[] Programs = ["Admin/ScoutFs.Archiver", "Admin/ScoutFs.Cli", "Driver/ScoutFs.Service"];
+
+// Test projects by tier. `test` runs every project that is not a system test.
+string[] UnitTests =
+[
+    "ScoutFs.Tidy", "ScoutFs.Volume.Tests", "ScoutFs.Engine.Tests", "ScoutFs.Cluster.Tests", "ScoutFs.Driver.Tests",
+    "ScoutFs.WinFsp.Tests",
+];
+string[] SystemTests = ["ScoutFs.Integration.Tests", "ScoutFs.Posix.Tests"];
 const string Help = """
     dotnet run build.cs [verb] [arguments]
 
-      (none)        build, format check, tests: what every change must pass
-      build         build everything, Release
-      test          run all tests; arguments go to the test programs: test --filter FullyQualifiedName~Btree
-      format        rewrite the sources as .editorconfig asks
-      format-check  fail when `format` would change something
-      format-doc    regenerate docs/reference, the tables of docs/internals/format.md and the cmdlet help
+      (none)        build, check formatting and style, and run all tests
+      check         build, check formatting, and run Tidy and the unit tests
+      build         build the solution in Release
+      test          run the unit, simulation and component tests: test --filter FullyQualifiedName~Btree
+      test-system   run the command line and POSIX tests, on real mounts and devices
+      format        reformat the sources according to .editorconfig
+      format-check  fail if `format` would change a file
+      format-doc    regenerate the reference pages, the format tables and the cmdlet help
       bench         run benchmarks; arguments go to BenchmarkDotNet: bench --filter *Crc*
-      soak          simulate until a seed fails; arguments go to it: soak crash --seeds 1-100
-                    or kill nodes under programs that use a mounted volume: soak mount --load sqlite
-                    or beside an archive agent: soak archive --minutes 10
-                    or under the archiver on three nodes: soak archiver --files 10000
-      wine          run the unit tests built for Windows, under Wine when not on Windows
-      pack          publish the programs for win-x64 and linux-x64 into artifacts/pack
-      msi           make the installer for Windows, artifacts/msi/ScoutFs.msi
-      deb           make the package for Debian and Ubuntu, artifacts/deb/scoutfs.deb
-      help          this list
+      soak          run a long crash, cluster or archive test; `-- soak --help` lists them
+      wine          run the unit tests built for Windows; on Linux, under Wine
+      pack          publish the programs for win-x64 and linux-x64 to artifacts/pack
+      msi           build the Windows installer, artifacts/msi/ScoutFs.msi
+      deb           build the Debian package, artifacts/deb/scoutfs.deb
+      help          print this list
     """;
 
 try
@@ -48,7 +60,9 @@ try
         case "format-check": FormatCheck(); break;
         case "format-doc": FormatDoc(); break;
         case "build": Build(); break;
-        case "test": Test(rest); break;
+        case "check": Check(); break;
+        case "test": Test(project => !SystemTests.Contains(project), rest); break;
+        case "test-system": Test(SystemTests.Contains, rest); break;
         case "bench": Bench(rest); break;
         case "soak": Soak(rest); break;
         case "wine": Wine(); break;
@@ -69,24 +83,42 @@ catch (BuildException failure)
 
 void All()
 {
-    var watch = Stopwatch.StartNew();
     Build();
     FormatCheck();
-    Test([]);
-    Console.WriteLine($"All good after {watch.Elapsed.TotalSeconds.ToString("F0", CultureInfo.InvariantCulture)} s.");
+    Test(_ => true, ["--no-build"]);
+}
+
+// The build enforces the style rules, except for the order of usings, which only FormatCheck verifies.
+void Check()
+{
+    Build();
+    Dotnet("format", "whitespace", ".", "--folder", "--exclude", "artifacts", "--verify-no-changes");
+    Test(UnitTests.Contains, ["--no-build"]);
 }
 
 void Build() => Dotnet("build", Solution, "-c", "Release");
 
-// After the build, which has restored the packages.
+// Needs restored packages.
 void FormatCheck() => Dotnet("format", Solution, "--verify-no-changes", "--no-restore");
 
-// A filter leaves some of the test programs without a test (exit code 8), which is no failure.
-void Test(string[] filter) => Dotnet(
-[
-    "test", "--solution", Solution, "-c", "Release", .. filter,
-    .. filter.Length == 0 ? Array.Empty<string>() : ["--ignore-exit-code", "8"],
-]);
+// Runs the selected test projects concurrently, through a solution filter.
+void Test(Func<string, bool> isSelected, string[] options)
+{
+    var projects = Directory.GetDirectories("Tests").SelectMany(folder => Directory.GetFiles(folder, "*.csproj"))
+        .Where(project => isSelected(Path.GetFileNameWithoutExtension(project))
+            && File.ReadAllText(project).Contains("NUnit3TestAdapter", StringComparison.Ordinal))
+        .Order(StringComparer.Ordinal)
+        .Select(project => JsonValue.Create(project.Replace('/', '\\')));
+    var solution = new JsonObject { ["path"] = $"../{Solution}", ["projects"] = new JsonArray([.. projects]) };
+    string filter = Path.Combine(Directory.CreateDirectory("artifacts").Name, $"{args.FirstOrDefault("all")}.slnf");
+    File.WriteAllText(filter, new JsonObject { ["solution"] = solution }.ToJsonString());
+
+    // With --filter, some projects have no matching test and exit with status 8.
+    string[] lenient = options.Any(option => option.StartsWith("--filter", StringComparison.Ordinal))
+        ? ["--ignore-exit-code", "8"]
+        : [];
+    Dotnet(["test", "--solution", filter, "-c", "Release", .. options, .. lenient]);
+}
 
 void FormatDoc()
 {
@@ -105,8 +137,6 @@ void FormatDoc()
 void Bench(string[] filter)
 {
     const string Project = "Benchmarks/ScoutFs.Benchmarks";
-    if (!Directory.Exists(Project))
-        throw new BuildException($"There are no benchmarks yet ({Project}).");
     Dotnet(["run", "--project", Project, "-c", "Release", "--", .. filter.Length == 0 ? ["--filter", "*"] : filter]);
 }
 
@@ -144,7 +174,7 @@ void Deb()
     Dotnet("run", "--project", "Installer", "-c", "Release", "--", Folder, $"{Folder}/scoutfs.deb");
 }
 
-// They share one folder and one runtime, compiled ahead: volumes are there sooner when the machine starts.
+// The programs share one folder and one runtime. ReadyToRun shortens the time to mount at boot.
 void PublishAll(string system, string folder)
 {
     string[] options =
@@ -162,7 +192,7 @@ void Empty(string folder)
         Directory.Delete(folder, recursive: true);
 }
 
-// The module for PowerShell, and its help, which belongs into a folder en-US of it.
+// Copies the PowerShell module and its help, which must be in the subfolder en-US.
 void CopyModule(string folder, string helpFolder)
 {
     const string Module = "artifacts/bin/ScoutFs.PowerShell/release/ScoutFs";

@@ -285,7 +285,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetSecurity(object? FileNode, object? FileDesc, ref byte[]? SecurityDescriptor)
     {
         using var call = _waits.Begin(FileDesc as OpenFile);
-        return ToStatus(call.Finish(_operations.GetSecurityAsync(FileOf(FileDesc), call.Token)), ref SecurityDescriptor);
+        return ToStatus(
+            call.Finish(_operations.GetSecurityAsync(FileOf(FileDesc), call.Token)), ref SecurityDescriptor);
     }
 
     /// <inheritdoc/>

@@ -19,7 +19,8 @@ internal sealed partial class WinFspOperations
         if (FindMetadata(last.Found.Ino, item) is not { } metadata || CheckWaiting(last.Found.Ino) != NtStatus.Success)
             return false;
         stat = new FileSecurityView(
-            AttributesOf(item, metadata, InodeAccess.IsDirectory(item), last.Name[0] == '.', TagOf(item, metadata) != 0),
+            AttributesOf(
+                item, metadata, InodeAccess.IsDirectory(item), last.Name[0] == '.', TagOf(item, metadata) != 0),
             wantsDescriptor ? DescriptorOf(item, metadata) : []);
         return true;
     }

@@ -224,7 +224,8 @@ internal sealed partial class WinFspOperations
         return Opened(file, spelled, stat, _options.IsCached && !MayCache(found.Item, spelled));
     }
 
-    private static NtStatus CheckOptions(in InodeItem item, WindowsMetadata metadata, bool isStream, OpenOptions options)
+    private static NtStatus CheckOptions(
+        in InodeItem item, WindowsMetadata metadata, bool isStream, OpenOptions options)
     {
         if (!isStream && !InodeAccess.IsSymlink(item))
         {

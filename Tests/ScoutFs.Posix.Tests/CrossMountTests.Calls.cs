@@ -11,7 +11,8 @@ using static ScoutFs.Posix.Tests.Kernel.OpenFlags;
 
 namespace ScoutFs.Posix.Tests;
 
-/// <content>Calls that the kernel splits or answers from its own caches, and the limits in docs/reference/posix-compatibility.md.</content>
+/// <content>Calls that the kernel splits or answers from its own caches, and the limits in
+/// docs/reference/posix-compatibility.md.</content>
 public sealed partial class CrossMountTests
 {
     private const int RwfAppend = 0x10, RwfNoAppend = 0x20;

@@ -8,7 +8,8 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Tidy;
 
-/// <summary>Every on-disk struct lies in memory exactly as its attributes, and so docs/internals/format.md, say.</summary>
+/// <summary>Every on-disk struct lies in memory exactly as its attributes, and so docs/internals/format.md,
+/// say.</summary>
 public sealed class OnDiskLayoutTests
 {
     private static IEnumerable<TestCaseData> Structs

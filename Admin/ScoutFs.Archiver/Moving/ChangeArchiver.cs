@@ -104,7 +104,7 @@ internal sealed class ChangeArchiver
             await foreach (var change in _volume.ListChangesAsync(first, lastSeq, cancellationToken))
             {
                 _report.See(1);
-                if (!shards.Contains(ShardAssignment.ShareOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
+                if (!shards.Contains(ShardAssignment.ShardOf(change.Ino)) || positions.IsDone(change.Ino, change.Seq))
                     continue;
 
                 // A position covers a whole seq, so the last seq of a batch may be read again after a restart.
@@ -185,7 +185,7 @@ internal sealed class ChangeArchiver
     /// <remarks>Each <see cref="EpochMarker"/> moves the root's seq past the changes that may be archived.</remarks>
     public async Task RecordRootAsync(ulong fsid, IReadOnlySet<int> shards, CancellationToken cancellationToken)
     {
-        if (!shards.Contains(ShardAssignment.ShareOf(InodeState.RootIno))
+        if (!shards.Contains(ShardAssignment.ShardOf(InodeState.RootIno))
             || await DescribeDirectoriesAsync([InodeState.RootIno], cancellationToken) is not [var root])
             return;
         var record = await DescribeAsync(root, null, cancellationToken);

@@ -50,7 +50,7 @@ internal sealed class ExclusionReview
     /// <summary>Checks the excluded files of the given shards.</summary>
     public Task ReviewAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken) => RequeueAsync(
         _volume.ListExcludedAsync(cancellationToken)
-            .Where(ino => shards.Contains(ShardAssignment.ShareOf(ino)))
+            .Where(ino => shards.Contains(ShardAssignment.ShardOf(ino)))
             .Where(MayHaveLeftAsync),
         areIndexed: true,
         cancellationToken);

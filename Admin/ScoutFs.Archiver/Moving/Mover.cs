@@ -186,7 +186,7 @@ internal sealed class Mover : IDisposable
         ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
         return await _volume.ListChangesAsync(seq + 1, committed, cancellationToken)
             .Concat(_volume.ListUncommittedAsync(committed, cancellationToken))
-            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(ShardAssignment.ShareOf(change.Ino)))
+            .Where(change => change.Ino != InodeState.RootIno && shares.Contains(ShardAssignment.ShardOf(change.Ino)))
             .TakeLast(MaxPending)
             .ToListAsync(cancellationToken);
     }

@@ -161,7 +161,7 @@ internal sealed class SpaceReleaser
         {
             int examined = 0;
             var own = ListIndexedAsync(settings, cancellationToken)
-                .Where(file => shards.Contains(ShardAssignment.ShareOf(file.Ino)));
+                .Where(file => shards.Contains(ShardAssignment.ShardOf(file.Ino)));
             await foreach (var file in ReorderAsync(own, isDry: false, cancellationToken))
             {
                 if (++examined % FilesBetweenChecks == 0)

@@ -49,7 +49,7 @@ internal sealed class ChangePositions
             ulong[] durable = [.. _committed];
             foreach (var (ino, seq) in _failed)
             {
-                int shard = ShardAssignment.ShareOf(ino);
+                int shard = ShardAssignment.ShardOf(ino);
                 durable[shard] = Math.Min(durable[shard], seq - 1);
             }
 
@@ -74,7 +74,7 @@ internal sealed class ChangePositions
     public bool IsDone(ulong ino, ulong seq)
     {
         lock (_mutex)
-            return seq <= _done[ShardAssignment.ShareOf(ino)];
+            return seq <= _done[ShardAssignment.ShardOf(ino)];
     }
 
     /// <summary>Notes that changes up to a position are done, and will be durable once the volume has committed a

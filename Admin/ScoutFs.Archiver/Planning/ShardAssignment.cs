@@ -21,7 +21,7 @@ internal static class ShardAssignment
     private const int GroupShift = 10;
 
     /// <summary>The shard of an inode.</summary>
-    public static int ShareOf(ulong ino) => (int)((ino >> GroupShift) % Count);
+    public static int ShardOf(ulong ino) => (int)((ino >> GroupShift) % Count);
 
     /// <summary>The mover of a shard: the one with the greatest hash of name and shard.</summary>
     /// <param name="shard">The shard.</param>

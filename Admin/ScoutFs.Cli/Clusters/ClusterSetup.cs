@@ -102,7 +102,8 @@ internal sealed class ClusterSetup(CliConsole console, ClusterHost host, Cluster
         if (!OperatingSystem.IsWindows() && !File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute))
         {
             throw new VolumeException(
-                FsError.AccessDenied, $"The fence program is not executable. Run: chmod +x {CliQuoting.Quote(program)}");
+                FsError.AccessDenied,
+                $"The fence program is not executable. Run: chmod +x {CliQuoting.Quote(program)}");
         }
 
         TrustedPaths.RequireProgram(program, ProgramRole);

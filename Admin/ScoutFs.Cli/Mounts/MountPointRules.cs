@@ -22,7 +22,8 @@ internal static class MountPointRules
         {
             throw new VolumeException(
                 FsError.NotFound,
-                $"Mount point {mountPoint} does not exist. Create it with \"mkdir -p {CliQuoting.Quote(mountPoint)}\".");
+                $"Mount point {mountPoint} does not exist. "
+                + $"Create it with \"mkdir -p {CliQuoting.Quote(mountPoint)}\".");
         }
     }
 

@@ -78,7 +78,8 @@ internal static class TourCommand
         console.Print(
             "Use --help with any command for details. The sample is kept, so you can try more, for example:");
         console.Print(
-            $"$ {CliQuoting.Program} volume export {CliQuoting.Quote(sample.Meta)} {CliQuoting.Quote(sample.Data)} /links "
+            $"$ {CliQuoting.Program} volume export {CliQuoting.Quote(sample.Meta)} "
+            + $"{CliQuoting.Quote(sample.Data)} /links "
             + "./links");
         return 0;
     }

@@ -311,7 +311,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         lock (_mutex)
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
-        string proof = IsKnownDead(rid) ? $"proven by fence={Agent.Name} or by a reboot of this host"
+        string proof = IsKnownDead(rid) ? $"fence={Agent.Name} succeeded, or it ran here before a reboot"
             : Ledger.IsConfirmed(rid) ? "an administrator confirmed that it is dead"
             : IsProvenDead(rid) ? "its process on this host has exited"
             : "its host vouches that its process has exited";

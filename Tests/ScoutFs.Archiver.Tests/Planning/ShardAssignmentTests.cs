@@ -12,7 +12,8 @@ internal sealed class ShardAssignmentTests
     [Test]
     public void Shares_AreSpread_WhateverTheOrder()
     {
-        var owners = Enumerable.Range(0, ShardAssignment.Count).Select(share => ShardAssignment.MoverOf(share, Three)).ToList();
+        var owners = Enumerable.Range(0, ShardAssignment.Count)
+            .Select(share => ShardAssignment.MoverOf(share, Three)).ToList();
         Assert.That(owners.CountBy(name => name).Select(count => count.Value), Is.All.InRange(8, 40));
         Assert.That(
             Enumerable.Range(0, ShardAssignment.Count).Select(share => ShardAssignment.MoverOf(share, Three.Reverse())),

@@ -10,18 +10,18 @@ namespace ScoutFs.Archiver.Tests.Settings;
 /// <summary>Paths that match nothing, and times that are none, are explained.</summary>
 internal sealed class PathWarningsTests
 {
-    [TestCase("/home/", "/home/*", null)]
+    [TestCase("/people/", "/people/*", null)]
     [TestCase("/link/", "/link/*", "symbolic link")]
     [TestCase("/link/sub/", "/link/sub/*.tmp", "symbolic link")]
-    [TestCase("/missing/", "/home", "directory")]
+    [TestCase("/missing/", "/people", "directory")]
     [Platform(Exclude = "Win", Reason = "Symbolic links need a privilege.")]
     public void List_OfAPolicyAndAPattern_WarnsOfThoseThatMatchNothing(string policy, string pattern, string? expected)
     {
         var root = Directory.CreateTempSubdirectory("scoutfs-paths-");
         try
         {
-            _ = root.CreateSubdirectory("home/sub");
-            _ = Directory.CreateSymbolicLink(Path.Join(root.FullName, "link"), "home");
+            _ = root.CreateSubdirectory("people/sub");
+            _ = Directory.CreateSymbolicLink(Path.Join(root.FullName, "link"), "people");
             var warnings = PathWarnings.List(root.FullName, [new DirectoryPolicy(policy)], [pattern]).ToList();
             Assert.That(warnings, expected is null ? Is.Empty : Has.Exactly(2).Contain(expected));
         }

@@ -219,7 +219,8 @@ internal sealed class QuorumMemberTests
     public void Leader_HearsAHigherTerm_StopsItsServerAndRecordsIt()
     {
         BecomeLeader();
-        Assert.That(Receive(QuorumMessageKind.Heartbeat, 1, 9), Is.EqualTo(new[] { "persist Term 9", "stop server 1" }));
+        Assert.That(
+            Receive(QuorumMessageKind.Heartbeat, 1, 9), Is.EqualTo(new[] { "persist Term 9", "stop server 1" }));
         _server = LeaderServerStatus.Stopping;
         Assert.That(Poll(), Is.Empty);
 

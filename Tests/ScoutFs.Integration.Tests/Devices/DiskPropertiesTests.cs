@@ -39,7 +39,8 @@ public sealed class DiskPropertiesTests
     [Test]
     public void Disk_WithoutAnyId_HasNone() => Assert.That(
         DiskProperties.Read(_machine.AddDisk(1).With(
-            DiskProperties.QueryProperty, TestWindowsDisks.Description("A", "B", null), DiskProperties.Description)).Ids,
+            DiskProperties.QueryProperty, TestWindowsDisks.Description("A", "B", null), DiskProperties.Description))
+            .Ids,
         Is.Empty);
 
     [Test]
@@ -54,7 +55,8 @@ public sealed class DiskPropertiesTests
 
     [Test]
     public void Volume_Asked_IsNoDisk() => Assert.That(
-        DiskProperties.Read(_machine.AddDisk(1).With(DiskProperties.GetNumber, [7, 0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0])).Number,
+        DiskProperties.Read(_machine.AddDisk(1).With(DiskProperties.GetNumber, [7, 0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0]))
+            .Number,
         Is.Null);
 
     [TestCase(1, 0)]

@@ -72,7 +72,10 @@ internal sealed class TestWindowsDisks : IWindowsDisks
         var disk = new TestDiskAnswers()
             .With(DiskProperties.GetNumber, Words(7, number, 0))
             .With(DiskProperties.QueryProperty, IdPage(ids), DiskProperties.IdPage)
-            .With(DiskProperties.QueryProperty, Description("MSFT    ", "Virtual HD      ", " 0042 "), DiskProperties.Description)
+            .With(
+                DiskProperties.QueryProperty,
+                Description("MSFT    ", "Virtual HD      ", " 0042 "),
+                DiskProperties.Description)
             .With(DiskProperties.GetGeometry, [.. Words(1000, 0, 12, 255, 63, 512), .. Long(1L << 40)])
             .With(DiskProperties.GetAttributes, Attributes(isOffline: true, isReadOnly: false))
             .With(DiskProperties.GetLayout, Layout(kind: 2));

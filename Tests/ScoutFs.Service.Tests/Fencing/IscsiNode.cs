@@ -23,7 +23,8 @@ internal sealed class IscsiNode : IAsyncDisposable
     private readonly FenceCoordinator _fences;
     private readonly GrpcNodeNetwork _network;
 
-    private IscsiNode(IscsiDisk meta, IscsiDisk data, FenceCoordinator fences, GrpcNodeNetwork network, ClusterNode node)
+    private IscsiNode(
+        IscsiDisk meta, IscsiDisk data, FenceCoordinator fences, GrpcNodeNetwork network, ClusterNode node)
     {
         Meta = meta;
         Data = data;

@@ -18,8 +18,8 @@ internal sealed class EarlierLeaderTests
         await using var cluster = await GrpcCluster.CreateAsync(slots: 3);
         var nodes = await Task.WhenAll(cluster.MountAsync(0), cluster.MountAsync(1));
         var earlier = await cluster.MountAsync(2, features: LinkFeatures.None);
-        Assert.That(await nodes[0].PinVersionAsync(1), Is.EqualTo(FsError.None));
-        Assert.That(await nodes[1].PinVersionAsync(1), Is.EqualTo(FsError.WouldBlock));
+        Assert.That(await nodes[0].ClaimAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock));
 
         // The earlier release gets no change notice, neither as a member nor as the leader.
         var notice = new ChangeNotice(NoticeKind.Extended, 1, 1);
@@ -29,21 +29,21 @@ internal sealed class EarlierLeaderTests
         var moving = MoveLeaderAsync(2, nodes[0], nodes[1], earlier);
         for (ulong ino = 100; !moving.IsCompleted; ino++)
         {
-            Assert.That(await nodes[1].PinVersionAsync(ino), Is.EqualTo(FsError.None));
+            Assert.That(await nodes[1].ClaimAsync(ino), Is.EqualTo(FsError.None));
             _ = await nodes[1].Node.Fs.Notices!.SendAsync(notice);
             await Task.Delay(10, GrpcCluster.Token);
         }
 
         await moving;
         Assert.That(await nodes[1].Node.Fs.Notices!.SendAsync(notice), Is.True);
-        Assert.That(await nodes[1].PinVersionAsync(1), Is.EqualTo(FsError.None));
-        Assert.That(await nodes[0].PinVersionAsync(2), Is.EqualTo(FsError.None));
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(await nodes[0].ClaimAsync(2), Is.EqualTo(FsError.None));
         Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Has.One.Contains("earlier release"));
         Assert.That(((INodeReceiver)earlier.Node).Counters[Counter.NetRecvError], Is.Zero);
 
         await MoveLeaderAsync(0, nodes[0], nodes[1], earlier);
-        Assert.That(await nodes[1].PinVersionAsync(2), Is.EqualTo(FsError.WouldBlock));
-        Assert.That(await nodes[1].PinVersionAsync(1), Is.EqualTo(FsError.WouldBlock), "both have it, and nobody joins");
+        Assert.That(await nodes[1].ClaimAsync(2), Is.EqualTo(FsError.WouldBlock));
+        Assert.That(await nodes[1].ClaimAsync(1), Is.EqualTo(FsError.WouldBlock), "both have it, and nobody joins");
         Assert.That(ClusterStatusText.LimitsOf(nodes[1].Node), Is.Empty);
         await cluster.UnmountAsync();
     }

@@ -175,7 +175,7 @@ internal sealed record GrpcMember(INodeNetwork Network, ClusterNode Node)
     }
 
     /// <summary>Uses a file without sharing it, for good.</summary>
-    public ValueTask<FsError> PinVersionAsync(ulong ino) =>
+    public ValueTask<FsError> ClaimAsync(ulong ino) =>
         Node.Fs.Shares!.AcquireAsync(new ShareClaim(new ShareKey(ino), ShareBits.All), GrpcCluster.Token);
 
     /// <summary>Lets nodes with the Linux module in, from addresses of this machine.</summary>

@@ -30,7 +30,7 @@ internal sealed class LinuxLeaderTests
         var second = await cluster.MountAsync(0);
         Assert.That(second.Node.IsLeading, Is.False);
         Assert.That(await second.LookUpAsync("linux, alone"), Is.Not.Zero);
-        Assert.That(await second.PinVersionAsync(1), Is.EqualTo(FsError.None));
+        Assert.That(await second.ClaimAsync(1), Is.EqualTo(FsError.None));
         Assert.That(ClusterStatusText.LimitsOf(second.Node), Has.One.Match("^Windows share.*node only.*Linux module"));
         for (int i = 0; i < 10; i++)
         {

@@ -108,7 +108,8 @@ internal static class FaultSoak
     {
         string filter = string.Join('|', classes.Split('|').Select(static name => $"FullyQualifiedName~.{name}."));
         string program = Path.Combine(copy, "artifacts", "bin", Tests, "release", Tests + ".dll");
-        return Execute("dotnet", [program, "--filter", filter], copy, id, id.Length == 0 ? 4 * WaitTimeout : WaitTimeout);
+        return Execute(
+            "dotnet", [program, "--filter", filter], copy, id, id.Length == 0 ? 4 * WaitTimeout : WaitTimeout);
     }
 
     private static bool TryPlant(out Dictionary<string, string> planted)

@@ -115,7 +115,8 @@ internal sealed unsafe partial class RandomCalls
         _ = Run($"rename({from}, {to}, {flags})", side => AllowForRemoved(
             to, Errno.EINVAL, Reply.Of(Libc.RenameAt2(from.In(side), from.Path, to.In(side), to.Path, flags))));
 
-        // The kernel drops the source's dentry when RENAME fails with ENOENT, and getcwd(3) needs it (docs/reference/posix-compatibility.md).
+        // The kernel drops the source's dentry when RENAME fails with ENOENT, and getcwd(3) needs it
+        // (docs/reference/posix-compatibility.md).
         if (IsRemoved(to.Directory))
             Stat($"stat({from})", from.In, from.Path);
     }

@@ -7,7 +7,8 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Soak.Posix;
 
 /// <summary>Chooses system calls and their arguments from a seed.</summary>
-/// <remarks>The only differences that it avoids are those in docs/reference/posix-compatibility.md and those that POSIX leaves open; each has
+/// <remarks>The only differences that it avoids are those in docs/reference/posix-compatibility.md and those that POSIX
+/// leaves open; each has
 /// a comment.</remarks>
 internal sealed unsafe partial class RandomCalls
 {

@@ -96,7 +96,8 @@ public sealed partial class FileSystem : IDisposable
     {
         entries.Clear();
         var (error, done) = await _runner.RunAsync(
-            new ListOperation(directory, fromPos, entries, limit, budget ?? ReaddirBudget.Unlimited), cancellationToken);
+            new ListOperation(directory, fromPos, entries, limit, budget ?? ReaddirBudget.Unlimited),
+            cancellationToken);
         return (error, done.IsEnd);
     }
 
