@@ -47,4 +47,8 @@ internal sealed record MoverRecord
     /// <summary>The first of them.</summary>
     [JsonPropertyName("failed")]
     public IReadOnlyList<FailedFile>? Failed { get; init; }
+
+    /// <summary>Its warning about a call to the store that hangs; null: there is none.</summary>
+    [JsonPropertyName("hang")]
+    public string? Hang { get; init; }
 }

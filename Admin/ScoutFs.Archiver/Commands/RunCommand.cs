@@ -7,6 +7,7 @@ using System.Threading.Tasks;
 using ScoutFs.Archiver.Hosting;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Archiver.Settings;
+using ScoutFs.Archiver.Stores;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
 
@@ -15,6 +16,9 @@ namespace ScoutFs.Archiver.Commands;
 /// <summary><c>run</c>: the mover.</summary>
 internal static class RunCommand
 {
+    // Less than the 90 seconds after which systemd kills a service.
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>The command.</summary>
     public static Command Create()
     {
@@ -45,6 +49,21 @@ internal static class RunCommand
                 parse.GetValue(once),
                 parse.GetValue(untilEof) ? CancelAtEof(cancellationToken) : cancellationToken));
         return command;
+    }
+
+    /// <summary>Runs work, and waits only a limited time after cancellation: a blocked system call ignores it.
+    /// </summary>
+    /// <exception cref="StoreException">The work did not stop.</exception>
+    internal static async Task RunUntilStoppedAsync(
+        Func<CancellationToken, Task> work, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var running = Task.Run(() => work(cancellationToken), CancellationToken.None);
+        await running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await running.WaitAsync(StopTimeout, time, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!running.IsCompleted)
+            throw new StoreException("Exiting although a request to the store or the volume has not returned.");
+        await running;
     }
 
     // The source lives as long as the process, like the thread that reads.
@@ -88,10 +107,8 @@ internal static class RunCommand
             report.Inform($"Archiving {session.Settings.Volume} to {session.Store.Name} as {session.Settings.Name}.");
             foreach (string warning in PathWarnings.List(session.Settings))
                 report.Say(warning);
-            if (isOnce)
-                await mover.RunOnceAsync(cancellationToken);
-            else
-                await mover.RunAsync(cancellationToken);
+            await RunUntilStoppedAsync(
+                isOnce ? own.RunOnceAsync : own.RunAsync, TimeProvider.System, cancellationToken);
         });
         if (mover is null)
             return ExitCodes.Success;

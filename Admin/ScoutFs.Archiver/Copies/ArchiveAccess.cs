@@ -53,6 +53,9 @@ internal static class ArchiveAccess
         IArchiveVolume volume, IObjectStore store, CancellationToken cancellationToken)
     {
         var life = await VolumeEpoch.FindAsync(volume, store, cancellationToken);
+        if (await FindOwnerAsync(volume, cancellationToken) is not null
+            && await OfflineCoverage.HasUnknownAsync(volume, cancellationToken))
+            await ScrubState.SetLostFilesAsync(store, life.Number, hasLostFiles: true, cancellationToken);
         await volume.SyncAsync(cancellationToken);
         await life.MarkAsync((await volume.GetSpaceAsync(cancellationToken)).CommittedSeq, cancellationToken);
     }

@@ -29,13 +29,11 @@ internal sealed class ArchiveStore : ForwardingStore
     {
         (Set, Label, _store, _time) = (set, label, store, time);
         var limit = bytesPerSecond == 0 ? null : new BandwidthLimit(bytesPerSecond, time);
-        _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), time);
-
-        // An only store has no alternative, and its calls are spared the thread switches.
-        bool hasOthers = label.Stores != label.Name;
-        _unthrottled = store is StoreConnection
-            ? new SegmentedStore(hasOthers ? new WatchedStore(store, _watchdog) : store, time)
-            : store;
+        _watchdog = new StoreWatchdog(store.Name, () => CheckAsync(CancellationToken.None), time)
+        {
+            IsOnlyStore = label.Stores == label.Name,
+        };
+        _unthrottled = store is StoreConnection ? new SegmentedStore(new WatchedStore(store, _watchdog), time) : store;
         _background = limit is null ? _unthrottled : new ThrottledStore(_unthrottled, limit, isUrgent: false);
         ForRecall = limit is null ? _unthrottled : new ThrottledStore(_unthrottled, limit, isUrgent: true);
     }
@@ -54,6 +52,9 @@ internal sealed class ArchiveStore : ForwardingStore
 
     /// <summary>Why it could not be used at its last check; null: it could.</summary>
     public string? Fault => _fault;
+
+    /// <inheritdoc cref="StoreWatchdog.Hang"/>
+    public string? Hang => _watchdog.Hang;
 
     /// <summary>Its last check, or a read since then, has failed. Reads try it last.</summary>
     public bool HasFailed

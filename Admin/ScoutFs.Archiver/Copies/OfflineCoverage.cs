@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
@@ -22,19 +23,10 @@ internal static class OfflineCoverage
         IArchiveVolume volume, IEnumerable<IObjectStore> stores, CancellationToken cancellationToken)
     {
         var archives = stores.Select(store => new ContentsArchive(volume, store, readsBack: false)).ToList();
-        await volume.SyncAsync(cancellationToken);
-        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
-        var batches = volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken)
-            .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
-            .Select(change => change.Ino)
-            .Chunk(ChangeArchiver.BatchInodes);
-        await foreach (ulong[] inos in batches)
+        await foreach (var files in ListOfflineAsync(volume, cancellationToken))
         {
-            var files = await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
-
             // The last member of a container stands for the others.
-            var copies = files.Where(file => file.Inode.OfflineBlocks > 0)
-                .Select(file => (file.Inode.Ino, Copy: OfflineCopy.Of(file)))
+            var copies = files.Select(file => (file.Inode.Ino, Copy: OfflineCopy.Of(file)))
                 .Where(file => file.Copy is not null)
                 .OrderByDescending(file => file.Copy!.Offset)
                 .DistinctBy(file => file.Copy!.Key, StringComparer.Ordinal);
@@ -57,6 +49,27 @@ internal static class OfflineCoverage
             }
 
             return false;
+        }
+    }
+
+    /// <summary>Returns whether there is an offline file for which this archive knows no copy.</summary>
+    public static ValueTask<bool> HasUnknownAsync(IArchiveVolume volume, CancellationToken cancellationToken) =>
+        ListOfflineAsync(volume, cancellationToken)
+            .AnyAsync(files => files.Any(file => OfflineCopy.Of(file) is null), cancellationToken);
+
+    private static async IAsyncEnumerable<IEnumerable<InodeDescription>> ListOfflineAsync(
+        IArchiveVolume volume, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await volume.SyncAsync(cancellationToken);
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var batches = volume.ListChangesAsync(0, ulong.MaxValue, cancellationToken)
+            .Concat(volume.ListUncommittedAsync(committed, cancellationToken))
+            .Select(change => change.Ino)
+            .Chunk(ChangeArchiver.BatchInodes);
+        await foreach (ulong[] inos in batches)
+        {
+            var files = await volume.PeekEachAsync(inos, (_, _) => Task.CompletedTask, cancellationToken);
+            yield return files.Where(file => file.Inode.OfflineBlocks > 0);
         }
     }
 }

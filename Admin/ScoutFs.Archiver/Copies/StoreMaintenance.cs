@@ -54,7 +54,14 @@ internal sealed class StoreMaintenance(
     /// <summary>Checks the stores until it is canceled, also while the first one is unavailable.</summary>
     public async Task WatchAsync(CancellationToken cancellationToken)
     {
-        while (_stores.All.Count > 1)
+        while (_stores.All.Count == 1)
+        {
+            await Task.Delay(HealthInterval, time, cancellationToken);
+            if (_stores.First.Hang is { } hang)
+                report.Say(hang);
+        }
+
+        while (true)
         {
             var before = _health;
             _health = await StoreHealth.ReadAsync(_stores, _joined?.Fsid, time, cancellationToken);

@@ -46,6 +46,9 @@ internal sealed record ArchiveStatus
     /// <summary>A rebuild into the volume is running or was interrupted.</summary>
     public bool IsRebuilding { get; init; }
 
+    /// <summary>A message for each running archiver that waits for a call to the store that hangs.</summary>
+    public IReadOnlyList<string> Hangs { get; init; } = [];
+
     /// <summary>Why no file is released; null: files are.</summary>
     public string? ReleaseRefusal { get; init; }
 
@@ -65,6 +68,8 @@ internal sealed record ArchiveStatus
             yield return Refusal;
         foreach (string problem in Stores.Select(store => store.FindProblem(settings.OverdueAfter)).OfType<string>())
             yield return problem;
+        foreach (string hang in Hangs)
+            yield return hang;
         if (Scrub.Problem is not null)
             yield return Scrub.Problem;
         if (FailedCount > 0)

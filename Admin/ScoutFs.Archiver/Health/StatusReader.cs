@@ -62,6 +62,8 @@ internal sealed class StatusReader(IArchiveVolume volume, IObjectStore store, Ti
             UsedPercent = space.UsedPercent,
             Alive = alive,
             Dead = [.. movers.Keys.Where(name => !movers[name].HasEnded && movers[name].Time >= since).Except(alive)],
+            Hangs = [.. alive.Where(name => movers[name].Hang is not null)
+                .Select(name => $"Archiver {name}: {movers[name].Hang}")],
             OpenChanges = count,
             OldestChange = times.Count == 0 ? null : TimeSpan.FromSeconds(now - Math.Clamp(times.Min(), 0, now)),
             Failed = failed,

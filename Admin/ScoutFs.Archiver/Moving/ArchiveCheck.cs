@@ -213,7 +213,9 @@ internal sealed class ArchiveCheck
             record = record with { Copy = current };
         }
 
-        if (inode.OfflineBlocks > 0 && (copy is null || (isLost && !hasOther)))
+        // An intact copy of an earlier version does not have the offline data.
+        bool hasTwin = hasOther && (last!.Copy!.Version, last.Copy.Sha256) == (copy?.Version, copy?.Sha256);
+        if (inode.OfflineBlocks > 0 && (copy is null || (isLost && !hasTwin)))
             HasLostFiles = true;
         if (plan.Step == FileStep.Copy && isDone)
         {

@@ -127,11 +127,12 @@ internal sealed class CatalogueCleaner
                 }
                 else if (last.IsGone && presence == InodePresence.Unlinked && last.Time < since)
                 {
-                    // A process may have it open and offline, so its last copy must not expire yet.
+                    // A process may have it open and offline. Containers are cleaned by the times of the records.
                     all = [.. records.SkipLast(1), last with { Time = since }];
                 }
 
-                var history = InodeHistory.Of(all, since);
+                // The tag of an unlinked file cannot be read, and may name any of its copies.
+                var history = InodeHistory.Of(all, presence == InodePresence.Unlinked ? 0 : since);
                 containers.See(all, history.Kept);
                 foreach (var copy in history.Dropped)
                 {

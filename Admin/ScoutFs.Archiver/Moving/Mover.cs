@@ -348,7 +348,10 @@ internal sealed class Mover : IDisposable
             RecordedSeq = markSeq,
         };
         await check.RunAsync(_positions, cancellationToken);
-        await ScrubState.SetLostFilesAsync(_store, _life.Number, check.HasLostFiles, cancellationToken);
+
+        // A quick check does not see damage, so it never clears the mark.
+        if (check.HasLostFiles)
+            await NoteLossAsync(cancellationToken);
         await WriteVolumeRecordAsync(cancellationToken);
         await _volume.SyncAsync(cancellationToken);
         await _life.ConfirmAsync(markSeq, cancellationToken);

@@ -6,6 +6,7 @@ using System.Text.Json;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Copies;
 using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Stores;
 
@@ -202,6 +203,7 @@ internal sealed class MoverGroup
             ArchivedUntil = ArchivedUntil,
             FailedCount = failed.Count,
             Failed = [.. failed.Take(MaxListedFailures)],
+            Hang = StoreSet.Of(_store).First.Hang,
         };
         await using var writer = _store.Create(KeyOf(_name), 0);
         await writer.WriteAsync(

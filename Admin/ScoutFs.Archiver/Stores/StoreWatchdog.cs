@@ -1,4 +1,6 @@
 using System;
+using System.Collections.Concurrent;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -21,9 +23,24 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
     private static readonly (int IfFaulty, int Always) ReadPolls = (1, 30);
     private static readonly (int IfFaulty, int Always) WritePolls = (6, 360);
 
+    // After these times a call to an only store is reported. It is not abandoned.
+    private static readonly TimeSpan SlowRead = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan SlowWrite = TimeSpan.FromHours(1);
+
+    private readonly ConcurrentDictionary<long, (long Start, TimeSpan Limit)> _pending = new();
+
     // Interlocked.
     private int _abandonedCount;
+    private long _callCount;
     private string? _stall;
+
+    /// <summary>There is no other store to use, so calls are only timed, without a thread switch.</summary>
+    public bool IsOnlyStore { get; init; }
+
+    /// <summary>A warning while a call to an only store seems to hang; otherwise null.</summary>
+    public string? Hang => _pending.Any(call => time.GetElapsedTime(call.Value.Start) > call.Value.Limit)
+        ? $"A request to {name} does not return. Recalls and copies that need it keep waiting. Check the store."
+        : null;
 
     /// <summary>The store has failed its last health check.</summary>
     public bool IsFaulty { get; set; }
@@ -33,6 +50,21 @@ internal sealed class StoreWatchdog(string name, Func<Task<string?>> check, Time
 
     /// <summary>Returns, once, why the latest call was abandoned.</summary>
     public string? TakeStall() => Interlocked.Exchange(ref _stall, null);
+
+    /// <summary>Runs a call to an only store, which shows in <see cref="Hang"/> if it takes too long.</summary>
+    public async Task TimeAsync(Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
+    {
+        long id = Interlocked.Increment(ref _callCount);
+        _pending[id] = (time.GetTimestamp(), isWrite ? SlowWrite : SlowRead);
+        try
+        {
+            await call(cancellationToken);
+        }
+        finally
+        {
+            _ = _pending.TryRemove(id, out _);
+        }
+    }
 
     /// <summary>Fails while further calls would only block more threads.</summary>
     public void RequireResponsive()

@@ -106,9 +106,17 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
     {
         private Task? _abandoned;
 
+        public bool MayAbandon => !watchdog.IsOnlyStore;
+
         public async Task RunAsync(
             Func<CancellationToken, Task> call, bool isWrite, CancellationToken cancellationToken)
         {
+            if (!MayAbandon)
+            {
+                await watchdog.TimeAsync(call, isWrite, cancellationToken);
+                return;
+            }
+
             if (_abandoned is not null)
                 throw new StoreException("An earlier request for this object was abandoned.");
             watchdog.RequireResponsive();
@@ -132,6 +140,12 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
         // After an abandoned call the resource is closed when that call returns.
         public async ValueTask CloseAsync(Func<ValueTask> close)
         {
+            if (!MayAbandon)
+            {
+                await watchdog.TimeAsync(_ => close().AsTask(), isWrite: true, CancellationToken.None);
+                return;
+            }
+
             var closing = Task.Run(async () =>
             {
                 await (_abandoned ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -158,6 +172,13 @@ internal sealed class WatchedStore(IObjectStore inner, StoreWatchdog watchdog) :
             Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
             int count = Math.Min(buffer.Length, MaxReadBytes);
+            if (!session.MayAbandon)
+            {
+                await session.RunAsync(
+                    async end => count = await _inner.ReadAsync(buffer, end), isWrite: false, cancellationToken);
+                return count;
+            }
+
             byte[] own = ArrayPool<byte>.Shared.Rent(count);
             await session.RunAsync(
                 async end => count = await _inner.ReadAsync(own.AsMemory(0, count), end),

@@ -100,6 +100,64 @@ internal sealed class LostCopyTests
     }
 
     [Test]
+    public async Task Clean_OfAnUnlinkedInodeWithTwins_KeepsTheCopyThatItsTagNames()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _ = await site.ReleaseAsync();
+        var last = (await ReadAsync(site.Disks['a'], 10))[^1];
+        var twin = await site.Contents.DuplicateAsync(Fsid, 99, last.Copy!, None);
+        await CatalogueWriter.WriteAsync(
+            site.Disks['a'],
+            ArchiveKeys.NewSegment(Fsid, 0, site.Time.GetUtcNow()),
+            [last with { Time = last.Time + 1, Copy = twin }],
+            None);
+        _ = site.Volume.Unlinked.Add(10);
+        await site.CleanAsync();
+        site.Volume.Unlinked.Clear();
+        Assert.That(await site.RecallAsync(10), Is.EqualTo(SimulatedSite.DataOf(10)));
+    }
+
+    [Test]
+    public async Task Status_AfterARollbackToAnEarlierVersionOfAnOfflineFile_HasAProblem()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        var rollBack = site.Disks['a'].TakeBackup();
+        site.Volume.Write(10, "file10", [1, 2, 3]);
+        _ = await site.RunOnceAsync();
+        _ = await site.ReleaseAsync();
+        rollBack();
+        _ = await site.RunOnceAsync();
+        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles);
+    }
+
+    [Test]
+    public async Task Status_AfterARollbackWithoutLosses_KeepsAnEarlierProblem()
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        await ScrubState.SetLostFilesAsync(site.Disks['a'], Fsid, hasLostFiles: true, None);
+        var rollBack = site.Disks['a'].TakeBackup();
+        site.Write(13);
+        _ = await site.RunOnceAsync();
+        rollBack();
+        _ = await site.RunOnceAsync();
+        Assert.That(site.Said, Has.Some.Contain("rolled back"));
+        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles);
+    }
+
+    [Test]
+    public async Task Status_AfterATakeOver_HasAProblemIfAnOfflineFileIsUnknown([Values] bool isOffline)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        _ = await site.ReleaseAsync();
+        site.Write(13);
+        if (isOffline)
+            site.Volume.ReleaseByHand(13);
+        site.Volume.OtherMark = ("other", (await site.Volume.GetSpaceAsync(None)).CommittedSeq + 1);
+        await ArchiveAccess.TakeOverAsync(site.Volume, site.Contents.Store, None);
+        Assert.That((await ScrubState.ReadAsync(site.Disks['a'], Fsid, None)).HasLostFiles, Is.EqualTo(isOffline));
+    }
+
+    [Test]
     public async Task Status_AfterTheOnlyFilledStoreWasRemoved_HasAProblem()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);

@@ -4,8 +4,12 @@ using System.Threading;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Commands;
 using ScoutFs.Archiver.Contents;
 using ScoutFs.Archiver.Copies;
+using ScoutFs.Archiver.Health;
+using ScoutFs.Archiver.Moving;
+using ScoutFs.Archiver.Planning;
 using ScoutFs.Archiver.Settings;
 using ScoutFs.Archiver.Stores;
 using ScoutFs.Archiver.Tests.Simulated;
@@ -52,6 +56,39 @@ internal sealed class WatchedStoreTests
         _ = await Assert.ThrowsAsync<StoreException>(() => stream.ReadAsync(buffer, cancellationToken).AsTask());
         (await hanging.Buffer.Task).Span[0] = 1;
         Assert.That(buffer[0], Is.Zero);
+    }
+
+    [Test]
+    public async Task Status_WhileAReadOfTheOnlyStoreHangs_ShowsIt(CancellationToken cancellationToken)
+    {
+        var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
+        var hanging = new Hanging(site.Disks['a'], new HurriedTime());
+        using var stores = new StoreSet(
+            (await StoreMark.ReadAsync(site.Disks['a'], cancellationToken)).Id,
+            [new("/a", null, "", "") { Name = "a" }],
+            _ => hanging,
+            site.Time);
+        string key = (await site.CopyOfAsync(10)).Key;
+        await using var stream = await stores.First.OpenAsync(key, 0, null, cancellationToken);
+        var reading = stream.ReadAsync(new byte[1], cancellationToken).AsTask();
+        Assert.That(stores.First.Hang, Is.Null);
+
+        site.Time.Pass(TimeSpan.FromMinutes(3));
+        await new MoverGroup(stores.First, SimulatedVolume.Fsid, "one", site.Time)
+            .BeatAsync(new ChangePositions(), cancellationToken);
+        var epoch = await VolumeEpoch.FindAsync(site.Volume, stores.First, cancellationToken);
+        var status = await new StatusReader(site.Volume, stores.First, site.Time)
+            .ReadAsync(epoch, site.Release, cancellationToken);
+        Assert.That(status.Hangs, Has.One.Contain("does not return"));
+        Assert.That(reading.IsCompleted, Is.False);
+    }
+
+    [Test]
+    public async Task Run_CanceledWhileACallHangs_Ends(CancellationToken cancellationToken)
+    {
+        var stopping = RunCommand.RunUntilStoppedAsync(
+            _ => new TaskCompletionSource().Task, new ShortPauses(), new CancellationToken(canceled: true));
+        _ = await Assert.ThrowsAsync<StoreException>(() => stopping.WaitAsync(cancellationToken));
     }
 
     // Polls take 10 ms once a read hangs. Until then they are postponed, so that a busy host times nothing out.
