@@ -26,7 +26,7 @@ internal sealed class SpaceRebalancer(ILeaderPeers peers, TimeProvider time)
     // For a holder of blocks that an operation waits for: its commit may have much file data to write.
     private static readonly TimeSpan LongTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ShortTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
     // Guarded by _mutex: a wait can end outside the leader's transaction. Mounts that wait for data blocks.
     private readonly Lock _mutex = new();
@@ -86,7 +86,7 @@ internal sealed class SpaceRebalancer(ILeaderPeers peers, TimeProvider time)
                     break;
                 if (poll % PollsPerRequest == 0)
                     RequestCommits(transaction, donors);
-                var error = await transaction.PauseAsync(Poll, time, cancellationToken);
+                var error = await transaction.PauseAsync(PollInterval, time, cancellationToken);
                 if (error != FsError.None)
                     return error;
             }

@@ -29,7 +29,7 @@ internal sealed class OpenFileState(ulong ino)
     public ulong Ino { get; } = ino;
 
     /// <summary>Serializes page reads and application writes.</summary>
-    public AsyncMutex AsyncMutex { get; } = new();
+    public AsyncMutex PageMutex { get; } = new();
 
     /// <summary>Serializes updates of the kernel's i_size.</summary>
     public AsyncMutex Sizing { get; } = new();

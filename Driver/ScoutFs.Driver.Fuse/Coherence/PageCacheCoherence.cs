@@ -45,7 +45,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         await Sizes.SettleAsync(file, interrupted);
         if (!access.HasFlag(SharedAccess.ChangesPages))
             return FsError.None;
-        if (await file.AsyncMutex.EnterAsync(interrupted) != FsError.None)
+        if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
         {
             Files.Close(ino, access);
             return FsError.Cancelled;
@@ -53,7 +53,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
 
         if (file.LeasedMode == LockMode.Read)
             await DropAllAsync(file);
-        file.AsyncMutex.Leave();
+        file.PageMutex.Leave();
         return FsError.None;
     }
 
@@ -97,7 +97,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     public async ValueTask<bool> ReleaseAsync(ulong ino, Func<ValueTask<bool>> step)
     {
         var file = Files.Open(ino, SharedAccess.None);
-        _ = await file.AsyncMutex.EnterAsync(CancellationToken.None);
+        _ = await file.PageMutex.EnterAsync(CancellationToken.None);
         try
         {
             if (file.LeasedMode == LockMode.Write)
@@ -106,7 +106,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         }
         finally
         {
-            file.AsyncMutex.Leave();
+            file.PageMutex.Leave();
             Files.Close(ino, SharedAccess.None);
         }
     }
@@ -158,7 +158,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
         OpenFileState file, ulong offset, Memory<byte> target, bool isAccess, CancellationToken interrupted)
     {
-        if (await file.AsyncMutex.EnterAsync(interrupted) != FsError.None)
+        if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
         var mode = file.WriterCount > 0 ? LockMode.Write : LockMode.Read;
         var (error, lease) = await fs.BorrowAsync(file.Ino, mode, this, interrupted);
@@ -181,7 +181,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         {
             if (lease is not null)
                 fs.EndFetch(lease);
-            file.AsyncMutex.Leave();
+            file.PageMutex.Leave();
         }
     }
 

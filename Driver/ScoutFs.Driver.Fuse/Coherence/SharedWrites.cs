@@ -110,7 +110,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
 
     private async ValueTask<Outcome> PutAsync(FuseRequest request, OpenFileState file, WriteFlags flags)
     {
-        while (await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None)
+        while (await file.PageMutex.EnterAsync(request.Interrupted) == FsError.None)
         {
             try
             {
@@ -119,7 +119,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
             }
             finally
             {
-                file.AsyncMutex.Leave();
+                file.PageMutex.Leave();
             }
 
             if (await WaitUntilOnlineAsync(request) is not FsError.None and var error)
@@ -135,7 +135,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     {
         var wanted = request.Arguments<FuseWriteIn>();
         bool needsLoan = remainingBytes > (ulong)Math.Min(wanted.Length, fs.MaxPieceBytes);
-        for (; lease is not null || await file.AsyncMutex.EnterAsync(request.Interrupted) == FsError.None; lease = null)
+        for (; lease is not null || await file.PageMutex.EnterAsync(request.Interrupted) == FsError.None; lease = null)
         {
             SplitAppend? split = null;
             try
@@ -233,7 +233,7 @@ internal sealed class SharedWrites(FileSystem fs, PageCacheCoherence pages, Kern
     {
         if (lease is not null)
             fs.EndFetch(lease);
-        file.AsyncMutex.Leave();
+        file.PageMutex.Leave();
     }
 
     // SizeBytes is the size of the file after the write, 0 after an error.
