@@ -96,12 +96,12 @@ internal sealed class ArchiverService(string? config, MoverReport report, Func<M
             .Set(stores.Count(store => store.Fault is not null));
         report.Gauge("replication_pending_parts", "Catalogue parts that available stores lack.")
             .Set(stores.Sum(store => store.PendingParts));
-        report.Gauge("replication_lag_seconds", "Age of the oldest of those parts.")
+        report.Gauge("replication_lag_seconds", "Age of the oldest part that a store lacks.")
             .Set((long)stores.Select(store => store.Lag.TotalSeconds).DefaultIfEmpty().Max());
         var scrub = mover?.Copies.Scrub ?? new();
-        report.Gauge("scrub_read_bytes", "Read by the current or last scrub.").Set(scrub.Bytes);
-        report.Gauge("scrub_repaired", "Faults that it has repaired.").Set(scrub.Repaired);
-        report.Gauge("scrub_unrepaired", "Faults that it could not repair.").Set(scrub.Unrepaired);
+        report.Gauge("scrub_read_bytes", "Bytes read by the current or last scrub.").Set(scrub.Bytes);
+        report.Gauge("scrub_repaired", "Faults that the scrub has repaired.").Set(scrub.Repaired);
+        report.Gauge("scrub_unrepaired", "Faults that the scrub could not repair.").Set(scrub.Unrepaired);
         report.Gauge("scrub_finished_seconds", "When a scrub last finished, since 1970.").Set(scrub.Finished);
         return report.Figures;
     }

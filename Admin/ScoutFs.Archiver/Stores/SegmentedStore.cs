@@ -103,7 +103,13 @@ internal sealed class SegmentedStore(IObjectStore inner, TimeProvider time) : Fo
                 || !IsFileData(key) || !long.TryParse(text, CultureInfo.InvariantCulture, out long seconds)
                 || seconds >= (before - DateTime.UnixEpoch).TotalSeconds)
                 continue;
-            await ((await FindManifestAsync(key, cancellationToken))?.Id == id
+
+            // An unreadable manifest may name these segments.
+            string? stored = await inner.ReadTextAsync(SegmentManifest.KeyOf(key), cancellationToken);
+            var manifest = stored is null ? null : SegmentManifest.TryParse(stored);
+            if (stored is not null && manifest is null)
+                continue;
+            await (manifest?.Id == id
                 ? inner.DiscardAsync(note.Key, cancellationToken)
                 : DropSegmentsAsync(key, id, cancellationToken));
         }

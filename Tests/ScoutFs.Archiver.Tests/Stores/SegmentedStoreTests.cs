@@ -73,6 +73,23 @@ internal sealed class SegmentedStoreTests
     }
 
     [Test]
+    public async Task Cleaning_LeftoverNoteAndDamagedManifest_KeepsTheSegments()
+    {
+        var site = await BeginAsync("a");
+        var (disk, copy) = (site.Disks['a'], await site.CopyOfAsync(Ino));
+        string key = SegmentManifest.KeyOf(copy.Key);
+        var manifest = SegmentManifest.TryParse((await disk.ReadTextAsync(key, None))!)!;
+        await disk.WriteTextAsync($"unfinished/{manifest.Id:n}", $"{copy.Key} 0\n", None);
+        await disk.WriteTextAsync(key, "damaged", None);
+
+        var store = new SegmentedStore(disk, site.Time);
+        await store.DropUnfinishedAsync(DateTime.MaxValue, None);
+
+        await disk.WriteTextAsync(key, manifest.ToText(), None);
+        Assert.That(await site.Contents.ForStore(store).FindFaultAsync(copy, None), Is.Null);
+    }
+
+    [Test]
     public async Task File_AboveTheLimitInFormat1_IsNotSplit()
     {
         var site = await SimulatedSite.BeginAsync("a", hasContainers: false);
