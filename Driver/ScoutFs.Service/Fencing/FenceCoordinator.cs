@@ -286,6 +286,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         long start = _time.GetTimestamp();
         long last = start;
         Task<FenceResult>? attempt = null;
+        bool isFencedByAgent = false;
         while (!IsDead(rid) || (Agent.IsSafeForDeadMounts && work.Wait.TryCount == before
             && _time.GetElapsedTime(start) < SafeFenceTimeout))
         {
@@ -305,13 +306,15 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
             var answer = await attempt;
             attempt = null;
             last = _time.GetTimestamp();
+            isFencedByAgent = answer.IsFenced;
             RecordResult(work, answer);
         }
 
         lock (_mutex)
             _ = _works.Remove(rid);
         _ = Interlocked.Increment(ref _countFenced);
-        string proof = IsKnownDead(rid) ? $"fence={Agent.Name} succeeded, or it ran here before a reboot"
+        string proof = isFencedByAgent ? $"fence={Agent.Name} succeeded"
+            : IsKnownDead(rid) ? "it was fenced earlier, or it ran on this host before a reboot"
             : Ledger.IsConfirmed(rid) ? "an administrator confirmed that it is dead"
             : IsProvenDead(rid) ? "its process on this host has exited"
             : "its host vouches that its process has exited";

@@ -40,8 +40,9 @@ internal static partial class NodeMessages
     public static partial void Fenced(this ILogger log, ulong rid, string proof);
 
     [LoggerMessage(2121, LogLevel.Error,
-        "Mount {Rid:x16} at {Address} is unresponsive, and the volume is blocked until it is fenced. Make sure that "
-        + "its host is off, then run \"scoutfs fence MOUNTPOINT {Rid:x16}\"")]
+        "Mount {Rid:x16} at {Address} is unresponsive, and the volume is blocked until it is fenced. \"scoutfs "
+        + "status\" shows why fencing has not succeeded. To fence manually, make sure that its host is off, then run "
+        + "\"scoutfs fence MOUNTPOINT {Rid:x16}\"")]
     public static partial void NotFenced(this ILogger log, ulong rid, string address);
 
     [LoggerMessage(2122, LogLevel.Warning,

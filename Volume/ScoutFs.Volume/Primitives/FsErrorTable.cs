@@ -43,7 +43,7 @@ public static class FsErrorTable
             [FsError.TooSmall] = (FsErrorClass.Request, "device is too small"),
             [FsError.ForeignSignature] = (FsErrorClass.Request, "device already holds data"),
             [FsError.ReadOnly] = (FsErrorClass.Request, "device was opened read-only"),
-            [FsError.Misaligned] = (FsErrorClass.Environment, "I/O request is not aligned as the device requires"),
+            [FsError.Misaligned] = (FsErrorClass.Environment, "the I/O request is not aligned as the device requires"),
             [FsError.Unsupported] = (FsErrorClass.Request, "not supported"),
             [FsError.VolumeInUse] = (FsErrorClass.Request, "volume is in use or needs recovery"),
             [FsError.NotPermitted] = (FsErrorClass.Request, "operation not permitted"),
