@@ -77,6 +77,7 @@ internal sealed class HistorySearch
         return (null, IsOwn && await _volume.FindAsync(path, cancellationToken) is not null
             ? "The catalogue does not have this path yet. If the file was renamed, use its old path, or run "
                 + "\"scoutfs-archiver archive\" on it first."
-            : "The catalogue has no such path. It was never archived, or \"clean\" has removed it.");
+            : "The catalogue has no such path. It was never archived, or \"clean\" has removed it. "
+                + "For the files of an earlier volume, use --from or \"rebuild\".");
     }
 }

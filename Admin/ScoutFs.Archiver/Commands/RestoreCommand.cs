@@ -100,6 +100,8 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
         string full = VolumePaths.FullPathOf(target);
         string exists = $"{target} exists, and nothing is overwritten. Choose a new path with --to.";
         var existing = await volume.FindAsync(full, cancellationToken);
+        if (existing is { IsDirectory: true } && path == target && At is null && Version is null)
+            exists += " If the directory was deleted and created again, also select the earlier one with --at.";
         var interrupted = existing is { IsDirectory: true }
             ? RestoreMarker.Of(await volume.ListXattrsAsync(existing, cancellationToken))
             : null;
@@ -135,6 +137,11 @@ internal sealed class RestoreCommand(ArchiverSession session, HistorySearch sear
             await RestoreAsync(record, history.EndOf(record.Ino), place, existing is not null, cancellationToken);
             await ReportUnarchivedAsync(path, record, cancellationToken);
             return null;
+        }
+        catch (OperationCanceledException) when (new ArchivedVersion(record, 0).Inode.IsDirectory)
+        {
+            output.Report.Say($"{target} may be unfinished. Repeat the command to resume.");
+            throw;
         }
         catch (VolumeCallException exception) when (exception.Fault != VolumeFault.Lost)
         {

@@ -99,6 +99,7 @@ internal sealed class CatalogueCleaner
         var containers = new ContainerCleaner(_volume, fsid, since, _time) { IsDry = isDry };
         _damagedContainers = containers.Damage;
         var census = new InodeCensus(_volume);
+        var replaced = new ReplacedNames(_volume, _store, fsid, parts);
         string whole = ArchiveKeys.NewSegment(fsid, WholeLevel, _time.GetUtcNow());
         long count = 0;
         var writer = isDry ? null : new CatalogueWriter(_store, whole, 0);
@@ -114,7 +115,8 @@ internal sealed class CatalogueCleaner
 
                 // Look the inode up again before recording an unlisted one as deleted.
                 if (!last.IsGone && (presence == InodePresence.Unlinked || (presence == InodePresence.Absent
-                    && await _volume.FindInodeAsync(last.Ino, cancellationToken) is null)))
+                    && await _volume.FindInodeAsync(last.Ino, cancellationToken) is null))
+                    && !await replaced.ContainsAsync(last, cancellationToken))
                 {
                     result.DeletedCount++;
                     var gone = new InodeRecord { Ino = last.Ino, Seq = last.Seq + 1, Time = now, IsGone = true };

@@ -26,6 +26,7 @@ internal sealed class Mover : IDisposable
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
     // Polling for the newest changes forces all nodes to commit, so poll infrequently.
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxWaitForSpace = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan BetweenReleases = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenMerges = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxReviewDelay = TimeSpan.FromDays(1);
@@ -137,7 +138,10 @@ internal sealed class Mover : IDisposable
     private ChangeArchiver MakeArchiver() => new(_volume, _store, _settings.Archive, _contents, _report, _time);
 
     private SpaceReleaser MakeReleaser() =>
-        new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time);
+        new(_volume, _life!.Number, _settings.Release, _settings.Archive.Exclude, _contents, _report, _time)
+        {
+            IsHeld = _recalls.Space.IsHeld,
+        };
 
     private async Task<ExclusionReview> BeginReviewAsync(CancellationToken cancellationToken)
     {
@@ -371,6 +375,7 @@ internal sealed class Mover : IDisposable
     private async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         var releaser = MakeReleaser();
+        long? stuckSince = null;
         while (true)
         {
             // The release index and the free space show a change only after a sync, or some seconds later.
@@ -382,6 +387,10 @@ internal sealed class Mover : IDisposable
             }
 
             int count = await releaser.ReleaseAsync(_shares, cancellationToken);
+            bool isStuck = count == 0 && recalled is not null && _recalls.Space.HasHeld;
+            stuckSince = isStuck ? stuckSince ?? _time.GetTimestamp() : null;
+            if (stuckSince is { } since && !await ExpectsSpaceAsync(releaser, since, cancellationToken))
+                _recalls.Space.NotifyExhausted();
             if (count > 0)
             {
                 if (recalled is not null)
@@ -397,6 +406,13 @@ internal sealed class Mover : IDisposable
             await _recalls.Space.WaitForRequestAsync(count > 0 ? Pause : BetweenReleases, _time, cancellationToken);
         }
     }
+
+    // Other movers may still release their files, and files that are not archived yet may become candidates.
+    private async Task<bool> ExpectsSpaceAsync(
+        SpaceReleaser releaser, long stuckSince, CancellationToken cancellationToken) =>
+        _time.GetElapsedTime(stuckSince) < _settings.Archive.Quiet + MaxWaitForSpace
+        && (_shares.Count < ShardAssignment.Count
+            || await releaser.HasFutureCandidateAsync(_positions.FirstOpen(_shares), cancellationToken));
 
     private async Task CleanAsync(CancellationToken cancellationToken)
     {

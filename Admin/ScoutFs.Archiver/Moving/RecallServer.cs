@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Concurrent;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Archiver.Contents;
@@ -13,11 +14,19 @@ namespace ScoutFs.Archiver.Moving;
 
 /// <summary>Recalls the data that processes on this node wait for.</summary>
 /// <remarks>The node reports each waiter immediately. A failed read is logged and retried as long as a process waits.
-/// Only permanently lost data ends the wait, with EIO.</remarks>
+/// Only permanently lost data ends the wait, with EIO, and data that cannot fit, with ENOSPC.</remarks>
 internal sealed class RecallServer : IDisposable
 {
     // Readahead: a sequential reader waits only once per this many pieces.
     private const int PiecesAhead = 4;
+    private const ulong StepBytes = PiecesAhead * ContentsPiece.MaxBytes;
+    private const ulong MaxReadBytes = 1 << 20;
+
+    // How often the same data is staged again for one operation.
+    private const int MaxRestarts = 5;
+    private const int MaxAbsences = 20;
+    private const int Eio = 5;
+    private const int Enospc = 28;
 
     // In place of an inode number: recalls that are still queued.
     private const ulong AllFiles = 0;
@@ -25,6 +34,7 @@ internal sealed class RecallServer : IDisposable
     // The node reports each waiter only once. List them again periodically, to retry those that were not served.
     private static readonly TimeSpan RelistInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AbsencePause = TimeSpan.FromMilliseconds(50);
 
     private readonly IArchiveVolume _volume;
     private readonly ContentsRecall _recall;
@@ -103,8 +113,8 @@ internal sealed class RecallServer : IDisposable
         {
             await foreach (var program in _volume.WatchWaitingAsync(end.Token))
             {
-                var request = new RecallRequest(
-                    program.Ino, program.Offset / ContentsPiece.MaxBytes, program.Program, program.SinceMs);
+                ulong piece = program.IsChange ? RecallRequest.ForChange : program.Offset / ContentsPiece.MaxBytes;
+                var request = new RecallRequest(program.Ino, piece, program.Program, program.SinceMs);
                 lock (_mutex)
                     _queue.Add(request);
                 _ = _changed.Release();
@@ -147,32 +157,21 @@ internal sealed class RecallServer : IDisposable
 
     private async Task RecallAsync(RecallRequest request, CancellationToken cancellationToken)
     {
-        ulong offset = request.Piece * ContentsPiece.MaxBytes;
         try
         {
-            ulong length = PiecesAhead * ContentsPiece.MaxBytes;
-            for (int attempt = 1; ; attempt++)
-            {
-                try
-                {
-                    if (await TryRecallAsync(request.Ino, offset, length, attempt, cancellationToken))
-                        return;
-                    await Task.Delay(Pause, _time, cancellationToken);
-                }
-                catch (VolumeCallException exception) when (exception.IsNoSpace)
-                {
-                    // What was staged may be what fills the volume. Reading ahead would only fill it again.
-                    Space.AddRecalled(request.Ino);
-                    length = ContentsPiece.MaxBytes;
-                    _report.Say($"The recall of inode {request.Ino} waits for free space: {exception.Message}");
-                    await ExplainAsync(request.Ino, "The volume is full. Waiting for free space.", cancellationToken);
-                    await Space.RequestAsync(Pause, _time, cancellationToken);
-                }
-            }
+            bool fits = request.Piece == RecallRequest.ForChange
+                ? await RecallForChangeAsync(request.Ino, cancellationToken)
+                : await RecallForReadAsync(request.Ino, request.Piece, cancellationToken);
+            if (!fits)
+                await RefuseAsync(request.Ino, cancellationToken);
         }
         catch (OperationCanceledException)
         {
             // The node reports the same waiters to the next server.
+        }
+        catch (VolumeCallException exception)
+        {
+            _report.Say($"Processes wait for inode {request.Ino}: {exception.Message} Retrying within a minute.");
         }
         finally
         {
@@ -180,6 +179,164 @@ internal sealed class RecallServer : IDisposable
                 _queue.End(request);
             _ = _changed.Release();
         }
+    }
+
+    // Returns false if not even one read fits.
+    private async Task<bool> RecallForReadAsync(ulong ino, ulong piece, CancellationToken cancellationToken)
+    {
+        ulong start = piece * ContentsPiece.MaxBytes;
+        var (offset, length) = (start, StepBytes);
+        var waits = new HashSet<(ulong Offset, long SinceMs)>();
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                if (await TryRecallAsync(ino, offset, length, attempt, cancellationToken))
+                    return true;
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.IsNoSpace)
+            {
+                // What was staged may be what fills the volume. Reading ahead would only fill it again.
+                Space.AddRecalled(ino);
+                await WaitForSpaceAsync(ino, exception, cancellationToken);
+                if (length == StepBytes)
+                {
+                    length = ContentsPiece.MaxBytes;
+                    continue;
+                }
+
+                // Not even the piece fits, so skip the part that has been read. A read may end in the next piece.
+                var readers = (await _volume.ListWaitingAsync(ino, cancellationToken))
+                    .Where(one => !one.IsChange && one.Offset >= start && one.Offset < start + length + MaxReadBytes)
+                    .ToList();
+                if (readers.Count == 0)
+                {
+                    await ExplainAsync(ino, "", cancellationToken);
+                    return true;
+                }
+
+                var reader = readers.MinBy(one => one.Offset);
+                offset = reader.Offset;
+                if (waits.Add((offset, reader.SinceMs)) && waits.Count(wait => wait.Offset == offset) > MaxRestarts)
+                    return false;
+            }
+        }
+    }
+
+    // A change needs its data online all at once, so the file is held until the change can run. Returns false if the
+    // data does not fit.
+    private async Task<bool> RecallForChangeAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        try
+        {
+            bool isAlone = false;
+            while (true)
+            {
+                if (await FindChangeAsync(ino, cancellationToken) is not { } change
+                    || await _volume.DescribeAsync([ino], cancellationToken) is not [{ Inode: var inode }])
+                    return true;
+                var space = await _volume.GetSpaceAsync(cancellationToken);
+                if (change.IsWrite && inode.OnlineBlocks + inode.OfflineBlocks > space.TotalBlocks)
+                    return false;
+
+                // A small file does not wait for the recall of a large one, unless the volume is full.
+                ulong free = inode.Size <= ContentsPiece.MaxBytes ? ulong.MaxValue : space.FreeBlocks;
+                if (Space.TryHold(ino, inode.OfflineBlocks, isAlone ? 0 : free))
+                {
+                    if (await RecallHeldAsync(ino, cancellationToken) is { } fits)
+                        return fits;
+                    Space.EndHold(ino);
+                    isAlone = true;
+                }
+
+                await ExplainAsync(ino, "Waiting for the recall of another file. Both do not fit.", cancellationToken);
+                await Task.Delay(Pause, _time, cancellationToken);
+            }
+        }
+        finally
+        {
+            Space.EndHold(ino);
+        }
+    }
+
+    // Returns whether the data fits, or null if this file must make way for another.
+    private async Task<bool?> RecallHeldAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        var (offset, missing, exhausted) = (0UL, ulong.MaxValue, 0L);
+        var (attempt, restarts, absences, isStepDone) = (1, 0, 0, false);
+        while (await _volume.DescribeAsync([ino], cancellationToken) is [{ Inode.OfflineBlocks: > 0 and var offline }])
+        {
+            // The file is lost, cold or not in this archive.
+            if (isStepDone && offline == missing)
+                break;
+            if (offline != missing)
+                (missing, exhausted) = (offline, Space.ExhaustedCount);
+
+            // An operation is not listed for a moment after each stage call.
+            if (await FindChangeAsync(ino, cancellationToken) is { } change)
+            {
+                // The mover of another node does not know about the hold, and may have released the file.
+                ulong next = change.Offset / ContentsPiece.MaxBytes * ContentsPiece.MaxBytes;
+                if (next < offset && ++restarts > MaxRestarts)
+                    return false;
+                (offset, absences) = (next, 0);
+            }
+            else if (++absences > MaxAbsences)
+            {
+                break;
+            }
+            else
+            {
+                isStepDone = false;
+                await Task.Delay(AbsencePause, _time, cancellationToken);
+                continue;
+            }
+
+            try
+            {
+                isStepDone = await TryRecallAsync(ino, offset, StepBytes, attempt++, cancellationToken);
+                if (!isStepDone)
+                    await Task.Delay(Pause, _time, cancellationToken);
+            }
+            catch (VolumeCallException exception) when (exception.IsNoSpace)
+            {
+                if (!Space.IsHeldLongest(ino))
+                    return null;
+
+                // The first of these passes may have begun before the volume was full.
+                if (Space.ExhaustedCount - exhausted >= 2)
+                    return false;
+                isStepDone = false;
+                await WaitForSpaceAsync(ino, exception, cancellationToken);
+            }
+        }
+
+        return true;
+    }
+
+    private async Task<WaitingProgram?> FindChangeAsync(ulong ino, CancellationToken cancellationToken) =>
+        (await _volume.ListWaitingAsync(ino, cancellationToken))
+        .Where(one => one.IsChange).Cast<WaitingProgram?>().FirstOrDefault();
+
+    private async Task WaitForSpaceAsync(ulong ino, Exception cause, CancellationToken cancellationToken)
+    {
+        string name = await _volume.NameAsync(ino, cancellationToken);
+        _report.Say($"{name} waits for free space to be recalled: {cause.Message}");
+        await ExplainAsync(ino, "The volume is full. Waiting for free space.", cancellationToken);
+        await Space.RequestAsync(Pause, _time, cancellationToken);
+    }
+
+    private async Task RefuseAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        _report.Say(
+            $"{await _volume.NameAsync(ino, cancellationToken)} cannot be recalled: the data that an operation needs "
+            + "at once does not fit on the volume. Waiting processes get ENOSPC. Unpin or delete other files.");
+        await ExplainAsync(ino, "", cancellationToken);
+        await _volume.FailWaitingAsync(ino, Enospc, cancellationToken);
+
+        // The part that was staged keeps the volume full.
+        await Space.RequestAsync(Pause, _time, cancellationToken);
     }
 
     private async Task<bool> TryRecallAsync(
@@ -257,7 +414,7 @@ internal sealed class RecallServer : IDisposable
         _failures.Add(1);
         try
         {
-            await _volume.FailWaitingAsync(ino, cancellationToken);
+            await _volume.FailWaitingAsync(ino, Eio, cancellationToken);
             if (OnCopiesLost is not null)
                 await OnCopiesLost(cancellationToken);
         }

@@ -54,6 +54,9 @@ internal sealed class SpaceReleaser
         _time = time;
     }
 
+    /// <summary>Whether a blocked operation needs the online data of a file.</summary>
+    public Func<ulong, bool> IsHeld { get; init; } = _ => false;
+
     /// <summary>Releases files of the given shards until enough space is free or no candidate is left.</summary>
     /// <returns>Files that were released.</returns>
     public async Task<int> ReleaseAsync(IReadOnlySet<int> shards, CancellationToken cancellationToken)
@@ -77,7 +80,8 @@ internal sealed class SpaceReleaser
         {
             _report.Say(
                 $"The volume is {space.UsedPercent:0} % full, and no file may be released any more: the others lack "
-                + "required copies, are too small, were used recently or are kept by a policy (release.*, policies).");
+                + "required copies, are too small, were used recently, are pinned or are kept by a policy (release.*, "
+                + "policies).");
         }
 
         return count;
@@ -122,6 +126,25 @@ internal sealed class SpaceReleaser
             if (changes.Count > 0)
                 _ = await _volume.SetTagsAsync(changes, cancellationToken);
         }
+    }
+
+    /// <summary>Whether a file that changed at or after a seq may be released once it has been archived.</summary>
+    public async Task<bool> HasFutureCandidateAsync(ulong firstSeq, CancellationToken cancellationToken)
+    {
+        ulong committed = (await _volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        if (firstSeq > committed)
+            return false;
+        ulong minSize = _settings.Loosest().MinSize;
+        var changed = _volume.ListChangesAsync(firstSeq, committed, cancellationToken).Select(change => change.Ino);
+        await foreach (ulong[] batch in changed.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
+        {
+            var files = await _volume.PeekEachAsync(batch, (_, _) => Task.CompletedTask, cancellationToken);
+            if (files.Any(file => file is { IsPinned: false, Inode: { IsFile: true, OnlineBlocks: > 0 } inode }
+                && inode.Size >= minSize && !IsHeld(inode.Ino)))
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>Files that would be released first, in their order. Nothing is changed.</summary>
@@ -305,7 +328,7 @@ internal sealed class SpaceReleaser
         var releases = new Dictionary<ulong, FileRelease>();
         foreach (var file in files)
         {
-            if (found.TryGetValue(file.Ino, out var now)
+            if (!IsHeld(file.Ino) && found.TryGetValue(file.Ino, out var now)
                 && await PlanAsync(file, now, settings, copies, cancellationToken) is { } release)
                 releases[file.Ino] = release;
         }
@@ -313,7 +336,7 @@ internal sealed class SpaceReleaser
         // Checked last: a file may have been pinned or moved while its copies were being verified.
         foreach (var file in await _volume.DescribeAsync(releases.Keys, cancellationToken))
         {
-            if (file.IsPinned || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
+            if (file.IsPinned || IsHeld(file.Inode.Ino) || await IsRetainedAsync(file.Inode.Ino, cancellationToken))
                 _ = releases.Remove(file.Inode.Ino);
         }
 

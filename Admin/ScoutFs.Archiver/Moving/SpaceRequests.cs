@@ -1,5 +1,6 @@
 using System;
 using System.Collections.Generic;
+using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
 
@@ -14,8 +15,62 @@ internal sealed class SpaceRequests
 
     // Guarded by _mutex.
     private readonly Queue<ulong> _recalled = new();
+    private readonly List<(ulong Ino, ulong Blocks)> _held = [];
     private TaskCompletionSource _requested = NewSignal();
     private TaskCompletionSource _freed = NewSignal();
+    private long _exhaustedCount;
+
+    /// <summary>How often the releaser has found that it cannot free anything, now or soon.</summary>
+    public long ExhaustedCount => Interlocked.Read(ref _exhaustedCount);
+
+    /// <summary>Whether any file is held.</summary>
+    public bool HasHeld
+    {
+        get
+        {
+            lock (_mutex)
+                return _held.Count > 0;
+        }
+    }
+
+    /// <summary>Keeps a file from being released, if it is the only one or fits beside those that are held.</summary>
+    public bool TryHold(ulong ino, ulong blocks, ulong freeBlocks)
+    {
+        lock (_mutex)
+        {
+            if (_held.Count > 0 && _held.Aggregate(blocks, (sum, held) => sum + held.Blocks) >= freeBlocks)
+                return false;
+            _held.Add((ino, blocks));
+            return true;
+        }
+    }
+
+    /// <summary>Ends the hold on a file, if there is one, and makes the file a candidate for release.</summary>
+    public void EndHold(ulong ino)
+    {
+        lock (_mutex)
+        {
+            if (_held.RemoveAll(held => held.Ino == ino) > 0)
+                AddRecalled(ino);
+        }
+    }
+
+    /// <summary>Whether a file must not be released, because a blocked change needs its data.</summary>
+    public bool IsHeld(ulong ino)
+    {
+        lock (_mutex)
+            return _held.Exists(held => held.Ino == ino);
+    }
+
+    /// <summary>Whether a file has been held longer than all others.</summary>
+    public bool IsHeldLongest(ulong ino)
+    {
+        lock (_mutex)
+            return _held.Count > 0 && _held[0].Ino == ino;
+    }
+
+    /// <summary>Increments <see cref="ExhaustedCount"/>.</summary>
+    public void NotifyExhausted() => Interlocked.Increment(ref _exhaustedCount);
 
     /// <summary>Remembers a recalled file. It returns to the release index only after its quiet time, which is too late
     /// when recalls fill the volume.</summary>
@@ -23,6 +78,8 @@ internal sealed class SpaceRequests
     {
         lock (_mutex)
         {
+            if (IsHeld(ino))
+                return;
             if (_recalled.Count == MaxRecalled)
                 _ = _recalled.Dequeue();
             _recalled.Enqueue(ino);

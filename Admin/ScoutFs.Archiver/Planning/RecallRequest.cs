@@ -5,4 +5,8 @@ namespace ScoutFs.Archiver.Planning;
 /// <param name="Piece">The index of the piece that contains the first byte needed.</param>
 /// <param name="Program">Name of the program; empty when it is not known.</param>
 /// <param name="SinceMs">When the wait began, in milliseconds since 1970.</param>
-internal sealed record RecallRequest(ulong Ino, ulong Piece, string Program, long SinceMs);
+internal sealed record RecallRequest(ulong Ino, ulong Piece, string Program, long SinceMs)
+{
+    /// <summary>In place of a piece: all data that a write or a size change needs.</summary>
+    public const ulong ForChange = ulong.MaxValue;
+}

@@ -180,6 +180,9 @@ internal interface IArchiveVolume : IDisposable
     /// <summary>Lists this node's processes that wait for a recall, then follows new waiters until canceled.</summary>
     IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(CancellationToken cancellationToken);
 
+    /// <summary>The operations of this node that wait for a file now.</summary>
+    Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken);
+
     /// <summary>How many operations of this node wait for a recall.</summary>
     Task<int> CountWaitingAsync(CancellationToken cancellationToken);
 
@@ -192,6 +195,6 @@ internal interface IArchiveVolume : IDisposable
     /// <param name="cancellationToken">Cancels the call.</param>
     Task ExplainWaitingAsync(ulong ino, string reason, CancellationToken cancellationToken);
 
-    /// <summary>Fails the operations that wait for a file with EIO.</summary>
-    Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken);
+    /// <summary>Fails the operations that wait for a file with a Linux errno.</summary>
+    Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken);
 }

@@ -10,7 +10,8 @@ namespace ScoutFs.Archiver.Volumes;
 /// thread-safe.</summary>
 internal sealed class InodeCensus(IArchiveVolume volume)
 {
-    private const ulong InodesOfGroup = 1024;
+    /// <summary>Inode numbers that are read together.</summary>
+    public const ulong InodesOfGroup = 1024;
 
     private Dictionary<ulong, InodePresence> _inodes = [];
     private ulong _group = ulong.MaxValue;

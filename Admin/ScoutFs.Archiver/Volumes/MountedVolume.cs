@@ -548,16 +548,13 @@ internal sealed class MountedVolume : IArchiveVolume
         RunAsync(_volume.SetFileAsync(ino, new FileChanges { IsRetained = true }, cancellationToken));
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken)
-    {
-        await foreach (var waiting in ListAsync(
-            _volume.ListWaitingAsync(follows: true, cancellationToken), cancellationToken))
-        {
-            yield return new WaitingProgram(
-                waiting.Ino, (ulong)waiting.Offset, waiting.Program, waiting.Since.ToUnixTimeMilliseconds());
-        }
-    }
+    public IAsyncEnumerable<WaitingProgram> WatchWaitingAsync(CancellationToken cancellationToken) =>
+        ListAsync(_volume.ListWaitingAsync(follows: true, cancellationToken), cancellationToken).Select(ProgramOf);
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken) =>
+        await ListAsync(_volume.ListWaitingAsync(follows: false, cancellationToken), cancellationToken)
+            .Where(waiting => waiting.Ino == ino).Select(ProgramOf).ToListAsync(cancellationToken);
 
     /// <inheritdoc/>
     public async Task<int> CountWaitingAsync(CancellationToken cancellationToken) =>
@@ -593,8 +590,8 @@ internal sealed class MountedVolume : IArchiveVolume
     }
 
     /// <inheritdoc/>
-    public Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken) =>
-        RunAsync(_volume.FailWaitingAsync(ino, cancellationToken: cancellationToken));
+    public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken) =>
+        RunAsync(_volume.FailWaitingAsync(ino, errno, cancellationToken));
 
     /// <inheritdoc/>
     public void Dispose()
@@ -602,6 +599,13 @@ internal sealed class MountedVolume : IArchiveVolume
         _volume.Dispose();
         _anyMount.Dispose();
     }
+
+    private static WaitingProgram ProgramOf(WaitingReader waiting) =>
+        new(waiting.Ino, (ulong)waiting.Offset, waiting.Program, waiting.Since.ToUnixTimeMilliseconds())
+        {
+            IsWrite = waiting.Operation == WaitingOperation.Write,
+            IsResize = waiting.Operation == WaitingOperation.ChangeSize,
+        };
 
     private static bool IsOwn(string name) =>
         name == FileTag.Name || ReleaseIndex.IsAttribute(name) || ReleasedCopy.VersionOf(name) is not null

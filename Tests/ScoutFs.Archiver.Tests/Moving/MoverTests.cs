@@ -346,6 +346,69 @@ internal sealed class MoverTests
         Assert.That(archive.Volume.FailedWaits, Is.Empty);
     }
 
+    [TestCase(true, 1UL)]
+    [TestCase(true, 3UL)]
+    [TestCase(false, 3UL)]
+    [CancelAfter(60_000)]
+    public async Task Recall_ForAChangeThatCannotFit_FailsWithEnospc(
+        bool isWrite, ulong totalBlocks, CancellationToken cancellationToken)
+    {
+        var archive = await BeginPartlyRecalledAsync(totalBlocks, cancellationToken);
+        _ = await archive.Volume.SetPinsAsync([11], true, cancellationToken);
+        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = isWrite, IsResize = !isWrite });
+        await RunAsync(archive, WaitAsync, cancellationToken);
+        Assert.That(archive.Volume.LastErrno, Is.EqualTo(28));
+        Assert.That(archive.Said, Has.One.Contain("does not fit on the volume"));
+
+        async Task WaitAsync()
+        {
+            while (archive.Volume.FailedWaits.Count == 0 && archive.Volume.Read(10) is null)
+                await Task.Delay(10, cancellationToken);
+        }
+    }
+
+    [Test]
+    [CancelAfter(60_000)]
+    public async Task Recall_ForAWriteOnAFullVolume_ReleasesOnlyOtherFiles(CancellationToken cancellationToken)
+    {
+        var archive = await BeginPartlyRecalledAsync(3, cancellationToken);
+        archive.Volume.Waiting.Add(new WaitingProgram(10, 4096, "sh", 0) { IsWrite = true });
+        await RunAsync(archive, WaitAsync, cancellationToken);
+        Assert.That(archive.Volume.FailedWaits, Is.Empty);
+        Assert.That(archive.Volume.Read(11), Is.Null);
+
+        async Task WaitAsync()
+        {
+            while (archive.Volume.FailedWaits.Count == 0 && archive.Volume.Read(10) is null)
+                await Task.Delay(10, cancellationToken);
+        }
+    }
+
+    [Test]
+    public async Task Clean_BeforeAReplacementIsArchived_RecordsTheDeletionLater()
+    {
+        var archive = await BeginAsync();
+        archive.Volume.Delete(10);
+        archive.Volume.Write(11, "old", [2]);
+        var cleaner = new CatalogueCleaner(
+            archive.Volume, archive.Store, new CleanSettings(TimeSpan.Zero, TimeSpan.Zero), archive.Time);
+        Assert.That((await cleaner.CleanAsync(Fsid, isDry: false, null, None)).DeletedCount, Is.Zero);
+        await RunOnceAsync(archive);
+        Assert.That((await cleaner.CleanAsync(Fsid, isDry: false, null, None)).DeletedCount, Is.EqualTo(1));
+    }
+
+    [Test]
+    public void Hold_OfFilesThatDoNotFitTogether_IsGrantedInTurn()
+    {
+        var space = new SpaceRequests();
+        Assert.That(space.TryHold(10, 70, 128), Is.True);
+        Assert.That(space.TryHold(11, 70, 128), Is.False);
+        Assert.That(space.TryHold(12, 1, 128), Is.True);
+        space.EndHold(10);
+        space.EndHold(12);
+        Assert.That(space.TryHold(11, 70, 58), Is.True);
+    }
+
     [Test]
     [CancelAfter(60_000)]
     public async Task Recall_OfALostCopy_MakesTheStatusUnhealthy(CancellationToken cancellationToken)
@@ -364,6 +427,23 @@ internal sealed class MoverTests
             while (!(await ScrubState.ReadAsync(archive.Store, SimulatedVolume.Fsid, cancellationToken)).HasLostFiles)
                 await Task.Delay(10, cancellationToken);
         }
+    }
+
+    // File 10 has one of its two blocks online, and file 11 has both.
+    private static async Task<SimulatedArchive> BeginPartlyRecalledAsync(
+        ulong totalBlocks, CancellationToken cancellationToken)
+    {
+        var archive = new SimulatedArchive { Volume = { CommitsByItself = true } };
+        archive.Volume.Write(10, "file", [.. Enumerable.Repeat((byte)1, 8192)]);
+        await RunOnceAsync(archive);
+        Assert.That(await archive.ReleaseAsync(), Is.EqualTo(1));
+        archive.Volume.Write(11, "other", [.. Enumerable.Repeat((byte)2, 8192)]);
+        await RunOnceAsync(archive);
+        await archive.Volume.StageAsync(10, 1, 0, Enumerable.Repeat((byte)1, 4096).ToArray(), cancellationToken);
+        (archive.Volume.TotalBlocks, archive.Volume.CanFillUp) = (totalBlocks, true);
+        archive.Archive = archive.Archive with { Quiet = TimeSpan.FromHours(1) };
+        archive.Release = archive.Release with { MinAge = TimeSpan.FromDays(1), EmergencyPercent = 97 };
+        return archive;
     }
 
     private static async Task RunAsync(SimulatedArchive archive, Func<Task> during, CancellationToken cancellationToken)

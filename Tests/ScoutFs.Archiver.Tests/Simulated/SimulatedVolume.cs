@@ -78,6 +78,8 @@ internal sealed class SimulatedVolume : IArchiveVolume
 
     public List<ulong> FailedWaits { get; } = [];
 
+    public int LastErrno { get; private set; }
+
     public ConcurrentQueue<(ulong Ino, string Reason)> Explained { get; } = [];
 
     public IEnumerable<ulong> Inodes => [.. _inodes.Keys];
@@ -636,6 +638,15 @@ internal sealed class SimulatedVolume : IArchiveVolume
         await Task.Delay(Timeout.Infinite, cancellationToken);
     }
 
+    public Task<IReadOnlyList<WaitingProgram>> ListWaitingAsync(ulong ino, CancellationToken cancellationToken)
+    {
+        lock (_mutex)
+        {
+            return Task.FromResult<IReadOnlyList<WaitingProgram>>(
+                [.. Waiting.Where(one => one.Ino == ino && !FailedWaits.Contains(ino) && Read(ino) is null)]);
+        }
+    }
+
     public Task<int> CountWaitingAsync(CancellationToken cancellationToken) => Task.FromResult(Waiting.Count);
 
     // The mtime stands in for it.
@@ -651,8 +662,9 @@ internal sealed class SimulatedVolume : IArchiveVolume
         return Task.CompletedTask;
     }
 
-    public Task FailWaitingAsync(ulong ino, CancellationToken cancellationToken)
+    public Task FailWaitingAsync(ulong ino, int errno, CancellationToken cancellationToken)
     {
+        LastErrno = errno;
         lock (_mutex)
             FailedWaits.Add(ino);
         return Task.CompletedTask;

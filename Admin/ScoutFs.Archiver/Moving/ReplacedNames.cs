@@ -1,0 +1,84 @@
+using System.Collections.Generic;
+using System.Linq;
+using System.Threading;
+using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
+using ScoutFs.Archiver.Planning;
+using ScoutFs.Archiver.Stores;
+using ScoutFs.Archiver.Volumes;
+
+namespace ScoutFs.Archiver.Moving;
+
+/// <summary>Finds deleted inodes whose name now belongs to an inode that is not recorded under it. Not
+/// thread-safe.</summary>
+/// <remarks>If such a deletion were recorded first, a rebuild would have neither the old file nor the new
+/// one.</remarks>
+internal sealed class ReplacedNames(
+    IArchiveVolume volume, IObjectStore store, ulong fsid, IReadOnlyList<string> parts)
+{
+    private readonly Dictionary<LinkRecord, ulong> _pending = [];
+    private readonly HashSet<ulong> _replaced = [];
+    private ChangePositions? _positions;
+    private ulong _nextSeq;
+    private bool _hasReadCatalogue;
+    private ulong _group = ulong.MaxValue;
+
+    /// <summary>Whether an inode that <see cref="InodeCensus"/> has just found deleted was replaced, or was in a
+    /// directory that was.</summary>
+    public async Task<bool> ContainsAsync(InodeRecord deleted, CancellationToken cancellationToken)
+    {
+        // The changes must be at least as new as the census.
+        if (_group != deleted.Ino / InodeCensus.InodesOfGroup)
+        {
+            _group = deleted.Ino / InodeCensus.InodesOfGroup;
+            await ReadChangesAsync(cancellationToken);
+        }
+
+        if (!_hasReadCatalogue && deleted.Links.Any(_pending.ContainsKey))
+            await RemoveRecordedAsync(cancellationToken);
+        if (!deleted.Links.Any(link => _pending.ContainsKey(link) || _replaced.Contains(link.Directory)))
+            return false;
+        _ = _replaced.Add(deleted.Ino);
+        return true;
+    }
+
+    private async Task ReadChangesAsync(CancellationToken cancellationToken)
+    {
+        if (_positions is null)
+        {
+            (_positions, _) = await MoverGroup.ReadAllAsync(store, fsid, cancellationToken);
+            _nextSeq = _positions.FirstOpen([.. Enumerable.Range(0, ShardAssignment.Count)]);
+        }
+
+        ulong committed = (await volume.GetSpaceAsync(cancellationToken)).CommittedSeq;
+        var changes = volume.ListUncommittedAsync(committed, cancellationToken);
+        if (_nextSeq <= committed)
+            changes = volume.ListChangesAsync(_nextSeq, committed, cancellationToken).Concat(changes);
+        _nextSeq = committed + 1;
+        var open = changes.Where(change => !_positions.IsDone(change.Ino, change.Seq)).Select(change => change.Ino);
+        await foreach (ulong[] batch in open.Chunk(ChangeArchiver.BatchInodes).WithCancellation(cancellationToken))
+        {
+            var files = await volume.DescribeEachAsync(
+                [.. batch.Distinct()], (_, _) => Task.CompletedTask, cancellationToken);
+            foreach (var file in files)
+            {
+                foreach (var link in file.Links)
+                    _pending[link] = file.Inode.Ino;
+            }
+        }
+    }
+
+    // An inode with an open change may have been recorded under its name earlier, or by a command.
+    private async Task RemoveRecordedAsync(CancellationToken cancellationToken)
+    {
+        _hasReadCatalogue = true;
+        await foreach (var records in CatalogueReader.ReadInodesAsync(store, parts, _ => { }, cancellationToken))
+        {
+            var last = records[^1];
+            if (last is { Copy: null, Size: > 0 } && new InodeState { Ino = last.Ino, Mode = last.Mode }.IsFile)
+                continue;
+            foreach (var link in last.Links.Where(link => _pending.GetValueOrDefault(link) == last.Ino))
+                _ = _pending.Remove(link);
+        }
+    }
+}
