@@ -4,6 +4,7 @@ using System.Globalization;
 using System.Linq;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Archiver.Catalogue;
 using ScoutFs.Archiver.Moving;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Text;
@@ -55,6 +56,13 @@ internal static class CleanCommand
             + (result.RepackedCount == 0 ? "" : string.Create(
                 CultureInfo.InvariantCulture,
                 $", {result.RepackedCount} containers {(isDry ? "would be " : "")}repacked")));
+        if (await VolumeRecord.HasHeirsAsync(session.Store, number, cancellationToken))
+        {
+            await Console.Error.WriteLineAsync(
+                "No copies are deleted, because another volume was rebuilt from them. If that was a rehearsal, see "
+                + "docs/how-to/rebuild-from-the-archive.md.");
+        }
+
         foreach (string damage in cleaner.Damage)
             await Console.Error.WriteLineAsync(NameText.Escape(damage));
         bool isComplete = isDry || await session.ReplicateAsync(number, cancellationToken);
