@@ -32,7 +32,8 @@ internal sealed class ExcludedPaths
     /// <param name="paths">Paths from the root of the volume; empty unless they are needed.</param>
     public bool Covers(IReadOnlyCollection<string> names, IReadOnlyCollection<string> paths) =>
         (_ofNames.Count > 0 && names.Count > 0 && names.All(name => IsLike(_ofNames, name)))
-        || (paths.Count > 0 && paths.All(path => IsLike(_ofPaths, path.TrimStart('/'))));
+        || (paths.Count > 0 && paths.All(path =>
+            IsLike(_ofPaths, path.TrimStart('/')) || IsLike(_ofNames, path[(path.LastIndexOf('/') + 1)..])));
 
     /// <summary>Checks whether a file of a volume is excluded.</summary>
     public async Task<bool> CoversAsync(
