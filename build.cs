@@ -92,7 +92,10 @@ void All()
 void Check()
 {
     Build();
-    Dotnet("format", "whitespace", ".", "--folder", "--exclude", "artifacts", "--verify-no-changes");
+
+    // One folder at a time: at the root, `dotnet format` would follow the links of the Wine prefix in artifacts.
+    foreach (var folder in new DirectoryInfo(".").GetDirectories().Where(folder => char.IsUpper(folder.Name[0])))
+        Dotnet("format", "whitespace", folder.Name, "--folder", "--verify-no-changes");
     Test(UnitTests.Contains, ["--no-build"]);
 }
 
