@@ -55,6 +55,9 @@ public sealed partial class FuseMount : IAsyncDisposable
     /// <summary>Controls the page cache. Calls after <see cref="Completion"/> have no effect.</summary>
     public IPageCacheControl Caches => _operations.Caches;
 
+    /// <summary>The latencies of the requests.</summary>
+    public RequestStatistics Requests => _connection.Requests;
+
     /// <summary>Completes when the kernel has closed the connection, after any unmount or an abort.</summary>
     public Task Completion => _connection.Completion;
 

@@ -40,7 +40,7 @@ internal sealed partial class WinFspFileSystem
         _ = Interlocked.Increment(ref _transferCount);
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
-            FileOf(FileDesc).Ino,
+            Begin<int>(FileOperation.Read, FileOf(FileDesc), static bytes => bytes),
             _operations.ReadAsync(FileOf(FileDesc), Offset, target.Memory, CancellationToken.None),
             target,
             _sendRead,
@@ -65,7 +65,7 @@ internal sealed partial class WinFspFileSystem
         var source = RequestMemory.Take(Buffer, Length);
         var forms = (WriteToEndOfFile ? WriteMode.Appends : 0) | (ConstrainedIo ? WriteMode.KeepsSize : 0);
         int status = Complete(
-            FileOf(FileDesc).Ino,
+            Begin<WrittenBytes>(FileOperation.Write, FileOf(FileDesc), static written => written.Bytes),
             _operations.WriteAsync(FileOf(FileDesc), Offset, source.Memory, forms, CancellationToken.None),
             source,
             _sendWrite,
@@ -88,7 +88,7 @@ internal sealed partial class WinFspFileSystem
         _ = Interlocked.Increment(ref _transferCount);
         var target = RequestMemory.Take(Buffer, Length);
         int status = Complete(
-            FileOf(FileDesc).Ino,
+            Begin<int>(FileOperation.ReadDir, FileOf(FileDesc), static _ => 0),
             _operations.ListAsync(FileOf(FileDesc), Pattern, Marker, target.Memory, CancellationToken.None),
             target,
             _sendReadDirectory,
@@ -97,8 +97,11 @@ internal sealed partial class WinFspFileSystem
         return status;
     }
 
+    private Transfer<T> Begin<T>(FileOperation operation, OpenFile file, Func<T, long> bytesOf) =>
+        new(file.Ino, _waits.StartTimer(operation, file), bytesOf);
+
     private int Complete<T>(
-        ulong ino,
+        Transfer<T> transfer,
         ValueTask<NtResult<T>> answer,
         RequestMemory memory,
         Action<ulong, NtResult<T>> send,
@@ -106,9 +109,9 @@ internal sealed partial class WinFspFileSystem
     {
         if (!CompletedResult.TryTake(answer, out var done))
         {
-            if (Unanswered.TryBegin(ino))
+            if (Unanswered.TryBegin(transfer.Ino))
             {
-                _ = AnswerAsync(ino, answer, memory, _host.GetOperationRequestHint(), send);
+                _ = AnswerAsync(transfer, answer, memory, _host.GetOperationRequestHint(), send);
                 value = default!;
                 return STATUS_PENDING;
             }
@@ -117,6 +120,7 @@ internal sealed partial class WinFspFileSystem
         }
 
         memory.Relinquish();
+        transfer.Stop(done.Value);
         value = done.Value;
         return (int)done.Status;
     }
@@ -130,12 +134,17 @@ internal sealed partial class WinFspFileSystem
     }
 
     private async Task AnswerAsync<T>(
-        ulong ino, ValueTask<NtResult<T>> answer, RequestMemory memory, ulong hint, Action<ulong, NtResult<T>> send)
+        Transfer<T> transfer,
+        ValueTask<NtResult<T>> answer,
+        RequestMemory memory,
+        ulong hint,
+        Action<ulong, NtResult<T>> send)
     {
         var result = await ResultAsync(answer);
         memory.Relinquish();
+        transfer.Stop(result.Value);
         send(hint, result);
-        Unanswered.End(ino);
+        Unanswered.End(transfer.Ino);
     }
 
     // Windows needs a response even if the operation throws.
@@ -151,5 +160,10 @@ internal sealed partial class WinFspFileSystem
         {
             return (NtStatus)ExceptionHandler(exception);
         }
+    }
+
+    private readonly record struct Transfer<T>(ulong Ino, WinFspRequestTimer Timer, Func<T, long> BytesOf)
+    {
+        public void Stop(T result) => Timer.Stop(BytesOf(result));
     }
 }

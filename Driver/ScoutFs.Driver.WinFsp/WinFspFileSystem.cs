@@ -82,14 +82,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <inheritdoc/>
     public override int GetVolumeInfo(out VolumeInfo VolumeInfo)
     {
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.StatFs);
         return ToStatus(call.Finish(_operations.GetVolumeAsync(call.Token)), out VolumeInfo);
     }
 
     /// <inheritdoc/>
     public override int SetVolumeLabel(string VolumeLabel, out VolumeInfo VolumeInfo)
     {
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.Other);
         return ToStatus(call.Finish(_operations.SetLabelAsync(VolumeLabel, call.Token)), out VolumeInfo);
     }
 
@@ -97,7 +97,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetSecurityByName(
         string FileName, out uint FileAttributes, ref byte[]? SecurityDescriptor)
     {
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.Lookup);
         var (status, stat) = call.Finish(
             _operations.GetSecurityByNameAsync(FileName, SecurityDescriptor is not null, call.Token));
         FileAttributes = (uint)stat.Attributes;
@@ -138,7 +138,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
             AllocatedBytes = AllocationSize,
             ProcessId = GetOperationProcessId(),
         };
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.Create);
         var opened = call.Finish(_operations.CreateAsync(creation, call.Token));
         extra.Relinquish();
         return ToStatus(opened, out FileDesc, out FileInfo, out NormalizedName);
@@ -155,7 +155,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out string? NormalizedName)
     {
         FileNode = null;
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.Open);
         var opened = call.Finish(_operations.OpenAsync(
             FileName, (OpenOptions)CreateOptions, (AccessRights)GrantedAccess, GetOperationProcessId(), call.Token,
             GetShareMode()));
@@ -174,7 +174,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out FileInfo FileInfo)
     {
         var extra = RequestMemory.Take(Ea, EaLength);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
         var stat = call.Finish(_operations.OverwriteAsync(
             FileOf(FileDesc), (WindowsAttributes)FileAttributes, ReplaceFileAttributes, extra.Memory, call.Token,
             AllocationSize));
@@ -220,14 +220,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <inheritdoc/>
     public override int Flush(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Fsync, FileDesc as OpenFile);
         return ToStatus(call.Finish(_operations.FlushAsync(FileDesc as OpenFile, call.Token)), out FileInfo);
     }
 
     /// <inheritdoc/>
     public override int GetFileInfo(object? FileNode, object? FileDesc, out FileInfo FileInfo)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.GetAttr, FileDesc as OpenFile);
         return ToStatus(call.Finish(_operations.GetStatAsync(FileOf(FileDesc), call.Token)), out FileInfo);
     }
 
@@ -243,7 +243,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         out FileInfo FileInfo)
     {
         var times = new NewTimes(CreationTime, LastAccessTime, LastWriteTime, ChangeTime);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
         return ToStatus(
             call.Finish(_operations.SetBasicAsync(
                 FileOf(FileDesc), (WindowsAttributes)FileAttributes, times, call.Token)),
@@ -255,7 +255,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         object? FileNode, object? FileDesc, ulong NewSize, bool SetAllocationSize, out FileInfo FileInfo)
     {
         var file = FileOf(FileDesc);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
         return ToStatus(
             call.Finish(SetAllocationSize
                 ? _operations.SetAllocationAsync(file, NewSize, call.Token)
@@ -268,7 +268,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         if (!DeleteFile)
             return STATUS_SUCCESS;
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Other, FileDesc as OpenFile);
         return (int)call.Finish(_operations.CheckDeletionAsync(FileOf(FileDesc), call.Token));
     }
 
@@ -276,7 +276,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int Rename(
         object? FileNode, object? FileDesc, string FileName, string NewFileName, bool ReplaceIfExists)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Rename, FileDesc as OpenFile);
         return (int)Final(call.Finish(_operations.RenameAsync(
             FileOf(FileDesc), NewFileName, ReplaceIfExists, call.Token)));
     }
@@ -284,7 +284,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <inheritdoc/>
     public override int GetSecurity(object? FileNode, object? FileDesc, ref byte[]? SecurityDescriptor)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.GetAttr, FileDesc as OpenFile);
         return ToStatus(
             call.Finish(_operations.GetSecurityAsync(FileOf(FileDesc), call.Token)), ref SecurityDescriptor);
     }
@@ -293,7 +293,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int SetSecurity(
         object? FileNode, object? FileDesc, AccessControlSections Sections, byte[] SecurityDescriptor)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
         return (int)call.Finish(_operations.SetSecurityAsync(
             FileOf(FileDesc), (SecuritySections)Sections, SecurityDescriptor, call.Token));
     }
@@ -302,7 +302,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetDirInfoByName(
         object? FileNode, object? FileDesc, string FileName, out string? NormalizedName, out FileInfo FileInfo)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Lookup, FileDesc as OpenFile);
         var (status, found) = call.Finish(_operations.FindEntryAsync(FileOf(FileDesc), FileName, call.Token));
         NormalizedName = found.Name;
         return ToStatus(new NtResult<FileStat>(status, found.Stat), out FileInfo);
@@ -311,7 +311,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <inheritdoc/>
     public override int GetReparsePointByName(string FileName, bool IsDirectory, ref byte[]? ReparseData)
     {
-        using var call = _waits.Begin();
+        using var call = _waits.Begin(FileOperation.Lookup);
         return ToStatus(call.Finish(_operations.GetReparsePointAsync(FileName, call.Token)), ref ReparseData);
     }
 
@@ -319,14 +319,14 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetReparsePoint(
         object? FileNode, object? FileDesc, string FileName, ref byte[]? ReparseData)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.ReadLink, FileDesc as OpenFile);
         return ToStatus(call.Finish(_operations.GetReparsePointAsync(FileOf(FileDesc), call.Token)), ref ReparseData);
     }
 
     /// <inheritdoc/>
     public override int SetReparsePoint(object? FileNode, object? FileDesc, string FileName, byte[] ReparseData)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Link, FileDesc as OpenFile);
         return (int)call.Finish(_operations.SetReparsePointAsync(
             FileOf(FileDesc), ReparseData, call.Token));
     }
@@ -334,7 +334,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     /// <inheritdoc/>
     public override int DeleteReparsePoint(object? FileNode, object? FileDesc, string FileName, byte[] ReparseData)
     {
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetAttr, FileDesc as OpenFile);
         return (int)call.Finish(_operations.DeleteReparsePointAsync(
             FileOf(FileDesc), ReparseData, call.Token));
     }
@@ -350,7 +350,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         if (Context is not Queue<StreamStat> left)
         {
-            using var call = _waits.Begin(FileDesc as OpenFile);
+            using var call = _waits.Begin(FileOperation.GetXattr, FileDesc as OpenFile);
             var streams = call.Finish(_operations.ListStreamsAsync(FileOf(FileDesc), call.Token));
             Context = left = new Queue<StreamStat>(streams.Value ?? []);
         }
@@ -364,7 +364,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int GetEa(object? FileNode, object? FileDesc, IntPtr Ea, uint EaLength, out uint BytesTransferred)
     {
         var target = RequestMemory.Take(Ea, EaLength);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.GetXattr, FileDesc as OpenFile);
         var (status, bytes) = call.Finish(
             _operations.GetExtendedAttributesAsync(FileOf(FileDesc), target.Memory, call.Token));
         target.Relinquish();
@@ -376,7 +376,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     public override int SetEa(object? FileNode, object? FileDesc, IntPtr Ea, uint EaLength, out FileInfo FileInfo)
     {
         var list = RequestMemory.Take(Ea, EaLength);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.SetXattr, FileDesc as OpenFile);
         var stat = call.Finish(
             _operations.SetExtendedAttributesAsync(FileOf(FileDesc), list.Memory, call.Token));
         list.Relinquish();
@@ -396,7 +396,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     {
         // The input and output buffers may be the same.
         var input = RequestMemory.Take(InputBuffer, InputBufferLength);
-        using var call = _waits.Begin(FileDesc as OpenFile);
+        using var call = _waits.Begin(FileOperation.Ioctl, FileDesc as OpenFile);
         var (status, answer) = call.Finish(_operations.ControlAsync(
             FileOf(FileDesc), ControlCode, input.Memory, checked((int)OutputBufferLength), call.Token));
         input.Relinquish();
@@ -417,6 +417,8 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
     private async Task CleanUpAsync(OpenFile file, CleanupTasks tasks)
     {
         ulong ino = file.Ino;
+        var timer = _waits.StartTimer(
+            (tasks & CleanupTasks.Delete) != 0 ? FileOperation.Unlink : FileOperation.Close, file);
         bool isCounted = Unanswered.TryBegin(ino);
         try
         {
@@ -433,6 +435,7 @@ internal sealed partial class WinFspFileSystem : FileSystemBase
         _operations.ReleaseClaim(file);
         if (isCounted)
             Unanswered.End(ino);
+        timer.Stop();
     }
 
     private async Task CloseBehindAsync(OpenFile file)

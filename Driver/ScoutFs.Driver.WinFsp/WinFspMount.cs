@@ -86,7 +86,10 @@ public sealed class WinFspMount : IAsyncDisposable
             RecallTimedOut = log.RecallTimedOut,
             WriteLost = log.WriteLost,
         };
-        var waits = new DispatcherWaits(_operations.Unanswered, options.WaitLimit, threads - ThreadsNeverWaiting);
+        Requests = new RequestStatistics(
+            time, static processId => ProgramOf(processId) is { Length: > 0 } name ? (processId, name) : null);
+        var waits = new DispatcherWaits(
+            _operations.Unanswered, Requests, options.WaitLimit, threads - ThreadsNeverWaiting);
         _files = new WinFspFileSystem(
             _operations,
             waits,
@@ -120,6 +123,9 @@ public sealed class WinFspMount : IAsyncDisposable
 
     /// <summary>Drive or directory.</summary>
     public string MountPoint { get; }
+
+    /// <summary>The latencies of the requests.</summary>
+    public RequestStatistics Requests { get; }
 
     /// <summary>The WinFsp host object.</summary>
     internal FileSystemHost Host => _host;

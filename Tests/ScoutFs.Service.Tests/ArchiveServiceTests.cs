@@ -635,7 +635,7 @@ public sealed class ArchiveServiceTests
         return (pieces.Current.Inodes.Single().Ino, pieces.Current.Next);
     }
 
-    private static async Task<ulong> MakeFileAsync(
+    internal static async Task<ulong> MakeFileAsync(
         TestService service, string name, byte[] contents, CancellationToken cancellationToken)
     {
         var fs = service.FrontEnd.Fs;

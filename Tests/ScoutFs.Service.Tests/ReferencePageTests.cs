@@ -102,16 +102,21 @@ internal sealed class ReferencePageTests
         };
         listener.Start();
         Assert.That(instruments.Where(pair => string.IsNullOrEmpty(pair.Value.Description)), Is.Empty);
-        Check("metrics.md", "scoutfsd", Table(
-            ["Metric", "Type", "Description"],
-            from instrument in instruments.Values.OrderBy(instrument => instrument.Name, StringComparer.Ordinal)
+        var rows =
+            from instrument in instruments.Values
             let isCounter = instrument is ObservableCounter<long>
             select new[]
             {
                 Code($"{NodeMetrics.MeterName}_{instrument.Name}{(isCounter ? "_total" : "")}"),
                 isCounter ? "counter" : "gauge",
                 Plain(instrument.Description),
-            }));
+            };
+        Check("metrics.md", "scoutfsd", Table(
+            ["Metric", "Type", "Description"],
+            rows.Concat(LatencyFamily.All.Select(
+                    family => new[] { Code(family.Name), "histogram", Plain(family.Description) }))
+                .Append([Code(NodeMetrics.Stale.Name), "gauge", Plain(NodeMetrics.Stale.Description)])
+                .OrderBy(row => row[0], StringComparer.Ordinal)));
     }
 
     [Test]

@@ -40,6 +40,9 @@ internal sealed class TestFrontEnd : IFrontEnd
     /// <inheritdoc/>
     public Task Completion => _completion.Task;
 
+    /// <inheritdoc/>
+    public RequestStatistics Statistics { get; set; } = new(TimeProvider.System, static _ => null);
+
     /// <summary>The volume; set when it is mounted.</summary>
     public FileSystem Fs { get; set; } = null!;
 

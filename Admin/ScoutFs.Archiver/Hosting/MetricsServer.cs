@@ -42,18 +42,18 @@ internal static class MetricsServer
             options.Listen(address);
         });
         var app = builder.Build();
-        app.Run(context =>
+        app.Run(async context =>
         {
             (context.Response.StatusCode, string text) = context.Request.Path.Value switch
             {
-                "/metrics" => (StatusCodes.Status200OK, ToText(readFigures())),
+                "/metrics" => (StatusCodes.Status200OK, await ToTextAsync(readFigures(), context.RequestAborted)),
                 "/healthz" when findProblem() is { } problem =>
                     (StatusCodes.Status503ServiceUnavailable, problem + "\n"),
                 "/healthz" => (StatusCodes.Status200OK, "healthy\n"),
                 _ => (StatusCodes.Status404NotFound, ""),
             };
-            context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
-            return context.Response.WriteAsync(text, context.RequestAborted);
+            context.Response.ContentType = MetricsText.ContentType;
+            await context.Response.WriteAsync(text, context.RequestAborted);
         });
         try
         {
@@ -67,7 +67,7 @@ internal static class MetricsServer
         }
     }
 
-    private static string ToText(IEnumerable<Figure> figures)
+    private static async Task<string> ToTextAsync(IEnumerable<Figure> figures, CancellationToken cancellationToken)
     {
         using var meter = new Meter("scoutfs_archiver");
         foreach (var figure in figures)
@@ -78,7 +78,7 @@ internal static class MetricsServer
                 _ = meter.CreateObservableGauge(figure.Name, () => figure.Value, description: figure.Description);
         }
 
-        return MetricsText.Write(meter);
+        return await MetricsText.WriteAsync(MetricsText.Read(meter), addOthers: null, cancellationToken);
     }
 
     // The default lifetime would swallow the second Ctrl-C, which ends the program at once.

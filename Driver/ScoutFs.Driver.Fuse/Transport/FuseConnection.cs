@@ -43,6 +43,9 @@ internal sealed partial class FuseConnection : IDisposable
     /// <summary>Receives errors.</summary>
     public ILogger Log { get; }
 
+    /// <summary>The latencies of the requests.</summary>
+    public RequestStatistics Requests { get; } = new(TimeProvider.System, CallerProcessName.Find);
+
     /// <summary>The features negotiated with the kernel; 0 before INIT.</summary>
     public FuseFlags Flags => _operations.Flags;
 
@@ -131,17 +134,19 @@ internal sealed partial class FuseConnection : IDisposable
     /// <summary>Handles a request. Never throws: any failure becomes an error reply.</summary>
     public ValueTask HandleAsync(FuseRequest request)
     {
+        var timer = new FuseRequestTimer(Requests, request);
         try
         {
             var task = _operations.HandleAsync(request);
             if (!task.IsCompletedSuccessfully)
-                return GuardAsync(task, request);
+                return GuardAsync(task, request, timer);
         }
         catch (Exception failure)
         {
             OnBroken(request, failure);
         }
 
+        timer.Stop(Requests, request);
         return default;
     }
 
@@ -151,7 +156,7 @@ internal sealed partial class FuseConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Device.Dispose();
 
-    private async ValueTask GuardAsync(ValueTask task, FuseRequest request)
+    private async ValueTask GuardAsync(ValueTask task, FuseRequest request, FuseRequestTimer timer)
     {
         bool isLimited = _operations.Deadline.LimitSec != 0;
         if (isLimited)
@@ -167,6 +172,7 @@ internal sealed partial class FuseConnection : IDisposable
 
         if (isLimited)
             _operations.Deadline.Remove(request);
+        timer.Stop(Requests, request);
     }
 
     private void OnBroken(FuseRequest request, Exception failure)

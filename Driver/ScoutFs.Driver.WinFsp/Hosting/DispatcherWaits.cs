@@ -7,7 +7,7 @@ namespace ScoutFs.Driver.WinFsp.Hosting;
 /// <summary>Blocks WinFsp dispatcher threads for requests that must complete synchronously.</summary>
 /// <remarks>Every wait has a timeout, and the number of blocked threads is limited: the remaining threads must serve
 /// requests that a blocked one may depend on. Thread-safe.</remarks>
-internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, int max)
+internal sealed class DispatcherWaits(PendingRequests requests, RequestStatistics statistics, TimeSpan limit, int max)
 {
     private int _waiting;
     private long _begun;
@@ -16,15 +16,20 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
     public long BegunCount => Volatile.Read(ref _begun);
 
     /// <summary>Begins a call. Dispose the result to end it.</summary>
+    /// <param name="operation">The kind of request, for its latency.</param>
     /// <param name="file">The open file that the call applies to, or null.</param>
-    public Call Begin(OpenFile? file = null)
+    public Call Begin(FileOperation operation, OpenFile? file = null)
     {
         _ = Interlocked.Increment(ref _begun);
         var call = RequestObjectPool<Call>.TryTake() ?? new Call();
         call.Owner = this;
         call.Ino = file?.Ino ?? 0;
+        call.Timer = StartTimer(operation, file);
         return call;
     }
+
+    /// <summary>Starts measuring a request that is not a <see cref="Call"/>.</summary>
+    public WinFspRequestTimer StartTimer(FileOperation operation, OpenFile? file) => new(statistics, operation, file);
 
     /// <summary>Waits for work whose failure cannot be reported. After the timeout, the work continues in the
     /// background.</summary>
@@ -48,6 +53,9 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
 
         /// <summary>Inode that the call applies to; 0 if none.</summary>
         public ulong Ino { get; set; }
+
+        /// <summary>Measures the call.</summary>
+        public WinFspRequestTimer Timer { get; set; }
 
         /// <summary>Canceled when the call times out.</summary>
         public CancellationToken Token => _source.Token;
@@ -79,6 +87,8 @@ internal sealed class DispatcherWaits(PendingRequests requests, TimeSpan limit, 
         /// <inheritdoc/>
         public void Dispose()
         {
+            Timer.Stop();
+            Timer = default;
             if (_hasWaited && !_source.TryReset())
             {
                 _source.Dispose();

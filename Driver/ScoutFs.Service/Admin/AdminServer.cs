@@ -213,7 +213,7 @@ internal sealed class AdminServer : IAsyncDisposable
     {
         var metrics = context.RequestServices.GetRequiredService<NodeMetrics>();
         string text = await metrics.ToTextAsync(context.RequestAborted);
-        context.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+        context.Response.ContentType = MetricsText.ContentType;
         await context.Response.WriteAsync(text, context.RequestAborted);
     }
 

@@ -40,6 +40,9 @@ internal sealed class FuseFrontEnd : IFrontEnd
     public Task Completion => _mount.Completion;
 
     /// <inheritdoc/>
+    public RequestStatistics Statistics => _mount.Requests;
+
+    /// <inheritdoc/>
     public IPageCacheControl Caches => _mount.Caches;
 
     /// <inheritdoc/>

@@ -30,6 +30,9 @@ internal interface IFrontEnd : IAsyncDisposable
     /// <summary>Controls the OS caches of its files.</summary>
     IPageCacheControl Caches { get; }
 
+    /// <summary>The latencies of its requests.</summary>
+    RequestStatistics Statistics { get; }
+
     /// <summary>True for a read-only mount.</summary>
     bool IsReadOnly { get; }
 

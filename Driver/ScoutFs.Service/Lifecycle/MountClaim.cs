@@ -39,6 +39,9 @@ internal sealed class MountClaim(
     /// <summary>The mount ID; 0 before <see cref="ClaimAsync"/>.</summary>
     public ulong Rid { get; private set; }
 
+    /// <summary>The I/O latencies of the metadata device and of the data device.</summary>
+    public DeviceLatencies[] DeviceTimes { get; } = [new("meta", time), new("data", time)];
+
     /// <summary>The mounted node; null until the volume is claimed.</summary>
     public IMountedNode? Node => Volatile.Read(ref _node);
 
@@ -59,6 +62,7 @@ internal sealed class MountClaim(
             LocalMountRegistry.IsLocalImage(plan.Meta) && LocalMountRegistry.IsLocalImage(plan.Data);
         var prng = new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8)));
         var proof = new DeadMountProof(records, meta, areLocalImages, time, OnRebootCheck);
+        var (timedMeta, timedData) = (new TimedDevice(meta, DeviceTimes[0]), new TimedDevice(data, DeviceTimes[1]));
         FsError error;
         IMountedNode? node;
         string message;
@@ -69,7 +73,7 @@ internal sealed class MountClaim(
             _fences = new FenceCoordinator(records, areLocalImages, agent, time, log) { BootWait = bootWait };
             var (network, slot) = await PrepareToJoinAsync(meta, data, proof, _fences, cancellationToken);
             (error, node, message) = await ClusterMount.StartAsync(
-                plan, Rid, meta, data, network, slot, _fences, state.SetMessage, OnJoining, time, prng, log,
+                plan, Rid, timedMeta, timedData, network, slot, _fences, state.SetMessage, OnJoining, time, prng, log,
                 cancellationToken);
         }
         else
@@ -85,7 +89,7 @@ internal sealed class MountClaim(
                 SendHeartbeat = (to, heartbeat, fsid) => _datagrams.Send(to, heartbeat, fsid),
             };
             (error, node, message) =
-                await StandaloneNode.StartAsync(meta, data, options, time, prng, cancellationToken);
+                await StandaloneNode.StartAsync(timedMeta, timedData, options, time, prng, cancellationToken);
         }
 
         if (node is null)

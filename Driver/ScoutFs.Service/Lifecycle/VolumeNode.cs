@@ -131,6 +131,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Request and byte counters of the front end.</summary>
     public FrontEndCounts Counts => Volatile.Read(ref _frontEnd)?.ReadCounts() ?? default;
 
+    /// <inheritdoc cref="MountClaim.DeviceTimes"/>
+    public DeviceLatencies[] DeviceTimes => _claim.DeviceTimes;
+
     /// <summary>Memory limit of the daemon.</summary>
     public long MemoryLimitBytes => (long)_plan.Options.MemoryMib << 20;
 

@@ -18,14 +18,39 @@ internal sealed class NodeMetrics : IDisposable
     /// <summary>Name of the meter.</summary>
     public const string MeterName = "scoutfs";
 
+    /// <summary>The metric that says how old the values of the instruments are.</summary>
+    public static readonly (string Name, string Description) Stale = (
+        "scoutfs_metrics_stale_seconds",
+        "How long the mount has not answered a request for its metrics; 0 if all values are current.");
+
+    // A scrape waits for both in turn. The leader reports the space, so it is the first value to be late.
+    private static readonly TimeSpan SpaceTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SamplesTimeout = TimeSpan.FromSeconds(1);
+
     private readonly VolumeNode _node;
     private readonly Meter _meter = new(MeterName);
-    private Space _space = new();
+    private readonly BoundedRefresh<Space> _space;
+    private readonly BoundedRefresh<IReadOnlyList<MetricSample>> _samples;
 
     /// <summary>Creates the instruments of a node.</summary>
     public NodeMetrics(VolumeNode node, TimeProvider time)
     {
         _node = node;
+        _space = new(new Space(), () => _node.GetSpaceAsync(CancellationToken.None), SpaceTimeout, time);
+        _samples = new([], () => Task.FromResult(MetricsText.Read(_meter)), SamplesTimeout, time);
+        _ = _meter.CreateObservableGauge(
+            "healthy",
+            () => _node.Condition is (NodeState.Mounted, "") ? 1L : 0L,
+            description: "1 while /healthz answers 200.");
+        _ = _meter.CreateObservableGauge(
+            "commit_running_seconds",
+            () => (_node.Mount?.Transaction.CommitAgeNs ?? 0) / 1_000_000_000,
+            description: "Age of the commit that is in progress; 0 if there is none.");
+        _ = _meter.CreateObservableGauge(
+            "device_io_pending",
+            () => _node.DeviceTimes.Select(static device => new Measurement<long>(
+                device.PendingCount, new KeyValuePair<string, object?>("device", device.Role))),
+            description: "Requests that a device has not completed yet.");
         _ = _meter.CreateObservableGauge(
             "state", ReadStates, description: "1 for the state that the node is in.");
         Count("operations", "Filesystem requests from the OS.", () => _node.Counts.Operations);
@@ -64,10 +89,20 @@ internal sealed class NodeMetrics : IDisposable
     }
 
     /// <summary>Returns all metrics in the Prometheus text format.</summary>
+    /// <remarks>If the mount hangs, the instruments keep their last values, and <see cref="Stale"/> rises.</remarks>
     public async Task<string> ToTextAsync(CancellationToken cancellationToken)
     {
-        Volatile.Write(ref _space, await _node.GetSpaceAsync(cancellationToken));
-        return MetricsText.Write(_meter);
+        var spaceAge = await _space.RefreshAsync(cancellationToken);
+        var samplesAge = await _samples.RefreshAsync(cancellationToken);
+        return await MetricsText.WriteAsync(_samples.Value, AddOthers, cancellationToken);
+
+        void AddOthers(Prometheus.IMetricFactory factory)
+        {
+            factory.CreateGauge(Stale.Name, Stale.Description, [])
+                .Set(Math.Max(spaceAge.TotalSeconds, samplesAge.TotalSeconds));
+            foreach (var family in LatencyFamily.All)
+                family.Export(_node, factory);
+        }
     }
 
     /// <inheritdoc/>
@@ -77,7 +112,7 @@ internal sealed class NodeMetrics : IDisposable
         _ = _meter.CreateObservableCounter(name, () => (long)read(), description: description);
 
     private void Gauge(string name, string description, Func<Space, ulong> read) => _ = _meter.CreateObservableGauge(
-        name, () => (long)read(Volatile.Read(ref _space)), description: description);
+        name, () => (long)read(_space.Value), description: description);
 
     private void OfCluster(string name, string description, Func<ClusterStatus, long> read) =>
         _ = _meter.CreateObservableGauge(

@@ -497,7 +497,7 @@ public sealed class FileIoContext : IDisposable
         public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
         {
             (var error, Lock) = await runner.Locks.WaitAsync(
-                LockRange.InodeGroup(ino), LockMode.Write, cancellationToken);
+                LockRange.InodeGroup(ino), LockMode.Write, cancellationToken, ino);
             if (error != FsError.None)
                 return error;
             if (moved.First < moved.End)

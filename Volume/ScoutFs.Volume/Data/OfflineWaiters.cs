@@ -63,7 +63,11 @@ public sealed class OfflineWaiters
     {
         _gate = gate;
         _time = time;
+        WaitTimes = new LatencyHistogram(time);
     }
+
+    /// <summary>For each operation that had to wait, the time from its first wait to its end. Thread-safe.</summary>
+    public LatencyHistogram WaitTimes { get; }
 
     /// <summary>Registers a waiter and returns the prerequisite on which the operation waits without its
     /// locks.</summary>
@@ -215,6 +219,8 @@ public sealed class OfflineWaiters
         public DataWaitOp Op { get; } = op;
 
         public long SinceMs { get; } = sinceMs;
+
+        public LatencyTimer StartTimer() => owner.WaitTimes.Start();
 
         public async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
         {

@@ -144,7 +144,7 @@ public struct CreateOperation : IOperation
             Ino = ino;
         }
 
-        if (!context.Lock(LockRange.InodeGroup(Ino), LockMode.Write, out var clusterLock)
+        if (!context.Lock(LockRange.InodeGroup(Ino), LockMode.Write, out var clusterLock, Ino)
             || (!_isUnnamed && !InodeAccess.Prepare(context, parent, changesData: false))
             || !InodeAccess.PrepareNew(context, _mode)
             || !PrepareOrphan(context, out var orphanLock))

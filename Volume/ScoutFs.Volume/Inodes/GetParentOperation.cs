@@ -18,7 +18,7 @@ public struct GetParentOperation(ulong ino) : IOperation
     /// <inheritdoc/>
     public bool Attempt(OperationContext context)
     {
-        if (!context.Lock(LockRange.InodeGroup(ino), LockMode.Read, out var clusterLock))
+        if (!context.Lock(LockRange.InodeGroup(ino), LockMode.Read, out var clusterLock, ino))
             return false;
         var from = Keys.LinkBackref(ino, 0, 0);
         var last = Keys.LinkBackref(ino, ulong.MaxValue, ulong.MaxValue);

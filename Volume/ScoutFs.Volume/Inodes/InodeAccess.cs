@@ -22,7 +22,7 @@ public static class InodeAccess
     {
         inode = default;
         error = FsError.None;
-        if (!context.Lock(LockRange.InodeGroup(ino), mode, out var clusterLock)
+        if (!context.Lock(LockRange.InodeGroup(ino), mode, out var clusterLock, ino)
             || !context.Find(clusterLock, Keys.Inode(ino), out bool isFound, out var value))
         {
             return false;

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
+using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Volume.Locking;
 
@@ -127,4 +128,10 @@ internal sealed class LockWaiter(LockMode mode)
     /// <summary>Whether a grant satisfied this waiter. The lock is not invalidated until the waiter has used
     /// it.</summary>
     public bool IsPromised { get; set; }
+
+    /// <summary>The inode that it needs the lock for, or 0.</summary>
+    public ulong Ino { get; init; }
+
+    /// <summary>Measures the wait.</summary>
+    public LatencyTimer Timer { get; init; }
 }

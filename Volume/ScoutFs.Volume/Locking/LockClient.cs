@@ -52,6 +52,7 @@ public sealed partial class LockClient : ILockMessages
         _time = time;
         _counters = counters;
         IdleLimit = idleLimit;
+        WaitTimes = new LatencyHistogram(time);
     }
 
     /// <summary>Idle locks to keep, 32..100000; may change at any time.</summary>
@@ -102,9 +103,10 @@ public sealed partial class LockClient : ILockMessages
     public static void MarkDirty(ClusterLock clusterLock, ulong transSeq) => clusterLock.DirtyTransSeq = transSeq;
 
     /// <summary>Acquires a lock, waiting for the leader if necessary. Takes the mount lock itself.</summary>
+    /// <remarks>A wait is reported for <c>ino</c>, the inode that the caller needs the lock for, or 0.</remarks>
     /// <returns>None with the lock; Isolated or Cancelled.</returns>
     public ValueTask<(FsError Error, ClusterLock? Lock)> WaitAsync(
-        LockRange range, LockMode mode, CancellationToken cancellationToken)
+        LockRange range, LockMode mode, CancellationToken cancellationToken, ulong ino = 0)
     {
         lock (_gate)
         {
@@ -114,7 +116,7 @@ public sealed partial class LockClient : ILockMessages
                 return new((FsError.None, granted));
             _counters.AddGated(Counter.LockWait);
             ShrinkOne();
-            return WaitSlowAsync(range, mode, cancellationToken);
+            return WaitSlowAsync(range, mode, ino, cancellationToken);
         }
     }
 
@@ -277,10 +279,11 @@ public sealed partial class LockClient : ILockMessages
         granted == wanted || (granted == LockMode.Write && wanted == LockMode.Read);
 
     private async ValueTask<(FsError Error, ClusterLock? Lock)> WaitSlowAsync(
-        LockRange range, LockMode mode, CancellationToken cancellationToken)
+        LockRange range, LockMode mode, ulong ino, CancellationToken cancellationToken)
     {
         // The caller holds the mount lock until the first await. After that, this method takes it itself.
-        var waiter = new LockWaiter(mode);
+        var waiter = new LockWaiter(mode) { Ino = ino, Timer = WaitTimes.Start() };
+        using var scope = new WaitScope(this, range, waiter);
         var clusterLock = AddWaiter(range, waiter, out var changed);
         while (true)
         {

@@ -157,6 +157,9 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
     /// <summary>The node's event counters since mounting.</summary>
     public Counters Counters => _parts.Counters;
 
+    /// <inheritdoc cref="OfflineWaiters.WaitTimes"/>
+    public LatencyHistogram RecallTimes => Data.Waiters.WaitTimes;
+
     /// <summary>The current options.</summary>
     public MountOptions Options => _options;
 

@@ -29,6 +29,10 @@ public interface IPrerequisite
     /// <summary>Waits until another attempt may succeed. Called without the mount lock.</summary>
     /// <returns>None, or the error with which the operation fails.</returns>
     ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken);
+
+    /// <summary>Starts a measurement that lasts until the operation ends, however often it waits again. By default
+    /// nothing is measured. Called without the mount lock.</summary>
+    LatencyTimer StartTimer() => default;
 }
 
 /// <summary>A prerequisite that, once resolved, holds a resource until the operation ends.</summary>

@@ -58,8 +58,8 @@ public sealed class OperationContext
 
     /// <summary>Acquires a cluster lock. If this returns false, the attempt must return false.</summary>
     /// <remarks>Attempts may request locks in any order. If one requires a wait, the context releases all the others
-    /// and reacquires them in the global lock order.</remarks>
-    public bool Lock(in LockRange range, LockMode mode, out ClusterLock clusterLock)
+    /// and reacquires them in the global lock order. A wait is reported for <c>ino</c>, if that is not 0.</remarks>
+    public bool Lock(in LockRange range, LockMode mode, out ClusterLock clusterLock, ulong ino = 0)
     {
         int found = -1;
         for (int i = 0; i < _count; i++)
@@ -84,14 +84,14 @@ public sealed class OperationContext
             {
                 if (entry.Lock is not null && entry.IsCounted)
                     _runner.Locks.Release(entry.Lock, entry.Mode, TransSeq);
-                entry = new Entry { Range = range, Mode = mode };
+                entry = new Entry { Range = range, Mode = mode, Ino = ino };
             }
         }
         else
         {
             Invariant.Require(_count < MaxLocks);
             found = _count++;
-            _entries[found] = new Entry { Range = range, Mode = mode };
+            _entries[found] = new Entry { Range = range, Mode = mode, Ino = ino };
         }
 
         var kept = _borrowed ?? _kept?.Lock;
@@ -184,6 +184,9 @@ public sealed class OperationContext
         ulong seq = Math.Max(TransSeq, clusterLock.WriteSeq);
         return primary is null ? seq : Math.Max(seq, primary.WriteSeq);
     }
+
+    /// <summary>Calls <see cref="IPrerequisite.StartTimer"/> of the missing prerequisite, if there is one.</summary>
+    internal LatencyTimer StartTimer() => _need?.StartTimer() ?? default;
 
     /// <summary>Resolves the prerequisite that the last attempt was missing. Called without the mount lock.</summary>
     internal async ValueTask<FsError> ResolveAsync(CancellationToken cancellationToken)
@@ -298,7 +301,7 @@ public sealed class OperationContext
             if (IsBorrowed(_entries[i]))
                 continue;
             var (error, clusterLock) = await _runner.Locks.WaitAsync(
-                _entries[i].Range, _entries[i].Mode, cancellationToken);
+                _entries[i].Range, _entries[i].Mode, cancellationToken, _entries[i].Ino);
             if (error != FsError.None)
                 return error;
             _entries[i].Lock = clusterLock;
@@ -313,6 +316,7 @@ public sealed class OperationContext
         public LockRange Range;
         public LockMode Mode;
         public ClusterLock? Lock;
+        public ulong Ino;
         public bool IsCounted;
     }
 

@@ -142,8 +142,11 @@ public sealed class OperationRunner
         T operation, OperationContext context, ClusterLock? borrowed, CancellationToken cancellationToken)
         where T : struct, IOperation
     {
+        var timer = default(LatencyTimer);
         for (bool lacksSomething = true; ;)
         {
+            if (!timer.IsStarted)
+                timer = context.StartTimer();
             long returned = Returns?.Count ?? 0;
             var error = lacksSomething ? await ResolveAsync(context, cancellationToken) : FsError.None;
             lacksSomething = true;
@@ -159,6 +162,7 @@ public sealed class OperationRunner
             if (error != FsError.NoSpace || borrowed is not null || Returns is null
                 || !await Returns.WaitAsync(returned, cancellationToken))
             {
+                _ = timer.Stop();
                 return (error != FsError.None ? error : operation.Error, operation);
             }
 

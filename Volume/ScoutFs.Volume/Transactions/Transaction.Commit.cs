@@ -31,6 +31,21 @@ public sealed partial class Transaction
     // Completed when the running (or most recent) commit is durable or has failed.
     private TaskCompletionSource<FsError> _durable = new();
     private bool _isStopped;
+    private LatencyTimer _commitTimer;
+
+    /// <summary>The durations of all commits, including their retries. May be read from any thread.</summary>
+    public LatencyHistogram CommitTimes { get; }
+
+    /// <summary>How long the running commit has taken, in nanoseconds; 0 if none is running. Takes the mount
+    /// lock.</summary>
+    public long CommitAgeNs
+    {
+        get
+        {
+            lock (_gate)
+                return IsCommitting ? _commitTimer.ElapsedNs : 0;
+        }
+    }
 
     // Once stopped, do not start an empty commit (for example, for a lock invalidation). The farewell is in flight, so
     // the leader might never respond.
@@ -183,6 +198,7 @@ public sealed partial class Transaction
     private async Task<FsError> RunCommitAsync()
     {
         IsCommitting = true;
+        _commitTimer = CommitTimes.Start();
         _durable = new TaskCompletionSource<FsError>(TaskCreationOptions.RunContinuationsAsynchronously);
         var taking = _taking;
         await Task.Yield();
@@ -204,6 +220,7 @@ public sealed partial class Transaction
             IsCommitting = false;
             _running = null;
             CommitCount++;
+            _ = _commitTimer.Stop();
 
             // Complete it under the mount lock, before the next commit can replace _durable.
             _ = _durable.TrySetResult(error);

@@ -98,6 +98,7 @@ public sealed partial class Transaction : IDisposable
         _leader = leader;
         _dataWriteback = dataWriteback;
         _time = time;
+        CommitTimes = new LatencyHistogram(time);
         _writer = new BlockWriter(metaDevice, WriterBlocks, cache.Fsid, prng);
         _dataSpace = new DataSpace(this, _counters);
     }
