@@ -1,14 +1,19 @@
 // A minimal in-memory FUSE filesystem for `run`, which measures it to show the cost of FUSE itself. It implements only
 // what benchmarks need and stores nothing durably. It is a file-based app and not part of the solution.
 //
+// It needs as few requests as a filesystem with permissions and xattrs can: the kernel caches everything, and open and
+// close send none. It polls for requests, so that no thread has to be woken.
+//
 //   FusePrototype MOUNTPOINT dev|uring
 #:property PublishAot=false
 #:property AllowUnsafeBlocks=true
+#:property TieredCompilation=false
 #:property ConcurrentGarbageCollection=false
 
 using System;
 using System.Collections.Generic;
 using System.ComponentModel;
+using System.Diagnostics;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Threading;
@@ -18,8 +23,6 @@ namespace ScoutFs.Benchmarks.Compare;
 /// <summary>Mounts the filesystem and serves it until it is unmounted.</summary>
 internal static class FusePrototype
 {
-    private const int DeviceThreads = 2;
-
     private static int Main(string[] args)
     {
         if (args is not [string mountPoint, "dev" or "uring"])
@@ -38,12 +41,10 @@ internal static class FusePrototype
         var first = new DeviceChannel(files, device);
         first.ServeOne();
         GC.Collect();
-        for (int i = 0; i < (useRing ? Environment.ProcessorCount : DeviceThreads - 1); i++)
+        for (int i = 0; useRing && i < Environment.ProcessorCount; i++)
         {
             int cpu = i;
-            new Thread(useRing
-                ? () => new RingQueue(files, device, cpu).Serve()
-                : () => new DeviceChannel(files, Libc.CloneFuse(device)).Serve()).Start();
+            new Thread(() => new RingQueue(files, device, cpu).Serve()).Start();
         }
 
         first.Serve();
@@ -55,6 +56,8 @@ internal static class FusePrototype
 internal sealed unsafe class DeviceChannel(MemoryFileSystem files, int device)
 {
     private const int BufferSize = MemoryFileSystem.MaxWrite + 8192;
+
+    private static readonly TimeSpan PollTime = TimeSpan.FromMicroseconds(100);
 
     private readonly byte* _input = (byte*)NativeMemory.AlignedAlloc(BufferSize, 4096);
     private readonly byte* _output = (byte*)NativeMemory.AlignedAlloc(BufferSize, 4096);
@@ -69,6 +72,11 @@ internal sealed unsafe class DeviceChannel(MemoryFileSystem files, int device)
     /// <summary>Serves one request. Returns false after the unmount.</summary>
     public bool ServeOne()
     {
+        long start = Stopwatch.GetTimestamp();
+        while (!Libc.HasInput(device) && Stopwatch.GetElapsedTime(start) < PollTime)
+        {
+        }
+
         if (Libc.Read(device, _input, BufferSize) < 0)
             return Libc.LastError is Errno.NoEntry or Errno.Interrupted or Errno.Again;
 
@@ -94,7 +102,7 @@ internal sealed unsafe class DeviceChannel(MemoryFileSystem files, int device)
     private static int ArgumentSize(Opcode opcode) => opcode switch
     {
         Opcode.MakeDirectory or Opcode.BatchForget => 8,
-        Opcode.Create => 16,
+        Opcode.MakeNode => 16,
         Opcode.Write => 40,
         _ => 0,
     };
@@ -228,7 +236,7 @@ internal sealed unsafe class MemoryFileSystem
 {
     public const int MaxWrite = 1 << 20;
 
-    private const ulong CacheSeconds = 1;
+    private const ulong CacheSeconds = 3600;
     private const int EntrySize = 128, DirentSize = 24;
 
     private readonly Lock _lock = new();
@@ -290,14 +298,12 @@ internal sealed unsafe class MemoryFileSystem
                 return 0;
             case Opcode.MakeDirectory:
                 return Create(request, inode, Name(payload), *(uint*)arguments | Inode.DirectoryType, ref reply);
-            case Opcode.Create:
-                return Create(request, inode, Name(payload), ((uint*)arguments)[1] | Inode.FileType, ref reply);
+            case Opcode.MakeNode:
+                return Create(request, inode, Name(payload), *(uint*)arguments, ref reply);
             case Opcode.Unlink or Opcode.RemoveDirectory:
                 return Remove(inode, Name(payload));
-            case Opcode.Open or Opcode.OpenDirectory:
-                const uint KeepCache = 2;
-                ((uint*)reply.Append(16))[2] = request->Opcode == Opcode.Open ? KeepCache : 0;
-                return 0;
+            case Opcode.GetXattr:
+                return Errno.NoXattr;
             case Opcode.ReadDirectory or Opcode.ReadDirectoryPlus:
                 List(inode.Entries!, *(IoArguments*)arguments, request->Opcode == Opcode.ReadDirectoryPlus, ref reply);
                 return 0;
@@ -309,10 +315,10 @@ internal sealed unsafe class MemoryFileSystem
                 var sizes = (uint*)(statistics + 5);
                 (sizes[0], sizes[1], sizes[2]) = (4096, 255, 4096); // bsize, namelen, frsize
                 return 0;
-            case Opcode.Release or Opcode.Fsync or Opcode.Flush or Opcode.ReleaseDirectory or Opcode.FsyncDirectory
-                or Opcode.Destroy:
+            case Opcode.Fsync or Opcode.FsyncDirectory or Opcode.Destroy:
                 return 0;
             default:
+                // This includes OPEN, OPENDIR, CREATE and FLUSH, which the kernel then does not send again.
                 return Errno.NotSupported;
         }
     }
@@ -353,9 +359,7 @@ internal sealed unsafe class MemoryFileSystem
         parent.Entries.Add(name.ToArray(), inode);
         parent.MtimeNs = inode.MtimeNs;
         AppendEntry(inode, ref reply);
-        if (inode.Entries is null)
-            reply.Append(16); // fuse_open_out
-        else
+        if (inode.Entries is not null)
             parent.Links++;
         return 0;
     }
@@ -452,7 +456,7 @@ internal sealed unsafe class MemoryFileSystem
 /// <summary>A file or directory. File data is stored in native chunks of 1 MiB; the first grows on demand.</summary>
 internal sealed unsafe class Inode(ulong id, uint mode)
 {
-    public const uint TypeMask = 0xF000, DirectoryType = 0x4000, FileType = 0x8000;
+    public const uint TypeMask = 0xF000, DirectoryType = 0x4000;
 
     private const int ChunkSize = 1 << 20;
     private static readonly byte* Zeros = (byte*)NativeMemory.AllocZeroed(ChunkSize);
@@ -651,17 +655,16 @@ internal readonly unsafe struct IoVector(void* start, int length)
 
 internal enum Opcode
 {
-    Lookup = 1, Forget = 2, GetAttributes = 3, SetAttributes = 4, MakeDirectory = 9, Unlink = 10, RemoveDirectory = 11,
-    Open = 14, Read = 15, Write = 16, StatFs = 17, Release = 18, Fsync = 20, Flush = 25, Init = 26, OpenDirectory = 27,
-    ReadDirectory = 28, ReleaseDirectory = 29, FsyncDirectory = 30, Create = 35, Interrupt = 36, Destroy = 38,
-    BatchForget = 42, ReadDirectoryPlus = 44,
+    Lookup = 1, Forget = 2, GetAttributes = 3, SetAttributes = 4, MakeNode = 8, MakeDirectory = 9, Unlink = 10,
+    RemoveDirectory = 11, Read = 15, Write = 16, StatFs = 17, Fsync = 20, GetXattr = 22, Init = 26, ReadDirectory = 28,
+    FsyncDirectory = 30, Interrupt = 36, Destroy = 38, BatchForget = 42, ReadDirectoryPlus = 44,
 }
 
 internal enum Errno
 {
     /// <summary>Not an errno: the request takes no reply.</summary>
     NoReply = -1,
-    NoEntry = 2, Interrupted = 4, Again = 11, Exists = 17, NotSupported = 38, NotEmpty = 39,
+    NoEntry = 2, Interrupted = 4, Again = 11, Exists = 17, NotSupported = 38, NotEmpty = 39, NoXattr = 61,
 }
 
 internal static unsafe partial class Libc
@@ -669,7 +672,6 @@ internal static unsafe partial class Libc
     public const nuint NoSuidNoDev = 6;
 
     private const int ReadWriteCloseOnExec = 0x80002, ProtectReadWrite = 3, MapSharedPopulate = 0x8001;
-    private const nuint FuseCloneRequest = 0x8004E500;
 
     public static Errno LastError => (Errno)Marshal.GetLastPInvokeError();
 
@@ -678,12 +680,11 @@ internal static unsafe partial class Libc
 
     public static int OpenFuse() => (int)Check(Open("/dev/fuse", ReadWriteCloseOnExec, 0), "open /dev/fuse");
 
-    /// <summary>Opens another descriptor for the same connection, with its own queue of pending replies.</summary>
-    public static int CloneFuse(int device)
+    public static bool HasInput(int file)
     {
-        int clone = OpenFuse();
-        Check(Ioctl(clone, FuseCloneRequest, &device), "FUSE_DEV_IOC_CLONE");
-        return clone;
+        // struct pollfd, with POLLIN.
+        long entry = (uint)file | (1L << 32);
+        return Poll(&entry, 1, 0) != 0;
     }
 
     public static byte* Map(int file, nint offset, nuint length)
@@ -707,8 +708,8 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "open", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Open(string path, int flags, int mode);
 
-    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
-    private static partial int Ioctl(int file, nuint request, void* argument);
+    [LibraryImport("libc", EntryPoint = "poll")]
+    private static partial int Poll(long* entries, nuint count, int timeoutMs);
 
     [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
     private static partial nint Mmap(nint address, nuint length, int protection, int flags, int file, nint offset);

@@ -5,8 +5,8 @@
 //
 //     dotnet run Benchmarks/compare/report.cs -- FOLDER
 //
-// FOLDER/figures/NAME.ROUND has one line "figure value unit" per measurement. The report is printed as Markdown and
-// saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile.
+// FOLDER/figures/NAME.ROUND has one line "figure value unit cpu" per measurement. The report is printed as Markdown
+// and saved in FOLDER as report.md and report.json. FOLDER/worst lists the figures to profile.
 
 using System;
 using System.Collections.Generic;
@@ -20,31 +20,44 @@ using System.Text.Json.Nodes;
 CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;
 
 const string Ours = "scoutfs";
+const string Cluster = "cluster";
 const string Prototype = "prototype";
 const string Device = "device";
-const string Before = "before";
-string[] fusePeers = ["ntfs3g", "bindfs", "gluster", "moosefs"];
-(string Name, string Title)[] figures =
+const string EarlierCluster = "-" + Cluster;
+string[] clusterPeers = ["gluster", "moosefs"];
+string[] fusePeers = ["ntfs3g", "bindfs", .. clusterPeers];
+(string Name, string Title)[] uncontended =
 [
-    ("create_per_s", "create, files/s"),
-    ("stat_warm_per_s", "stat again, files/s"),
-    ("stat_cold_per_s", "stat, caches dropped, files/s"),
-    ("unlink_per_s", "unlink, files/s"),
-    ("readdir_s", "list their directory, s"),
-    ("untar_sync_s", "untar small files and sync, s"),
-    ("tree_read_cold_s", "read these, caches dropped, s"),
-    ("rmtree_s", "remove these, s"),
-    ("seq_write_MBps", "write a large file and sync, MB/s"),
-    ("seq_write_4deep_MBps", "write, 4 MiB in flight, MB/s"),
-    ("seq_read_cold_MBps", "read it, caches dropped, MB/s"),
-    ("seq_read_4deep_MBps", "read, 4 MiB in flight, MB/s"),
-    ("seq_read_warm_MBps", "read it again, MB/s"),
-    ("rand_read4k_iops", "random reads of 4 KiB/s"),
-    ("rand_write4k_iops", "random writes of 4 KiB/s, fsync after 100"),
-    ("rand_read4k_p50_us", "direct random read of 4 KiB, µs"),
-    ("rand_write4k_p50_us", "direct random write of 4 KiB, µs"),
-    ("rss_MB", "memory of its processes at the end, MB"),
+    ("create", "create, files/s"),
+    ("stat_again", "stat again, files/s"),
+    ("stat_cold", "stat, caches dropped, files/s"),
+    ("list", "list their directory, files/s"),
+    ("list_long", "`ls -l` again, files/s"),
+    ("unlink", "unlink, files/s"),
+    ("untar", "untar small files and sync, files/s"),
+    ("git_status", "`git status` again, files/s"),
+    ("tree_read", "read these, caches dropped, files/s"),
+    ("tree_remove", "remove these, files/s"),
+    ("stat_deep", "stat of one path of 10 names, calls/s"),
+    ("program", "run a copy of bash, runs/s"),
+    ("write", "write a large file and sync, MB/s"),
+    ("read_cold", "read it, caches dropped, MB/s"),
+    ("read_again", "read it again, MB/s"),
+    ("reread_4k", "read 32 MiB again by 4 KiB, MB/s"),
+    ("reread_128k", "read 200 MiB again by 128 KiB, MB/s"),
+    ("random_read", "random reads of 4 KiB/s"),
+    ("random_write", "random writes of 4 KiB/s, fsync after 100"),
+    ("direct_read", "direct random read of 4 KiB, µs"),
+    ("direct_write", "direct random write of 4 KiB, µs"),
 ];
+(string Name, string Title)[] speeds =
+[
+    .. uncontended,
+    ("shared_directory", "two nodes create in one directory, files/s"),
+    ("shared_file", "two nodes append to one file, blocks/s"),
+    ("separate_files", "two nodes append to a file each, blocks/s"),
+];
+(string Name, string Title)[] figures = [.. speeds, ("memory", "memory of its processes at the end, MB")];
 
 if (args is not [string folder] || !Directory.Exists(Path.Combine(folder, "figures")))
 {
@@ -58,55 +71,63 @@ var readable = new JsonSerializerOptions
     Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
 };
 var measured = new Measurements(Path.Combine(folder, "figures"));
-string[] columns = [Before, Prototype, .. fusePeers, "ext4", "xfs", Device];
-string[] peers = [.. columns.Where(peer => measured.Names.Contains(peer))];
+string[] others = [Prototype, .. fusePeers, "ext4", "xfs", Device];
+string[] earlier = [.. measured.Names.Except([Ours, Cluster, .. others])];
+string[] earlierClusters = [.. earlier.Where(name => name.EndsWith(EarlierCluster, StringComparison.Ordinal))];
+string[] earlierMounts = [.. earlier.Except(earlierClusters)];
 Target[] targets = [.. Targets()];
 string report = string.Join('\n', Markdown()) + "\n";
 File.WriteAllText(Path.Combine(folder, "report.md"), report);
 File.WriteAllText(Path.Combine(folder, "report.json"), Json().ToJsonString(readable) + "\n");
 File.WriteAllLines(
     Path.Combine(folder, "worst"),
-    targets.Where(target => target.Share is not null).OrderBy(target => target.Share)
+    targets.Where(target => target.Subject == Ours).OrderBy(target => target.Share)
         .Select(target => target.Figure).Distinct().Take(3));
 Console.Write(report);
 return 0;
 
-// The speedup of scoutfs over a peer, for both durations and rates.
-double? Ratio(string figure, string peer) => measured.Median(
-    figure, [Ours, peer], pair => Measurements.IsLowerBetter(figure) ? pair[1] / pair[0] : pair[0] / pair[1]);
+// The speedup of a subject over a peer, for both durations and rates.
+double? Ratio(string figure, string subject, string peer) => measured.Median(
+    figure, [subject, peer], pair => measured.IsLowerBetter(figure) ? pair[1] / pair[0] : pair[0] / pair[1]);
+
+double? CpuRatio(string figure)
+    => measured.Median(Measurements.CpuOf(figure), [Cluster, Ours], pair => pair[0] / pair[1]);
 
 IEnumerable<Target> Targets()
 {
-    string[] files = ["create_per_s", "stat_warm_per_s", "stat_cold_per_s", "unlink_per_s"];
-    foreach (string figure in files)
-        yield return Speed(figure, 0.7, [Prototype]);
-    foreach (string figure in (string[])[.. files, "readdir_s", "untar_sync_s", "tree_read_cold_s"])
-        yield return Speed(figure, 1, fusePeers);
-    yield return Speed("untar_sync_s", 0.5, ["ext4"]);
-    foreach (string figure in (string[])["seq_write_MBps", "seq_read_cold_MBps"])
-    {
-        double? share = measured.Median(figure, [Ours, Device, Prototype], all => all[0] / Math.Min(all[1], all[2]));
-        yield return new(figure, "≥ 0.8 × the lower of device and prototype", $"{share:F2}", share / 0.8);
-    }
-
-    // Not for writes: a filesystem may complete those before they reach the device.
-    const string Read = "rand_read4k_p50_us";
-    double? added = measured.Median(Read, [Ours, Device], pair => pair[0] - pair[1]);
-    double? part = added is { } us ? 60 / Math.Max(us, 1) : null;
-    yield return new(Read, "≤ 60 µs more than the device", $"{added:F0}", part);
+    string[] alone = [.. uncontended.Select(one => one.Name)];
+    string[] all = [.. speeds.Select(one => one.Name)];
+    return
+    [
+        .. Speeds(Ours, 0.6, ["ext4"], alone),
+        .. Speeds(Ours, 1, fusePeers, alone),
+        .. Speeds(Ours, 0.9, [Device], ["read_cold"]),
+        .. earlierMounts.SelectMany(peer => Speeds(Ours, 0.95, [peer], alone)),
+        .. from figure in alone
+           let ratio = CpuRatio(figure)
+           where ratio is not null
+           select new Target(Cluster, figure, $"CPU time ≤ 1.5 × {Ours}", $"{ratio:F2}", 1.5 / ratio.Value),
+        .. Speeds(Cluster, 1, clusterPeers, all),
+        .. earlierClusters.SelectMany(peer => Speeds(Cluster, 0.95, [peer], all)),
+    ];
 }
 
-// A target speedup over the fastest of the given peers, some of which may not have been measured.
-Target Speed(string figure, double wanted, string[] others)
+// A target speedup over the fastest of the given peers, for each figure that was measured.
+IEnumerable<Target> Speeds(string subject, double wanted, string[] peers, string[] names)
 {
-    string[] present = [.. others.Where(peer => Ratio(figure, peer) is not null)];
-    double? reached = present.Min(peer => Ratio(figure, peer));
-    string names = string.Join(", ", present.Length == 0 ? others : present);
-    string text = wanted == 1 ? $"faster than {names}" : $"≥ {wanted} × {names}";
-    return new(figure, text, $"{reached:F2}", reached / wanted);
+    string[] present = [.. peers.Intersect(measured.Names)];
+    string text = (wanted == 1 ? "faster than " : $"≥ {wanted} × ") + string.Join(", ", present);
+    foreach (string figure in names)
+    {
+        string? fastest = present.Where(peer => Ratio(figure, subject, peer) is not null)
+            .MinBy(peer => Ratio(figure, subject, peer));
+        if (fastest is not null && Ratio(figure, subject, fastest) is { } ratio)
+        {
+            string reached = present.Length > 1 ? $"{ratio:F2} ({fastest})" : $"{ratio:F2}";
+            yield return new(subject, figure, text, reached, ratio / wanted);
+        }
+    }
 }
-
-string Title(string figure) => figures.Single(one => one.Name == figure).Title;
 
 IEnumerable<string> Markdown()
 {
@@ -115,31 +136,59 @@ IEnumerable<string> Markdown()
     foreach (string line in Lines("faults"))
         yield return $"- **{line}**";
     yield return "";
-    yield return "Medians of all rounds; parentheses give the speedup of scoutfs: above 1, it is faster.";
+    yield return "Medians of all rounds. Parentheses give the speedup of the first column: above 1, it is faster.";
+    foreach (string line in SpeedTable(Ours, [.. earlierMounts, .. others]))
+        yield return line;
+    foreach (string line in SpeedTable(Cluster, [Ours, .. earlierClusters, .. clusterPeers]).Concat(CpuTable()))
+        yield return line;
     yield return "";
-    yield return $"| | {Ours} | {string.Join(" | ", peers)} |";
-    yield return $"|---|{string.Concat(Enumerable.Repeat("---|", peers.Length + 1))}";
-    foreach (var (figure, title) in figures.Where(one => measured.Names.Any(peer => measured.Has(one.Name, peer))))
+    yield return Row(["Target", "Met", "Missed"]);
+    yield return "|---|---|---|";
+    foreach (var group in targets.GroupBy(target => $"{target.Subject}: {target.Wanted}"))
     {
-        string cells = string.Join(" | ", peers.Select(peer => Cell(figure, peer)));
-        yield return $"| {title} | {Number(measured.Median(figure, Ours))} | {cells} |";
-    }
-
-    yield return "";
-    yield return "| Target | | Reached | |";
-    yield return "|---|---|---|---|";
-    foreach (var target in targets)
-    {
-        string verdict = target.Share < 1 ? $"**{target.Verdict}**" : target.Verdict;
-        yield return $"| {Title(target.Figure)} | {target.Wanted} | {target.Reached} | {verdict} |";
+        string[] missed = [.. group.Where(one => one.Share < 1).Select(one => $"{one.Figure} {one.Reached}")];
+        yield return Row([group.Key, $"{group.Count() - missed.Length} of {group.Count()}", string.Join(", ", missed)]);
     }
 }
+
+IEnumerable<string> SpeedTable(string subject, string[] candidates)
+{
+    string[] peers = [.. candidates.Intersect(measured.Names)];
+    return Table(
+        ["", subject, .. peers],
+        from one in figures
+        where measured.Has(one.Name, subject)
+        select (string[])
+        [
+            one.Title, Number(measured.Median(one.Name, subject)),
+            .. peers.Select(peer => Cell(one.Name, subject, peer)),
+        ]);
+}
+
+IEnumerable<string> CpuTable()
+{
+    string[] peers = [.. measured.Names.Intersect([Ours, Cluster, Prototype, .. earlier, .. clusterPeers])];
+    return Table(
+        ["CPU time of caller and daemons, µs per file, call, block or MB", $"{Cluster} / {Ours}", .. peers],
+        from one in speeds
+        let cpu = Measurements.CpuOf(one.Name)
+        where peers.Any(peer => measured.Has(cpu, peer))
+        select (string[])
+            [one.Name, Number(CpuRatio(one.Name)), .. peers.Select(peer => Number(measured.Median(cpu, peer)))]);
+}
+
+// Nothing if there are no rows.
+string[] Table(string[] heads, IEnumerable<string[]> rows) => rows.Select(Row).ToArray() is [_, ..] lines
+    ? ["", Row(heads), "|" + string.Concat(heads.Select(_ => "---|")), .. lines]
+    : [];
+
+string Row(string[] cells) => $"| {string.Join(" | ", cells)} |";
 
 string[] Lines(string name)
     => File.Exists(Path.Combine(folder, name)) ? File.ReadAllLines(Path.Combine(folder, name)) : [];
 
-string Cell(string figure, string peer)
-    => Number(measured.Median(figure, peer)) + (Ratio(figure, peer) is { } ratio ? $" ({ratio:F2})" : "");
+string Cell(string figure, string subject, string peer)
+    => Number(measured.Median(figure, peer)) + (Ratio(figure, subject, peer) is { } ratio ? $" ({ratio:F2})" : "");
 
 // Three significant digits, with thousands separators.
 string Number(double? value) => value switch
@@ -167,11 +216,13 @@ JsonObject Json() => new()
         select KeyValuePair.Create(peer, (JsonNode?)new JsonObject
         {
             ["median"] = measured.Median(one.Name, peer),
-            ["ratio"] = Ratio(one.Name, peer),
+            ["ratio"] = Ratio(one.Name, Ours, peer),
+            ["cpu_us"] = measured.Median(Measurements.CpuOf(one.Name), peer),
             ["rounds"] = new JsonArray([.. measured.Rounds(one.Name, peer).Select(value => JsonValue.Create(value))]),
         }))))),
     ["targets"] = new JsonArray([.. targets.Select(target => new JsonObject
     {
+        ["subject"] = target.Subject,
         ["figure"] = target.Figure,
         ["wanted"] = target.Wanted,
         ["reached"] = target.Reached,
@@ -180,21 +231,23 @@ JsonObject Json() => new()
 };
 
 /// <summary>The target for one figure of scoutfs.</summary>
+/// <param name="Subject">The standalone mount or the cluster.</param>
 /// <param name="Figure">The name of the figure.</param>
 /// <param name="Wanted">The target.</param>
-/// <param name="Reached">The result in the same terms, or empty if it was not measured.</param>
-/// <param name="Share">The result divided by the target, which is met at 1 or more. Null if not measured.</param>
-internal sealed record Target(string Figure, string Wanted, string Reached, double? Share)
+/// <param name="Reached">The result in the same terms.</param>
+/// <param name="Share">The result divided by the target, which is met at 1 or more.</param>
+internal sealed record Target(string Subject, string Figure, string Wanted, string Reached, double Share)
 {
-    public string Verdict => Share switch { null => "not measured", >= 1 => "met", _ => "missed" };
+    public string Verdict => Share >= 1 ? "met" : "missed";
 }
 
 /// <summary>The figures of all rounds.</summary>
 internal sealed class Measurements
 {
     private readonly Dictionary<(string Figure, string Peer), SortedDictionary<int, double>> _values = [];
+    private readonly HashSet<string> _rates = [];
 
-    /// <summary>Reads a folder of files NAME.ROUND. Lines other than "figure value unit" are comments.</summary>
+    /// <summary>Reads a folder of files NAME.ROUND. Lines other than "figure value unit [cpu]" are comments.</summary>
     public Measurements(string folder)
     {
         foreach (string path in Directory.EnumerateFiles(folder))
@@ -206,9 +259,11 @@ internal sealed class Measurements
                 string[] words = line.Split(' ', StringSplitOptions.RemoveEmptyEntries);
                 if (words.Length < 3 || !double.TryParse(words[1], CultureInfo.InvariantCulture, out double value))
                     continue;
-                if (!_values.TryGetValue((words[0], peer), out var rounds))
-                    _values.Add((words[0], peer), rounds = []);
-                rounds[round] = value;
+                Add(words[0], peer, round, value);
+                if (words[2].EndsWith("/s", StringComparison.Ordinal))
+                    _ = _rates.Add(words[0]);
+                if (words.Length > 3)
+                    Add(CpuOf(words[0]), peer, round, double.Parse(words[3], CultureInfo.InvariantCulture));
             }
         }
     }
@@ -217,10 +272,10 @@ internal sealed class Measurements
     public IEnumerable<string> Names => _values.Keys.Select(key => key.Peer).Distinct().Order(StringComparer.Ordinal);
 
     /// <summary>Whether less is better: times and memory, in contrast to rates.</summary>
-    public static bool IsLowerBetter(string figure)
-        => !figure.EndsWith("_per_s", StringComparison.Ordinal)
-            && (figure.EndsWith("_s", StringComparison.Ordinal) || figure.EndsWith("_us", StringComparison.Ordinal)
-                || figure.EndsWith("_MB", StringComparison.Ordinal));
+    public bool IsLowerBetter(string figure) => !_rates.Contains(figure);
+
+    /// <summary>The name under which the CPU time of a figure is found.</summary>
+    public static string CpuOf(string figure) => $"{figure} cpu";
 
     public bool Has(string figure, string peer) => _values.ContainsKey((figure, peer));
 
@@ -244,5 +299,12 @@ internal sealed class Measurements
         return results.Length == 0 ? null
             : results.Length % 2 == 1 ? results[middle]
             : (results[middle - 1] + results[middle]) / 2;
+    }
+
+    private void Add(string figure, string peer, int round, double value)
+    {
+        if (!_values.TryGetValue((figure, peer), out var rounds))
+            _values.Add((figure, peer), rounds = []);
+        rounds[round] = value;
     }
 }
