@@ -133,6 +133,9 @@ public sealed class WinFspMount : IAsyncDisposable
     /// <summary>Releases names that other nodes have replaced.</summary>
     internal NameEvictions Evictions => _operations.Evictions;
 
+    /// <summary>Flushes the system cache of the volume at a mount point.</summary>
+    internal Action<string> FlushVolume { get; set; } = VolumeFlush.Run;
+
     /// <summary>Completes when WinFsp stops sending requests.</summary>
     public Task Completion => _stopped.Task;
 
@@ -315,14 +318,12 @@ public sealed class WinFspMount : IAsyncDisposable
         }
     }
 
-    // Flushes files that are still open. A directory mount has no volume device to open, so its dirty data is lost.
+    // Flushes files that are still open.
     private async Task FlushAsync()
     {
-        if (!OperatingSystem.IsWindows() || !MountPoint.EndsWith(':'))
-            return;
         try
         {
-            await Task.Run(() => NativeCalls.Flush(MountPoint)).WaitAsync(FlushTimeout);
+            await Task.Run(() => FlushVolume(MountPoint)).WaitAsync(FlushTimeout);
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or TimeoutException)
         {

@@ -1,5 +1,4 @@
 using System;
-using System.IO;
 using System.Runtime.InteropServices;
 using Fsp;
 
@@ -11,19 +10,6 @@ internal static unsafe class NativeCalls
     /// <summary>File name of WinFsp's native library.</summary>
     public static string LibraryFile =>
         RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "winfsp-a64.dll" : "winfsp-x64.dll";
-
-    /// <summary>Flushes the system cache of a drive. Windows cannot write dirty data after the drive is
-    /// unmounted.</summary>
-    /// <param name="mountPoint">"X:" or "\\.\X:".</param>
-    /// <exception cref="IOException">The flush failed.</exception>
-    /// <exception cref="UnauthorizedAccessException">This account cannot open the volume.</exception>
-    public static void Flush(string mountPoint)
-    {
-        const string devices = @"\\.\";
-        string volume = mountPoint.StartsWith(devices, StringComparison.Ordinal) ? mountPoint : devices + mountPoint;
-        using var handle = File.OpenHandle(volume, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-        RandomAccess.FlushToDisk(handle);
-    }
 
     /// <summary>Configures a mounted volume before the first request arrives.</summary>
     /// <remarks>
