@@ -129,6 +129,13 @@ public sealed class NodeAdminClient : IDisposable
         return reply.Allowed;
     }
 
+    /// <summary>Changes the names of the files that only one Windows node at a time may open for writing.</summary>
+    /// <returns>The list after the change.</returns>
+    /// <exception cref="NodeAdminException">The change failed; the message gives the reason.</exception>
+    public async Task<SingleWriterReply> SetSingleWriterAsync(
+        SingleWriterChange change, CancellationToken cancellationToken) => await _channel.CallAsync(
+        options => _calls.SetSingleWriterAsync(change, options), AdminChannel.WaitTimeout, cancellationToken);
+
     /// <summary>Lists the mounts of the volume on all hosts.</summary>
     /// <exception cref="NodeAdminException">FailedPrecondition, with the reason.</exception>
     public async Task<IReadOnlyList<Session>> ListSessionsAsync(CancellationToken cancellationToken) =>

@@ -95,6 +95,7 @@ internal static class Program
             LinkCommand.Create(),
             FenceCommand.Create(),
             LinuxNodesCommand.Create(),
+            SingleWriterCommand.Create(),
             ReservationCommands.Create(),
             ClusterCommands.Create(),
             StatusCommand.Create(),

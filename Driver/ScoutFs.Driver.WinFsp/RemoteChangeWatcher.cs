@@ -67,8 +67,13 @@ internal sealed class RemoteChangeWatcher : IInodeCaches, IAsyncDisposable
     /// <summary>Starts watching a file or directory that an application has opened.</summary>
     public void Watch(ulong ino)
     {
+        // Whoever added the first inode has sent the wakeup.
         lock (_mutex)
-            _ = _waiting.Add(ino);
+        {
+            if (!_waiting.Add(ino) || _waiting.Count > 1)
+                return;
+        }
+
         _ = _ready.Writer.TryWrite(true);
     }
 

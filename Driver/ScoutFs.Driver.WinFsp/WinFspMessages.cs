@@ -106,6 +106,20 @@ internal static partial class WinFspMessages
         + "other nodes. Use WinFsp 2.1 or 2.2 to enforce them")]
     public static partial void ShareModesUnknown(this ILogger log);
 
+    [LoggerMessage(
+        6150,
+        LogLevel.Warning,
+        "{Path} cannot be opened for writing: it matches the single-writer pattern {Pattern}, and {Node} has it open. "
+        + "Close it there, or change the patterns with \"scoutfs single-writer\"")]
+    public static partial void WriterRefused(this ILogger log, string path, string pattern, string node);
+
+    [LoggerMessage(
+        6151,
+        LogLevel.Warning,
+        "{Path} matches the single-writer pattern {Pattern}, but the leader runs the Linux module or an earlier "
+        + "release and cannot exclude writers on other nodes. Use such files from one node at a time")]
+    public static partial void WriterUnprotected(this ILogger log, string path, string pattern);
+
     [LoggerMessage(3901, LogLevel.Critical, "Internal error while handling a request; the mount is isolated")]
     public static partial void RequestBroke(this ILogger log, Exception exception);
 

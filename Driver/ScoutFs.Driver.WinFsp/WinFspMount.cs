@@ -80,6 +80,8 @@ public sealed class WinFspMount : IAsyncDisposable
                     log.DeletionFailed(path, status);
             },
             SharingTimedOut = log.SharingTimedOut,
+            WriterRefused = log.WriterRefused,
+            WriterUnprotected = log.WriterUnprotected,
             IdMissing = log.IdMissing,
             RecallBegun = log.RecallBegun,
             RecallRefused = log.RecallRefused,

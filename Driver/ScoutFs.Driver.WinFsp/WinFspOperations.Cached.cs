@@ -3,6 +3,7 @@ using ScoutFs.Driver.WinFsp.Attributes;
 using ScoutFs.Driver.WinFsp.Security;
 using ScoutFs.Volume.Format;
 using ScoutFs.Volume.Inodes;
+using ScoutFs.Volume.Locking;
 
 namespace ScoutFs.Driver.WinFsp;
 
@@ -25,7 +26,8 @@ internal sealed partial class WinFspOperations
         return true;
     }
 
-    private bool TryOpen(string path, OpenOptions options, AccessRights granted, int processId, out OpenedFile opened)
+    private bool TryOpen(
+        string path, OpenOptions options, AccessRights granted, int processId, ShareBits bits, out OpenedFile opened)
     {
         opened = default;
         long stamp = _open.Stamp;
@@ -37,16 +39,20 @@ internal sealed partial class WinFspOperations
 
         ref readonly var found = ref last.Found;
         if (FindMetadata(found.Ino, found.ItemRef) is { } metadata && CheckWaiting(found.Ino) == NtStatus.Success
-            && CheckOptions(found.ItemRef, metadata, isStream: false, options) == NtStatus.Success)
+            && CheckOptions(found.ItemRef, metadata, isStream: false, options) == NtStatus.Success
+            && TryClaim(last, bits, out var claim))
         {
             var file = NewOpenFile(found, EntryOf(found, last.Buffer), null, found.Path, options, granted, processId);
             file.AppearsAsDirectory = file.IsDirectory;
             var stat = ToFileStat(found.Ino, found.ItemRef, metadata, file.IsDotName);
             if (_open.TryAdd(file, stamp, out _))
             {
+                KeepClaim(file, claim);
                 opened = Opened(file, found.Path, stat, isUncached: false);
                 return true;
             }
+
+            Release(claim);
         }
 
         _fs.Close(found.Ino, hasNoLinks: false);

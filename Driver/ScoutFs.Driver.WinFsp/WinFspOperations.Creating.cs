@@ -95,9 +95,8 @@ internal sealed partial class WinFspOperations
         ulong allocatedBytes = 0)
     {
         // Regardless of the granted access, overwrite counts as a write and supersede as a delete.
-        var claim = new ShareClaim(
-            ShareKeyOf(file), BitsOf(replacesAttributes ? AccessRights.Delete : AccessRights.WriteData));
-        var status = await AcquireAsync(claim, file.Path, cancellationToken);
+        var bits = BitsOf(replacesAttributes ? AccessRights.Delete : AccessRights.WriteData);
+        var (status, claim) = await ClaimAsync(file, bits, changesData: true, cancellationToken);
         if (status != NtStatus.Success)
             return status;
         try
@@ -220,7 +219,14 @@ internal sealed partial class WinFspOperations
         bool isDirectory = Has(creation.Options, OpenOptions.IsDirectory);
         uint type = reparse.Type != 0 ? reparse.Type : isDirectory ? FileMode.Directory : linux.TypeOfNew();
         var bits = BitsOf(creation.Granted, creation.Share);
-        var claimNew = bits == ShareBits.None ? null : ClaimOnCreation(bits);
+        SingleWriterPatterns? patterns = null;
+        if (type == FileMode.Regular && bits.HasFlag(ShareBits.Writes))
+        {
+            (var unread, patterns) = await _singleWriter.GetAsync(cancellationToken);
+            if (unread != FsError.None)
+                return StatusMap.Of(unread);
+        }
+
         ulong allocatedBytes = type == FileMode.Regular ? creation.AllocatedBytes : 0;
         while (true)
         {
@@ -236,6 +242,10 @@ internal sealed partial class WinFspOperations
             int bytes = _names.Map.Encode(creation.Path.AsSpan(start), name.AsSpan(0, NameLookup.BufferBytes));
             if (bytes == 0 || IsRefused(creation.Path.AsSpan(start)))
                 return NtStatus.ObjectNameInvalid;
+            string? pattern = patterns?.Find(name.AsSpan(0, bytes));
+            if (pattern is not null)
+                bits |= SingleWriterBits;
+            var claimNew = bits == ShareBits.None ? null : ClaimOnCreation(bits);
             var space = allocatedBytes == 0
                 ? FsError.None
                 : await _fs.CheckFreeSpaceAsync(FileIoContext.BlocksOf(allocatedBytes), cancellationToken);
@@ -294,8 +304,9 @@ internal sealed partial class WinFspOperations
                     : opened.Status;
             }
 
-            if (bits != ShareBits.None)
-                _claims[opened.Value.File] = claim;
+            KeepClaim(opened.Value.File, claim);
+            if (pattern is not null)
+                ReportIfUnprotected(path, pattern);
             if (allocatedBytes == 0)
                 return opened;
             _open.SetAllocation(opened.Value.File, allocatedBytes);

@@ -112,7 +112,7 @@ internal sealed partial class WinFspOperations
         if (Has(options, OpenOptions.IsReparsePoint) && Evictions.Find(path) is { } eviction)
             return OpenForEvictionAsync(path, eviction, cancellationToken);
         var bits = BitsOf(granted, share);
-        return bits == ShareBits.None && TryOpen(path, options, granted, processId, out var opened)
+        return TryOpen(path, options, granted, processId, bits, out var opened)
             ? new(opened)
             : OpenSlowAsync(path, options, granted, processId, bits, cancellationToken);
     }

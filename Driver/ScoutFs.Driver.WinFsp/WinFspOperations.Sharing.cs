@@ -1,10 +1,12 @@
 using System;
-using System.Collections.Concurrent;
+using System.Collections.Generic;
 using System.IO;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.WinFsp.Attributes;
+using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
+using ScoutFs.Volume.Inodes;
 using ScoutFs.Volume.Locking;
 using ScoutFs.Volume.Primitives;
 
@@ -17,7 +19,8 @@ internal sealed partial class WinFspOperations
     public const FileShare ShareAll = FileShare.ReadWrite | FileShare.Delete;
 
     // Stored separately from OpenFile, so that standalone mode does not pay for it.
-    private readonly ConcurrentDictionary<OpenFile, ShareClaim> _claims = new();
+    private readonly Dictionary<OpenFile, ShareClaim> _claims = [];
+    private readonly Lock _claimsMutex = new();
 
     /// <summary>Called with the path of a file whose share mode check timed out waiting for other nodes.</summary>
     public Action<string> SharingTimedOut { get; set; } = static _ => { };
@@ -25,8 +28,45 @@ internal sealed partial class WinFspOperations
     /// <summary>Releases an open file's share claim on other nodes. Idempotent.</summary>
     public void ReleaseClaim(OpenFile file)
     {
-        if (_shares is not null && _claims.TryRemove(file, out var claim))
-            _shares.Release(claim);
+        if (_shares is null)
+            return;
+        lock (_claimsMutex)
+        {
+            if (_claims.Remove(file, out var claim))
+                _shares.Release(claim);
+        }
+    }
+
+    private void KeepClaim(OpenFile file, ShareClaim claim)
+    {
+        if (claim.Bits == ShareBits.None)
+            return;
+        lock (_claimsMutex)
+            _claims[file] = claim;
+    }
+
+    // Claims a file with bits that are granted already. They may have been granted after the lookup, so the lookup must
+    // still be current.
+    private bool TryClaim(PathWalk.LastLookup lookup, ShareBits bits, out ShareClaim claim)
+    {
+        claim = default;
+        if (bits == ShareBits.None)
+            return true;
+        if (bits.HasFlag(ShareBits.Writes) && InodeAccess.IsRegular(lookup.Found.ItemRef))
+        {
+            if (_singleWriter.Find() is not { } patterns)
+                return false;
+            if (patterns.Find(lookup.Name) is not null)
+                bits |= SingleWriterBits;
+        }
+
+        claim = new ShareClaim(new ShareKey(lookup.Found.Ino), bits);
+        if ((bits.HasFlag(SingleWriterBits) && !_shares!.IsServed) || !_shares!.TryAcquire(claim))
+            return false;
+        if (lookup.ChangeStamp == _fs.ChangeStamp)
+            return true;
+        _shares.Release(claim);
+        return false;
     }
 
     // As on NTFS, an open without read, write or delete access denies nothing. Standalone mode needs no claims.
@@ -69,11 +109,11 @@ internal sealed partial class WinFspOperations
         string path, OpenedFile opened, ShareBits bits, CancellationToken cancellationToken)
     {
         var file = opened.File;
-        var claim = new ShareClaim(ShareKeyOf(file), bits);
-        NtResult<FileStat> stat = await AcquireAsync(claim, file.Path, cancellationToken);
-        if (stat.Status == NtStatus.Success)
+        var (status, claim) = await ClaimAsync(file, bits, bits.HasFlag(ShareBits.Writes), cancellationToken);
+        NtResult<FileStat> stat = status;
+        if (status == NtStatus.Success)
         {
-            _claims[file] = claim;
+            KeepClaim(file, claim);
             byte[] name = RentName();
             var found = await _paths.FollowAsync(path, name, isOpening: false, cancellationToken);
             ReturnName(name);

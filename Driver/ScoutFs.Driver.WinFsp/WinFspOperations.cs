@@ -54,6 +54,8 @@ internal sealed partial class WinFspOperations : IDisposable
     {
         _fs = fs;
         _shares = fs.Shares;
+        _singleWriter = new SingleWriterCache(fs);
+        _time = time;
         _options = options;
         _ids = new IdMap(options.Ids, options.DomainSid);
         _metadata = new WindowsMetadataCache(fs, CachedInodes);

@@ -24,6 +24,7 @@ internal sealed class CliEmptyOperandTests
             ["umount", "DIR"],
             ["fence", "DIR", "MOUNT"],
             ["linux-nodes", "DIR", "allow", "ADDRESS"],
+            ["single-writer", "DIR"],
             ["reservation", "join", "META", "DATA"],
             ["reservation", "fence", "META", "DATA", "MOUNT", "ADDRESS"],
             ["reservation", "leave", "META", "DATA"],

@@ -122,6 +122,7 @@ internal sealed class CmdletTranscriptTests
                 "$($_.MountPoint) $($_.IsLeading) $($_.Term)"
             }
             Get-ScoutFsVolumeOption -Volume $mount0 | ForEach-Object { "$($_.Name)=$($_.Value)" }
+            (Get-ScoutFsSingleWriter -Volume $mount0).Pattern
             Get-ScoutFsQuotaRule -Volume $mount0 | ForEach-Object { "$_" }
             Get-ScoutFsDataWaiter -Volume $mount0 | ForEach-Object { "$($_.Ino) waits" }
             Get-ChildItem $mount0 | Sort-Object Name | Get-ScoutFsFile | ForEach-Object {

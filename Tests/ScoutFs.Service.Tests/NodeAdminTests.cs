@@ -206,6 +206,36 @@ public sealed class NodeAdminTests
     }
 
     [Test]
+    public async Task SetSingleWriter_Changes_AreKeptUnlessTheyAreInvalid(CancellationToken cancellationToken)
+    {
+        await using var service = await TestService.StartAsync();
+        var usual = await ChangeAsync(new());
+        Assert.That((usual.IsDefault, usual.Patterns.Contains("*.accdb")), Is.EqualTo((true, true)));
+        Assert.That(await ChangeAsync(new() { IsResetting = true }), Is.EqualTo(usual));
+        _ = await ChangeAsync(new() { IsClearing = true });
+        Assert.That(await ChangeAsync(new()), Is.EqualTo(new SingleWriterReply()));
+        _ = await ChangeAsync(new() { Add = { "*.a", "*.b", "*.A" } });
+        SingleWriterChange[] invalid =
+        [
+            new() { Add = { "*.c", "" } }, new() { Add = { "d/*.c" } }, new() { Remove = { "*.a", "*.c" } },
+            new() { IsClearing = true, IsResetting = true },
+            new() { Add = { Enumerable.Range(0, 249).Select(static number => $"*.{number}") } },
+        ];
+        foreach (var change in invalid)
+        {
+            var failure = await Assert.ThrowsAsync<NodeAdminException>(() => ChangeAsync(change));
+            Assert.That(failure!.Code, Is.EqualTo(StatusCode.InvalidArgument));
+        }
+
+        Assert.That((await ChangeAsync(new() { Remove = { "*.B" } })).Patterns, Is.EqualTo(new[] { "*.a" }));
+        _ = await ChangeAsync(new() { IsResetting = true });
+        Assert.That(await ChangeAsync(new()), Is.EqualTo(usual));
+
+        Task<SingleWriterReply> ChangeAsync(SingleWriterChange change) =>
+            service.Client.SetSingleWriterAsync(change, cancellationToken);
+    }
+
+    [Test]
     public async Task ListLocks_AfterAChange_SaysWhatTheyCover(CancellationToken cancellationToken)
     {
         await using var service = await TestService.StartAsync();

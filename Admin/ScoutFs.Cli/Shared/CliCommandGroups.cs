@@ -19,7 +19,7 @@ internal static class CliCommandGroups
     [
         ("Mounted volume commands",
             ["up", "mount", "umount", "status", "df", "statfs", "counters", "resize-devices", "link", "selftest"]),
-        ("Cluster commands", ["cluster", "cert", "fence", "reservation", "linux-nodes"]),
+        ("Cluster commands", ["cluster", "cert", "fence", "reservation", "linux-nodes", "single-writer"]),
         ("Archive interface commands",
             [
                 "stat", "recalls", "release", "stage", "data-waiting", "data-wait-err", "get-fiemap", "get-attr-x",

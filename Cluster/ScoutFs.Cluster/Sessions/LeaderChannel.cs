@@ -428,7 +428,7 @@ public sealed partial class LeaderChannel : ILeader, ILockTransport, IFrameEndpo
         var claim = ShareRows.FromWire(received.Payload);
         if (received.IsResponse)
         {
-            _shares.OnReply(received.Id, claim.Bits);
+            _shares.OnReply(received.Id, claim.Bits, ShareRows.HolderOf(received.Payload));
             return true;
         }
 

@@ -31,6 +31,9 @@ internal sealed class LeaderConnection : IFrameEndpoint
         _peer = peer;
     }
 
+    /// <summary>IPv4 source address; 0: unknown.</summary>
+    public uint Address => _peer.Family == InetAddress.FamilyIPv4 ? _peer.Addr.Value : 0;
+
     /// <summary>The features that both ends support; known after the first frame.</summary>
     public LinkFeatures Features => _link?.Features ?? LinkFeatures.None;
 

@@ -38,6 +38,16 @@ internal sealed class LeaderSession
     /// <summary>The mount.</summary>
     public ulong Rid { get; }
 
+    /// <summary>IPv4 address of the mount's connection; 0 if there is none.</summary>
+    public uint Address
+    {
+        get
+        {
+            lock (_mutex)
+                return _connection?.Address ?? 0;
+        }
+    }
+
     /// <summary>True once a frame other than greetings has arrived.</summary>
     public bool HasReceived
     {

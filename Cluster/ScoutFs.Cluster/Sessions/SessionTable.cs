@@ -423,6 +423,13 @@ public sealed class SessionTable
             table.Respond(rid, WireCommand.Share, requestId, Disk.Bytes(in row));
         }
 
+        public void RefuseShare(ulong rid, ulong requestId, ulong holderRid, ShareBits held)
+        {
+            uint address = table._sessions.TryGetValue(holderRid, out var holder) ? holder.Address : 0;
+            var row = ShareRows.ToWire(new ShareHolder(holderRid, address, held));
+            table.Respond(rid, WireCommand.Share, requestId, Disk.Bytes(in row));
+        }
+
         public void RecallShare(ulong rid, ShareKey key)
         {
             var row = ShareRows.ToWire(new ShareClaim(key, ShareBits.None));

@@ -31,8 +31,28 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
     private int _reportBytes;
     private bool _hasEnded;
 
-    /// <summary>Whether the most recently greeted leader enforces share modes.</summary>
+    /// <inheritdoc/>
     public bool IsServed { get; private set; }
+
+    /// <inheritdoc/>
+    public bool TryAcquire(ShareClaim claim)
+    {
+        lock (mutex)
+        {
+            var granted = _files.TryGetValue(claim.Key, out var file) ? file.Granted : ShareBits.None;
+            if (_hasEnded || (IsServed && (claim.Bits & ~granted) != 0))
+                return false;
+            Enter(claim.Key).Use(claim.Bits, 1);
+            return true;
+        }
+    }
+
+    /// <inheritdoc/>
+    public ShareHolder FindHolder(ShareKey key)
+    {
+        lock (mutex)
+            return _files.TryGetValue(key, out var file) ? file.Holder : default;
+    }
 
     /// <inheritdoc/>
     public ValueTask<FsError> AcquireAsync(ShareClaim claim, CancellationToken cancellationToken)
@@ -85,10 +105,16 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
     }
 
     /// <summary>Handles the leader's response to a request.</summary>
-    public void OnReply(ulong requestId, ShareBits granted)
+    /// <param name="requestId">The request.</param>
+    /// <param name="granted">Its bits; none if it is refused.</param>
+    /// <param name="holder">The cause of a refusal.</param>
+    public void OnReply(ulong requestId, ShareBits granted, ShareHolder holder = default)
     {
-        if (_pending.Remove(requestId, out var request))
-            Finish(request, isGranted: granted == request.Bits);
+        if (!_pending.Remove(requestId, out var request))
+            return;
+        if (granted != request.Bits)
+            request.File.Holder = holder;
+        Finish(request, isGranted: granted == request.Bits);
     }
 
     /// <summary>Releases the unused bits of a file and returns those in use.</summary>
@@ -229,6 +255,8 @@ internal sealed class ShareClient(Lock mutex, Func<WireCommand, ReadOnlySpan<byt
         public int CountUsers { get; set; }
 
         public ShareBits Granted { get; set; }
+
+        public ShareHolder Holder { get; set; }
 
         public ShareBits Used { get; private set; }
 

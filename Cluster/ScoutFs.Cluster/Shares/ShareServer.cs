@@ -7,8 +7,11 @@ namespace ScoutFs.Cluster.Shares;
 /// <summary>Sends share mode messages to mounts. Implemented by the sessions; calls only enqueue.</summary>
 internal interface IShareServerPort
 {
-    /// <summary>Responds to a mount's request with the requested bits, or with none to refuse it.</summary>
+    /// <summary>Responds to a mount's request with the requested bits.</summary>
     void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted);
+
+    /// <summary>Refuses a mount's request because of the bits that another mount uses.</summary>
+    void RefuseShare(ulong rid, ulong requestId, ulong holderRid, ShareBits held);
 
     /// <summary>Asks a mount to keep only the bits of a file that it uses.</summary>
     void RecallShare(ulong rid, ShareKey key);
@@ -117,10 +120,15 @@ internal sealed class ShareServer(IShareServerPort port)
             return;
         }
 
-        var granted = others.Length == 0 ? request.Bits : ShareBits.None;
         file.Requests.RemoveAt(0);
-        file.HolderOf(request.Rid).Bits |= granted;
-        port.ReplyToShare(request.Rid, request.Id, new ShareClaim(key, granted));
+        if (others.Length > 0)
+        {
+            port.RefuseShare(request.Rid, request.Id, others[0].Rid, others[0].Bits);
+            return;
+        }
+
+        file.HolderOf(request.Rid).Bits |= request.Bits;
+        port.ReplyToShare(request.Rid, request.Id, new ShareClaim(key, request.Bits));
     }
 
     private sealed record Request(ulong Rid, ulong Id, ShareBits Bits, bool HasRecalled = false);

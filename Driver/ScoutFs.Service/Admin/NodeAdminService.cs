@@ -89,6 +89,10 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         });
 
     /// <inheritdoc/>
+    public override Task<SingleWriterReply> SetSingleWriter(SingleWriterChange request, ServerCallContext context) =>
+        RunAsync(() => SingleWriterSetting.ChangeAsync(node.Mount?.FileSystem, request, context.CancellationToken));
+
+    /// <inheritdoc/>
     public override async Task ListLocks(
         LocksRequest request, IServerStreamWriter<LocksPiece> responseStream, ServerCallContext context)
     {

@@ -59,6 +59,29 @@ internal sealed class ClusterShareTests
     });
 
     [Test]
+    public void Refusal_BeforeAndAfterALeaderChange_NamesTheHolder() => Run(1, async (_, nodes) =>
+    {
+        var writing = new ShareClaim(new ShareKey(1), ShareBits.Writes | ShareBits.DeniesWriting);
+        var (holder, other) = (nodes[1].Node.Fs.Shares!, nodes[2].Node.Fs.Shares!);
+        Assert.That(holder.TryAcquire(writing), Is.False, "not granted yet");
+        Assert.That(await holder.AcquireAsync(writing, None), Is.EqualTo(FsError.None));
+        Assert.That(holder.TryAcquire(writing), Is.True);
+        holder.Release(writing);
+        for (int round = 0; round < 2; round++)
+        {
+            Assert.That(await other.AcquireAsync(writing, None), Is.EqualTo(FsError.WouldBlock));
+            var named = other.FindHolder(writing.Key);
+            Assert.That((named.Rid, named.Bits), Is.EqualTo((nodes[1].Node.Rid, writing.Bits)));
+            if (round == 0)
+                nodes[0].Kill();
+        }
+
+        holder.Release(writing);
+        Assert.That(await other.AcquireAsync(writing, None), Is.EqualTo(FsError.None));
+        Assert.That(holder.TryAcquire(writing), Is.False, "recalled");
+    });
+
+    [Test]
     public void NewFile_WhenAnotherNodeFindsIt_IsClaimedAlready() => Run(1, async (_, nodes) =>
     {
         var fs = nodes[1].Node.Fs;

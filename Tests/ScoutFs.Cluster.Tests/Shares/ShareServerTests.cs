@@ -119,6 +119,9 @@ internal sealed class ShareServerTests
         public void ReplyToShare(ulong rid, ulong requestId, ShareClaim granted) =>
             _sent.Add($"{rid} gets {granted.Bits}");
 
+        public void RefuseShare(ulong rid, ulong requestId, ulong holderRid, ShareBits held) =>
+            _sent.Add($"{rid} gets {None}");
+
         public void RecallShare(ulong rid, ShareKey key) => _sent.Add($"recall {rid}");
 
         public void Expect(params string[] sent)

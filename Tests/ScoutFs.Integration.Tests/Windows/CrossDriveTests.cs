@@ -15,7 +15,7 @@ namespace ScoutFs.Integration.Tests.Windows;
 /// <summary>Several nodes that have one volume mounted, as drives of Windows and beside mounts of Linux: whatever a
 /// call on one has done, the next call on another finds.</summary>
 [CancelAfter(180_000)]
-internal sealed class CrossDriveTests
+internal sealed partial class CrossDriveTests
 {
     private const int Nodes = 3;
     private const uint FileNotFound = 2, AccessDenied = 5, SharingViolation = 32;

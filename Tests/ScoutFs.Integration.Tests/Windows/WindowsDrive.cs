@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Threading;
 using System.Threading.Tasks;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using ScoutFs.Cluster.Grpc.Transport;
@@ -53,6 +54,9 @@ internal sealed class WindowsDrive : IAsyncDisposable
     /// <summary>Calls of programs.</summary>
     public Win32Calls Calls { get; }
 
+    /// <summary>The node; null in standalone mode.</summary>
+    public ClusterNode? Node { get; private init; }
+
     /// <summary>Mounts a volume that nobody else has.</summary>
     public static async Task<WindowsDrive> MountAsync(CliImages images)
     {
@@ -65,7 +69,8 @@ internal sealed class WindowsDrive : IAsyncDisposable
     /// <summary>Mounts a volume beside other nodes of this machine.</summary>
     /// <param name="images">The volume.</param>
     /// <param name="slot">Its quorum slot; null: none.</param>
-    public static async Task<WindowsDrive> JoinAsync(CliImages images, int? slot)
+    /// <param name="log">Receives the messages of the front end.</param>
+    public static async Task<WindowsDrive> JoinAsync(CliImages images, int? slot, ILogger? log = null)
     {
         var options = DeviceOpenOptions.ForWriting with { Exclusive = false };
         var meta = TestDisk.OpenPath(images.Meta, options);
@@ -85,7 +90,10 @@ internal sealed class WindowsDrive : IAsyncDisposable
             new Prng(BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(8))),
             CancellationToken.None);
         Assert.That(error, Is.EqualTo(FsError.None), message);
-        return new WindowsDrive(meta, data, LeaveAsync, await MountAsync(node!.Fs, isShared: true));
+        return new WindowsDrive(meta, data, LeaveAsync, await MountAsync(node!.Fs, isShared: true, log))
+        {
+            Node = node,
+        };
 
         async Task LeaveAsync()
         {
@@ -174,13 +182,13 @@ internal sealed class WindowsDrive : IAsyncDisposable
         Assert.That((stray, late), Is.EqualTo((0, 0)));
     }
 
-    private static Task<WinFspMount> MountAsync(FileSystem fs, bool isShared)
+    private static Task<WinFspMount> MountAsync(FileSystem fs, bool isShared, ILogger? log = null)
     {
         SimulatedHost.Install();
         return WinFspMount.StartAsync(
             fs,
             new WinFspOptions { MountPoint = "X:", IsShared = isShared },
-            NullLogger.Instance,
+            log ?? NullLogger.Instance,
             static host =>
             {
                 SimulatedHost.RemoveGuard(host);

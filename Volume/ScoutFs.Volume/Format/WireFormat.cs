@@ -223,6 +223,33 @@ public struct WireShare
     public Pad3 Pad;
 }
 
+/// <summary>The leader's refusal of a <c>WireShare</c> request; unknown to Linux scoutfs.</summary>
+[OnDisk(16)]
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+public struct WireShareRefusal
+{
+    /// <summary>A mount whose open conflicts.</summary>
+    [At(0)]
+    public Le64 Rid;
+
+    /// <summary>Its IPv4 address; 0: unknown.</summary>
+    [At(8)]
+    public Le32 Address;
+
+    /// <summary>Zero, which distinguishes a refusal from a grant.</summary>
+    [At(12)]
+    public byte Bits;
+
+    /// <summary>The bits that it uses; 0: the leader does not name the mount, and the other fields mean
+    /// nothing.</summary>
+    [At(13)]
+    public byte HeldBits;
+
+    /// <summary>Zero.</summary>
+    [At(14)]
+    public Le16 Pad;
+}
+
 /// <summary>A change that the kernels of other nodes must be notified of; unknown to Linux scoutfs.</summary>
 [OnDisk(32)]
 [StructLayout(LayoutKind.Sequential, Pack = 1)]

@@ -260,6 +260,9 @@ public static class Xattrs
     public static void RemoveParts(
         OperationContext context, in InodeHandle inode, in XattrRef xattr, int from, int to)
     {
+        // Every change or removal of an xattr ends here. Those of the root hold settings that front ends cache.
+        if (inode.Ino == FormatConstants.RootIno)
+            context.Items.ChangePaths();
         ulong seq = context.ItemSeq(inode.Lock);
         for (int part = from; part < to; part++)
             context.Items.Remove(Keys.Xattr(inode.Ino, xattr.Hash, xattr.Id, (byte)part), seq);

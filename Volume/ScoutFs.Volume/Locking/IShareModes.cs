@@ -45,11 +45,28 @@ public readonly record struct ShareKey(ulong Ino, uint Stream = 0);
 /// <param name="Bits">The bits.</param>
 public readonly record struct ShareClaim(ShareKey Key, ShareBits Bits);
 
+/// <summary>A mount whose open of a file made the leader refuse a claim.</summary>
+/// <param name="Rid">The mount; 0 if the leader did not name it.</param>
+/// <param name="Address">Its IPv4 address; 0: unknown.</param>
+/// <param name="Bits">The bits that it uses; none if the leader did not name it.</param>
+public readonly record struct ShareHolder(ulong Rid, uint Address, ShareBits Bits);
+
 /// <summary>Enforces Windows share modes across mounts. Implemented by the Cluster layer.</summary>
 /// <remarks>Claims from the same mount never conflict here, because the local OS checks them. If the leader does not
 /// track share modes, every claim succeeds. Thread-safe; may be called with the mount lock held.</remarks>
 public interface IShareModes
 {
+    /// <summary>Whether the most recently greeted leader tracks share modes.</summary>
+    bool IsServed { get; }
+
+    /// <summary>Acquires a claim if that needs no request.</summary>
+    /// <returns>True, after which the caller must call <see cref="Release"/>; false if nothing was done.</returns>
+    bool TryAcquire(ShareClaim claim);
+
+    /// <summary>Returns the cause of the most recent refusal of a claim on a file, for messages; the default value if
+    /// it is unknown.</summary>
+    ShareHolder FindHolder(ShareKey key);
+
     /// <summary>Acquires a claim unless it conflicts with a claim on another mount.</summary>
     /// <remarks>May wait for the leader, and for mounts that had a conflicting claim to respond or be fenced. Never
     /// waits for a claim to be released.</remarks>

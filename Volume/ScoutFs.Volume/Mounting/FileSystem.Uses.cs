@@ -47,8 +47,8 @@ public sealed partial class FileSystem
         }
     }
 
-    /// <summary>Unchanged as long as every path of directories resolves as before and no xattr was set on a
-    /// directory.</summary>
+    /// <summary>Unchanged as long as every path of directories resolves as before, no xattr was set on a
+    /// directory, and none was removed from the root.</summary>
     public long PathStamp => _runner.Items.PathStamp;
 
     /// <summary>Stays the same as long as every lookup would give the same result as before.</summary>
