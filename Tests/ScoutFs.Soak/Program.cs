@@ -14,6 +14,7 @@ using ScoutFs.Soak.Faults;
 using ScoutFs.Soak.Guides;
 using ScoutFs.Soak.Live;
 using ScoutFs.Soak.Mounted;
+using ScoutFs.Soak.Names;
 using ScoutFs.Soak.Posix;
 using ScoutFs.Testing.Model;
 using ScoutFs.Testing.Nodes;
@@ -149,6 +150,13 @@ internal static class Program
           Three hosts are set up by the commands of the manual, lose power together under load, and boot again. They
           must mount unattended, lose nothing, and not run the fence program. Linux with FUSE, as root.
 
+        soak windows-directory [--names N]
+
+          Measures the block reads, CPU time and memory of Windows lookups, misses and creates in one directory of a
+          synthetic volume.
+
+          --names      default 10000000
+
         soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS]
 
           Makes random system calls on three mounts of one volume, on descriptors that stay open, and compares each
@@ -174,6 +182,8 @@ internal static class Program
                 return Writer.Run(rest);
             case ["mount", .. var rest] when OperatingSystem.IsLinux() && MountSoakOptions.Parse(rest) is { } options:
                 return MountSoak.Run(options);
+            case [DirectorySoak.Verb, .. var rest] when DirectorySoak.Parse(rest) is { } names:
+                return DirectorySoak.Run(names);
             case [ArchiveProcess.Verb, .. var rest]:
                 return ArchiveProcess.Run(rest);
             case ["archiver", .. var rest]
