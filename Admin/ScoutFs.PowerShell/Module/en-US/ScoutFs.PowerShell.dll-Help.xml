@@ -2098,6 +2098,53 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsSingleWriter</command:name>
+      <maml:description>
+        <maml:para>Shows which files only one Windows node at a time may open for writing.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsSingleWriter</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Shows which files only one Windows node at a time may open for writing.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsSingleWriter</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Clusters.SingleWriterPolicy</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: List the patterns of the mounted volume</maml:title>
+        <dev:code>(Get-ScoutFsSingleWriter).Pattern</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsStatistics</command:name>
       <maml:description>
         <maml:para>Shows the event counters of a mount, accumulated since it was mounted.</maml:para>
@@ -5450,6 +5497,112 @@
       <command:example>
         <maml:title>Example 2: Disable recalls for all processes</maml:title>
         <dev:code>Set-ScoutFsRecallPolicy -ImplicitRecall $false</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
+      <command:name>Set-ScoutFsSingleWriter</command:name>
+      <maml:description>
+        <maml:para>Sets which files only one Windows node at a time may open for writing.</maml:para>
+      </maml:description>
+      <command:verb>Set</command:verb>
+      <command:noun>ScoutFsSingleWriter</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Sets which files only one Windows node at a time may open for writing. Byte-range locks apply within one node, so two nodes would corrupt a database. The list is stored in the volume and applies to the next open on every node.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Set-ScoutFsSingleWriter</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Add</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Remove</maml:name>
+          <command:parameterValue required="true">String[]</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Clear</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Reset</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+          <maml:name>WhatIf</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+          <maml:name>Confirm</maml:name>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Add</maml:name>
+        <maml:description>
+          <maml:para>File names to add, in which * matches any text and ? one character. Case is ignored.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Clear</maml:name>
+        <maml:description>
+          <maml:para>Starts from an empty list.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="cf" globbing="false">
+        <maml:name>Confirm</maml:name>
+        <maml:description>
+          <maml:para>Ask before anything is changed; -Confirm:$false never asks.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Remove</maml:name>
+        <maml:description>
+          <maml:para>Patterns to remove.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String[]</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Reset</maml:name>
+        <maml:description>
+          <maml:para>Starts from the default list, which has the files of common databases.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="wi" globbing="false">
+        <maml:name>WhatIf</maml:name>
+        <maml:description>
+          <maml:para>Say what would be done, and change nothing.</maml:para>
+        </maml:description>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues />
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Protect another kind of file</maml:title>
+        <dev:code>Set-ScoutFsSingleWriter -Add *.ledger</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: Return to the default list</maml:title>
+        <dev:code>Set-ScoutFsSingleWriter -Reset</dev:code>
         <dev:remarks>
           <maml:para />
         </dev:remarks>
