@@ -42,7 +42,8 @@ internal static partial class WinFspMessages
     [LoggerMessage(
         3202,
         LogLevel.Warning,
-        "Directory {Ino} has too many entries for case-insensitive lookup; names in it must match exactly")]
+        "Directory {Ino} has too many entries for case-insensitive lookup; names in it must match exactly. A higher "
+        + "memory_mib raises the limit")]
     public static partial void NameIndexTooLarge(this ILogger log, ulong ino);
 
     [LoggerMessage(
@@ -119,6 +120,20 @@ internal static partial class WinFspMessages
         "{Path} matches the single-writer pattern {Pattern}, but the leader runs the Linux module or an earlier "
         + "release and cannot exclude writers on other nodes. Use such files from one node at a time")]
     public static partial void WriterUnprotected(this ILogger log, string path, string pattern);
+
+    [LoggerMessage(
+        6152,
+        LogLevel.Information,
+        "Indexing directory {Ino} for case-insensitive lookup: {Names} names, {Percent}%. If this recurs for the same "
+        + "directory, raise memory_mib")]
+    public static partial void NameIndexProgress(this ILogger log, ulong ino, int names, int percent);
+
+    [LoggerMessage(
+        6153,
+        LogLevel.Warning,
+        "A request timed out while directory {Ino} was being indexed for case-insensitive lookup, after {Names} names. "
+        + "Try again: the next request resumes there")]
+    public static partial void NameIndexInterrupted(this ILogger log, ulong ino, int names);
 
     [LoggerMessage(3901, LogLevel.Critical, "Internal error while handling a request; the mount is isolated")]
     public static partial void RequestBroke(this ILogger log, Exception exception);

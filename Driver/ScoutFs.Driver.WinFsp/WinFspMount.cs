@@ -65,6 +65,8 @@ public sealed class WinFspMount : IAsyncDisposable
             ProgramOf = ProgramOf,
             IsRunning = static processId => ProgramOf(processId).Length > 0,
             NameIndexTooLarge = log.NameIndexTooLarge,
+            NameIndexProgress = log.NameIndexProgress,
+            NameIndexInterrupted = log.NameIndexInterrupted,
             NamesCollide = log.NamesCollide,
             NameStillOpen = log.NameStillOpen,
             Evictions =

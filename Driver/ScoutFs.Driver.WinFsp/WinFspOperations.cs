@@ -70,6 +70,8 @@ internal sealed partial class WinFspOperations : IDisposable
             : new CaseFoldIndexCache(fs, map, upcase, options.MaxFoldedNames, options.FoldedNameBytes)
             {
                 TooLarge = directory => NameIndexTooLarge(directory),
+                Progress = (directory, names, percent) => NameIndexProgress(directory, names, percent),
+                Interrupted = (directory, names) => NameIndexInterrupted(directory, names),
             };
         _names = new NameLookup(fs, map, upcase, indexes);
         _paths = new PathWalk(fs, _names, _metadata);
@@ -108,6 +110,12 @@ internal sealed partial class WinFspOperations : IDisposable
 
     /// <summary>Called with a directory that is too large for case-insensitive lookup.</summary>
     public Action<ulong> NameIndexTooLarge { get; set; } = static _ => { };
+
+    /// <inheritdoc cref="CaseFoldIndexCache.Progress"/>
+    public Action<ulong, int, int> NameIndexProgress { get; set; } = static (_, _, _) => { };
+
+    /// <inheritdoc cref="CaseFoldIndexCache.Interrupted"/>
+    public Action<ulong, int> NameIndexInterrupted { get; set; } = static (_, _) => { };
 
     /// <summary>Called with a path that cannot be opened because Windows would confuse it with another open
     /// file.</summary>

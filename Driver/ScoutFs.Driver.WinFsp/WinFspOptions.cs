@@ -2,6 +2,7 @@ using System;
 using System.Collections.Immutable;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.WinFsp.Names;
 using ScoutFs.Driver.WinFsp.Security;
 
 namespace ScoutFs.Driver.WinFsp;
@@ -9,6 +10,9 @@ namespace ScoutFs.Driver.WinFsp;
 /// <summary>Options of a Windows mount.</summary>
 public sealed record WinFspOptions
 {
+    // The indexes take less than an eighth of the daemon's memory.
+    private const int FoldedNamesPerMib = 10_000;
+
     /// <summary>A directory or drive: "X:", or "\\.\X:" to make it visible in all sessions.</summary>
     public required string MountPoint { get; init; }
 
@@ -68,10 +72,10 @@ public sealed record WinFspOptions
 
     /// <summary>Maximum entries of a directory for case-insensitive lookup. In larger directories, names must match
     /// exactly.</summary>
-    public int MaxFoldedNames { get; init; } = 4_000_000;
+    public int MaxFoldedNames { get; init; } = 1024 * FoldedNamesPerMib;
 
     /// <summary>Memory limit for the case-insensitive indexes.</summary>
-    public long FoldedNameBytes { get; init; } = 256 << 20;
+    public long FoldedNameBytes { get; init; } = 1024L * FoldedNamesPerMib * PositionTable.MaxEntryBytes;
 
     /// <summary>Windows processes that read files in the background.</summary>
     public static ImmutableArray<string> Scanners { get; } =
@@ -97,4 +101,17 @@ public sealed record WinFspOptions
 
     /// <summary>Timeout of a dispatcher thread that waits for disks or other nodes.</summary>
     public TimeSpan WaitLimit { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <summary>Sizes the case-insensitive indexes for the daemon's memory limit.</summary>
+    public WinFspOptions WithMemory(int mebibytes)
+    {
+        // With more names, most lookups would meet a hash collision.
+        const int maxNames = 1_000_000_000;
+        long names = (long)mebibytes * FoldedNamesPerMib;
+        return this with
+        {
+            MaxFoldedNames = (int)Math.Min(names, maxNames),
+            FoldedNameBytes = names * PositionTable.MaxEntryBytes,
+        };
+    }
 }

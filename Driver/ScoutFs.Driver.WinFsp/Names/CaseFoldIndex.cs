@@ -1,21 +1,25 @@
+using System;
 using System.Threading;
 using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.WinFsp.Names;
 
-/// <summary>A case-insensitive index of one directory. It maps name hashes to directory positions, at 12 bytes per
-/// slot.</summary>
-/// <remarks>Callers verify every match, so stale entries are harmless. Thread-safe, with one writer at a
-/// time.</remarks>
+/// <summary>A case-insensitive index of one directory. It maps name hashes to directory positions.</summary>
+/// <remarks>Callers verify every match, so stale entries are harmless. For the same reason it can store only the low
+/// half of a position: in a directory that has had 2^32 entries, a name has several candidates. Thread-safe, with one
+/// writer at a time.</remarks>
 internal sealed class CaseFoldIndex
 {
-    private const int EntryBytes = sizeof(uint) + sizeof(ulong);
+    // The objects of an empty index, and its entry in the cache.
+    private const int FixedBytes = 512;
+
+    // Limits the candidates of a name to 256.
+    private const ulong MaxPosSpan = 1UL << 40;
 
     private readonly Lock _mutex = new();
-    private uint[] _hashes = new uint[16];
-
-    // 0 marks a free slot. Positions begin at 2.
-    private ulong[] _positions = new ulong[16];
+    private PositionTable _table = new();
+    private ulong _firstPos;
+    private ulong _lastPos;
     private ulong _nextPos;
 
     /// <summary>Held while reading the directory to extend the index.</summary>
@@ -37,35 +41,48 @@ internal sealed class CaseFoldIndex
         }
     }
 
-    /// <summary>The directory has more names than an index may hold.</summary>
-    public bool IsTooLarge { get; private set; }
+    /// <summary>The size at which the directory was found to be too large for an index; 0 if it was not.</summary>
+    public ulong TooLargeBytes { get; private set; }
 
     /// <summary>Number of entries, including names that were removed.</summary>
-    public int Count { get; private set; }
+    public int Count => _table.Count;
 
     /// <summary>Total length of the indexed names.</summary>
     public ulong NameBytes { get; private set; }
 
     /// <summary>Memory used by the index.</summary>
-    public long Bytes => (long)_hashes.Length * EntryBytes;
+    public long Bytes => FixedBytes + _table.Bytes;
 
     /// <summary>Memory that <see cref="CaseFoldIndexCache"/> has counted for it.</summary>
     public long CountedBytes { get; set; }
 
-    /// <summary>Adds a name.</summary>
-    public void Add(ulong hash, ulong pos, int nameBytes)
+    /// <summary>The positions are so far apart that a name has too many candidates.</summary>
+    public bool IsTooSparse => _lastPos - _firstPos > MaxPosSpan;
+
+    /// <summary>Adds a name, whose position must be the highest so far.</summary>
+    /// <returns>Whether an older name may be equal to it.</returns>
+    public bool Add(ulong hash, ulong pos, int nameBytes)
     {
         lock (_mutex)
         {
-            if (Count >= _hashes.Length / 4 * 3)
-                Grow();
-            Put(_hashes, _positions, (uint)hash, pos);
-            Count++;
+            bool isKnown = FindAfterLocked(hash, 0) != 0;
+            if (Count == 0)
+                _firstPos = pos;
+            _lastPos = pos;
+            _table.Add(hash, (uint)pos);
             NameBytes += (ulong)nameBytes;
+            return isKnown;
         }
     }
 
-    /// <summary>Returns the first position after <paramref name="pos"/> that has this hash; 0 if there is
+    /// <inheritdoc cref="PositionTable.Reserve"/>
+    public void Reserve(int entries)
+    {
+        lock (_mutex)
+            _table.Reserve(entries);
+    }
+
+    /// <summary>Returns the first position after <paramref name="pos"/> that may have this hash; 0 if there is
     /// none.</summary>
     public ulong FindAfter(ulong hash, ulong pos)
     {
@@ -82,54 +99,22 @@ internal sealed class CaseFoldIndex
             return FindAfterLocked(hash, 0) == 0 ? _nextPos : 0;
     }
 
-    /// <summary>Empties the index, either to rebuild it or permanently because the directory is too large.</summary>
-    public void Clear(bool isTooLarge)
+    /// <summary>Empties the index.</summary>
+    /// <param name="tooLargeBytes">The size of a directory that is too large; 0 to rebuild the index.</param>
+    public void Clear(ulong tooLargeBytes)
     {
         lock (_mutex)
         {
-            _hashes = new uint[16];
-            _positions = new ulong[16];
-            Count = 0;
+            _table = new PositionTable();
             NameBytes = 0;
-            _nextPos = 0;
-            IsTooLarge = isTooLarge;
+            (_firstPos, _lastPos, _nextPos) = (0, 0, 0);
+            TooLargeBytes = tooLargeBytes;
         }
     }
 
     private ulong FindAfterLocked(ulong hash, ulong pos)
     {
-        ulong found = 0;
-        int mask = _hashes.Length - 1;
-        for (int slot = (int)(uint)hash & mask; _positions[slot] != 0; slot = (slot + 1) & mask)
-        {
-            ulong at = _positions[slot];
-            if (_hashes[slot] == (uint)hash && at > pos && (found == 0 || at < found))
-                found = at;
-        }
-
-        return found;
-    }
-
-    private static void Put(uint[] hashes, ulong[] positions, uint hash, ulong pos)
-    {
-        int mask = hashes.Length - 1;
-        int slot = (int)hash & mask;
-        while (positions[slot] != 0)
-            slot = (slot + 1) & mask;
-        hashes[slot] = hash;
-        positions[slot] = pos;
-    }
-
-    private void Grow()
-    {
-        uint[] hashes = new uint[_hashes.Length * 2];
-        ulong[] positions = new ulong[hashes.Length];
-        for (int slot = 0; slot < _hashes.Length; slot++)
-        {
-            if (_positions[slot] != 0)
-                Put(hashes, positions, _hashes[slot], _positions[slot]);
-        }
-
-        (_hashes, _positions) = (hashes, positions);
+        ulong found = pos < _lastPos ? _table.FindFrom(hash, Math.Max(pos + 1, _firstPos)) : 0;
+        return found <= _lastPos ? found : 0;
     }
 }

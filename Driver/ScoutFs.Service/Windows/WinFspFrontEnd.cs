@@ -66,7 +66,7 @@ internal sealed class WinFspFrontEnd : IFrontEnd
         // supports this only for local disks, but drives that the service mounts are global anyway.
         bool isForAll = MountPointPath.IsDrive(plan.MountPoint) && Environment.IsPrivilegedProcess
             && plan.Options.Windows.ShareName is null;
-        var options = plan.Options.Windows with
+        var options = plan.Options.Windows.WithMemory(plan.Options.MemoryMib) with
         {
             MountPoint = isForAll ? $@"\\.\{plan.MountPoint}" : plan.MountPoint,
             IsShared = plan.Options.IsCluster,

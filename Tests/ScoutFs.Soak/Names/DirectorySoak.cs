@@ -76,8 +76,8 @@ internal static class DirectorySoak
         await MeasureAsync(
             "lookup, other case", Calls, isTooLarge ? NtStatus.ObjectNameNotFound : NtStatus.Success,
             _ => FindAsync(AnyName().ToUpperInvariant()));
-        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync($@"\missing {call}"));
-        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync($@"\New {call}"));
+        await MeasureAsync("miss", Calls, NtStatus.ObjectNameNotFound, call => FindAsync($@"\{call} is missing"));
+        await MeasureAsync("create", Calls, NtStatus.Success, call => CreateAsync($@"\{call} is new"));
         if (!isTooLarge)
         {
             await MeasureAsync(
