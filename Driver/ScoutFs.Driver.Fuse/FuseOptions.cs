@@ -6,6 +6,9 @@ namespace ScoutFs.Driver.Fuse;
 /// <summary>Options of a FUSE mount.</summary>
 public sealed record FuseOptions
 {
+    /// <summary>The default of <see cref="CacheDelayMs"/>.</summary>
+    public const int DefaultCacheDelayMs = 2000;
+
     /// <summary>Directory to mount on, absolute; it must exist.</summary>
     public required string MountPoint { get; init; }
 
@@ -30,6 +33,12 @@ public sealed record FuseOptions
 
     /// <summary>Allows shared mmap in cluster mode.</summary>
     public bool HasSharedMappings { get; init; } = true;
+
+    /// <summary>In cluster mode, lets the kernel cache dentries, listings and pages under cluster locks.</summary>
+    public bool CachesUnderLocks { get; init; } = true;
+
+    /// <summary>How long after the loss of a cluster lock nothing new is cached under it.</summary>
+    public int CacheDelayMs { get; init; } = DefaultCacheDelayMs;
 
     /// <summary>Which processes may trigger a recall; can be changed while mounted.</summary>
     public RecallRules Recalls { get; init; } = RecallRules.Open;

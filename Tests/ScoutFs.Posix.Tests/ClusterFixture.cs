@@ -15,10 +15,13 @@ public abstract class ClusterFixture
     /// <summary>The root of the volume on each node.</summary>
     private protected Folder[] Roots { get; private set; } = [];
 
+    /// <summary>Further mount options of all nodes, each with a comma before it.</summary>
+    private protected virtual string Options => "";
+
     [OneTimeSetUp]
     public async Task MountAsync()
     {
-        Cluster = await TestCluster.MountAsync();
+        Cluster = await TestCluster.MountAsync(Options);
         Roots = [.. Enumerable.Range(0, TestCluster.Nodes).Select(node => Folder.At(Cluster.PlaceOf(node)))];
     }
 

@@ -74,6 +74,13 @@ internal sealed class NodeProcess : IDisposable
         Result.Of(Libc.Umount2(MountPoint, Detach)).Ok();
     }
 
+    /// <summary>Stops or continues the daemon with a signal.</summary>
+    public void SetStopped(bool isStopped)
+    {
+        const int Continue = 18, Stop = 19;
+        Result.Of(Platform.Linux.Libc.Kill(_process.Id, isStopped ? Stop : Continue)).Ok();
+    }
+
     /// <summary>Has it unmount, and waits for its end.</summary>
     /// <param name="mustBeClean">Nothing may be left to the next mount.</param>
     /// <exception cref="InvalidOperationException">It did not end, or not as it must.</exception>

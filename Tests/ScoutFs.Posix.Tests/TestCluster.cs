@@ -25,13 +25,14 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly NodeProcess?[] _nodes = new NodeProcess?[Nodes];
 
     /// <summary>Makes a volume and mounts it on all nodes.</summary>
-    public static async Task<TestCluster> MountAsync()
+    /// <param name="options">Further mount options, each with a comma before it.</param>
+    public static async Task<TestCluster> MountAsync(string options = "")
     {
         var cluster = new TestCluster();
         try
         {
             await cluster.FormatAsync();
-            await Task.WhenAll(Enumerable.Range(0, Nodes).Select(node => cluster.StartAsync(node)));
+            await Task.WhenAll(Enumerable.Range(0, Nodes).Select(node => cluster.StartAsync(node, options)));
             return cluster;
         }
         catch
@@ -55,6 +56,9 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>What the nodes have logged last.</summary>
     public string ReadLog() => NodeProcess.ReadLog(_folder);
+
+    /// <summary>Stops or continues the daemon of a node.</summary>
+    public void SetStopped(int node, bool isStopped) => _nodes[node]!.SetStopped(isStopped);
 
     /// <summary>Kills a node.</summary>
     public async Task CrashAsync(int node)

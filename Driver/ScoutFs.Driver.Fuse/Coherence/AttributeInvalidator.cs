@@ -2,6 +2,7 @@ using System;
 using System.Collections.Generic;
 using System.Threading;
 using System.Threading.Tasks;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Mounting;
@@ -9,7 +10,7 @@ using ScoutFs.Volume.Primitives;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
 
-/// <summary>Invalidates the kernel's cached attributes and ACLs of inodes before another node can change
+/// <summary>Invalidates the kernel's cached attributes, ACLs and directory listings before another node can change
 /// them.</summary>
 /// <remarks>
 /// <para>The kernel discards replies that were in flight when their inode was invalidated. An inode that the kernel
@@ -23,8 +24,15 @@ namespace ScoutFs.Driver.Fuse.Coherence;
 /// <param name="notifier">Sends notifications to the kernel.</param>
 /// <param name="pages">Pages of mapped files.</param>
 /// <param name="names">Directory entries that the kernel has cached.</param>
+/// <param name="leases">Directory entries that the kernel may use without a request.</param>
+/// <param name="listings">Directories whose listings the kernel may have cached.</param>
 internal sealed class AttributeInvalidator(
-    FileSystem fs, FuseNotifier notifier, PageCacheCoherence pages, KernelNames names)
+    FileSystem fs,
+    FuseNotifier notifier,
+    PageCacheCoherence pages,
+    KernelNames names,
+    DentryLeases leases,
+    CachedListings listings)
     : IInodeCaches
 {
     private const int TimeoutMs = 1000;
@@ -37,6 +45,7 @@ internal sealed class AttributeInvalidator(
         if (inos.Length == 0)
             return;
         pages.Sizes.MarkStale(inos);
+        leases.OnLockLost(inos);
 
         // Unless the mount is isolated, the pages have already been dropped.
         if (fs.IsIsolated)
@@ -89,6 +98,9 @@ internal sealed class AttributeInvalidator(
 
     private void Forget(ulong ino)
     {
+        if (listings.OnLockLost(ino, leases.NowMs) && notifier.DropListing(ino))
+            return;
+
         // Spin while the kernel processes the reply that introduces the inode, or we process its FORGET.
         var pause = default(SpinWait);
         long start = Environment.TickCount64;

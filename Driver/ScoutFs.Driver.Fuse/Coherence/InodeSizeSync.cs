@@ -62,6 +62,42 @@ internal sealed class InodeSizeSync(FileSystem fs, FuseNotifier notifier, SelfMo
     /// <summary>Whether the kernel's size of a file may differ from the true one.</summary>
     public bool IsUnverified(ulong ino) => LastDoubtOf(ino) != 0;
 
+    /// <summary>Whether the kernel's size of an open file may be too large.</summary>
+    public bool MayBeTooLarge(OpenFileState file) => LastDoubtOf(file.Ino) is not 0 and var doubt
+        && doubt != file.CheckedDoubt;
+
+    /// <summary>Records the open of a file that was closed, and whose lock has not been lost recently. The kernel has
+    /// refreshed the attributes for its permission check, and no notification can have crossed that reply.</summary>
+    public void OnFirstOpen(OpenFileState file) => file.CheckedDoubt = LastDoubtOf(file.Ino);
+
+    /// <summary>Ensures that the kernel's size of a file is at most the true one, while a READ of it is pending.
+    /// </summary>
+    /// <remarks>The caller holds a lease, so the true size is stable. The stat(2) that lowers the size then blocks on
+    /// the pages of that READ, so a second call observes the result.</remarks>
+    /// <returns>False after a timeout, so that the caller returns its lease.</returns>
+    public async ValueTask<bool> TryLowerAsync(OpenFileState file)
+    {
+        const int blockedMs = 2;
+        long doubt = LastDoubtOf(file.Ino);
+        if (!MayBeTooLarge(file) || await fs.GetAttributesAsync(file.Ino, default) is not (FsError.None, var item))
+            return true;
+        var timeout = Task.Delay(LongestLoan);
+        while (true)
+        {
+            var peeked = files.GetCachedSizeAsync(file.Ino, refreshes: false);
+            if (await Task.WhenAny(peeked, timeout) == timeout)
+                return false;
+            if (await peeked is not { } cached || cached <= item.Size.Value)
+                break;
+            _ = await Task.WhenAny(files.GetCachedSizeAsync(file.Ino, refreshes: true), Task.Delay(blockedMs));
+            if (timeout.IsCompleted)
+                return false;
+        }
+
+        file.CheckedDoubt = doubt;
+        return true;
+    }
+
     /// <summary>Returns the kernel's size of a file, or null if it is not available.</summary>
     /// <remarks>Only for requests during which the kernel holds the inode lock.</remarks>
     public async ValueTask<ulong?> PeekAsync(ulong ino)

@@ -18,15 +18,17 @@ internal sealed class KernelNames(FileSystem fs)
     private readonly Dictionary<ulong, Entry> _byInode = [];
 
     /// <summary>A reply gives the kernel an entry; the inode is already in use.</summary>
-    public void Add(ulong directory, ReadOnlySpan<byte> name, ulong ino)
+    /// <returns>False if the kernel may have had that entry already.</returns>
+    public bool Add(ulong directory, ReadOnlySpan<byte> name, ulong ino)
     {
         lock (_mutex)
         {
             var known = Find(directory, name);
             if (known?.Ino == ino)
-                return;
+                return false;
             Unlink(known);
             Link(directory, name, ino);
+            return true;
         }
     }
 

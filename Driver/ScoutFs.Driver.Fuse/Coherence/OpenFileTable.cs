@@ -1,6 +1,5 @@
 using System;
 using System.Collections.Generic;
-using System.Linq;
 using ScoutFs.Volume.Mounting;
 
 namespace ScoutFs.Driver.Fuse.Coherence;
@@ -28,6 +27,7 @@ internal sealed class OpenFileTable(FileSystem fs)
             file.OpenCount++;
             file.WriterCount += (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
             file.ReaderCount += (access & SharedAccess.Reads) != 0 ? 1 : 0;
+            file.CachedReaderCount += (access & SharedAccess.UsesPageCache) != 0 ? 1 : 0;
             if (_files.Count >= _limit)
                 Prune();
             return file;
@@ -42,6 +42,7 @@ internal sealed class OpenFileTable(FileSystem fs)
             var file = _files[ino];
             file.WriterCount -= (access & SharedAccess.ChangesPages) != 0 ? 1 : 0;
             file.ReaderCount -= (access & SharedAccess.Reads) != 0 ? 1 : 0;
+            file.CachedReaderCount -= (access & SharedAccess.UsesPageCache) != 0 ? 1 : 0;
             if (--file.OpenCount == 0 && !file.HasPages)
                 _ = _files.Remove(ino);
         }
@@ -54,14 +55,25 @@ internal sealed class OpenFileTable(FileSystem fs)
             return _files.TryGetValue(ino, out var file) && file.OpenCount > 0 ? file : null;
     }
 
-    /// <summary>Selects the given files that may have cached pages.</summary>
-    public OpenFileState[] ListWithPages(IEnumerable<ulong> inos)
+    /// <summary>Selects the given files whose pages must be dropped before their lock is released. Files that
+    /// are not open are only marked, because their pages are clean and cannot be reached without an open.</summary>
+    public List<OpenFileState> SelectForDrop(IEnumerable<ulong> inos)
     {
+        var selected = new List<OpenFileState>();
         lock (_files)
         {
-            return
-                [.. inos.Select(_files.GetValueOrDefault).OfType<OpenFileState>().Where(static file => file.HasPages)];
+            foreach (ulong ino in inos)
+            {
+                if (!_files.TryGetValue(ino, out var file) || !file.HasPages)
+                    continue;
+                if (file.OpenCount == 0)
+                    file.HasStalePages = true;
+                else
+                    selected.Add(file);
+            }
         }
+
+        return selected;
     }
 
     // The kernel drops a file's pages when it forgets the inode.

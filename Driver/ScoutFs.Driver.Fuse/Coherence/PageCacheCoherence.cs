@@ -24,6 +24,9 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
 {
     private const int PollMs = 1;
 
+    // The daemon may be unable to open the file, or the kernel may ignore sizes while a local call changes them.
+    private const int MaxSizeChecks = 10;
+
     // Writeback of a partly offline file would have to wait on this node while others make their own changes. Writable
     // pages are therefore handed out only for a file that is fully online.
     private const WriteFlags UntilAllIsThere = WriteFlags.IsWriteBack | WriteFlags.OnlyWaits;
@@ -42,8 +45,11 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     public async ValueTask<FsError> OpenAsync(ulong ino, SharedAccess access, CancellationToken interrupted)
     {
         var file = Files.Open(ino, access);
+        if (access.HasFlag(SharedAccess.UsesPageCache) && file.OpenCount == 1)
+            Sizes.OnFirstOpen(file);
         await Sizes.SettleAsync(file, interrupted);
-        if (!access.HasFlag(SharedAccess.ChangesPages))
+        bool changesPages = access.HasFlag(SharedAccess.ChangesPages);
+        if (!changesPages && !(file.HasStalePages && access.HasFlag(SharedAccess.Reads)))
             return FsError.None;
         if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
         {
@@ -51,7 +57,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             return FsError.Cancelled;
         }
 
-        if (file.LeasedMode == LockMode.Read)
+        if (file.HasStalePages || (changesPages && file.LeasedMode == LockMode.Read))
             await DropAllAsync(file);
         file.PageMutex.Leave();
         return FsError.None;
@@ -71,11 +77,14 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         var file = Files.FindOpen(ino)!;
         var pages = OpenFileState.PagesOf(offset, (ulong)target.Length);
         file.OnReadBegun(pages);
-        while (true)
+        for (int attempt = 1; ; attempt++)
         {
-            var (error, read) = await FetchAsync(file, offset, target, isAccess, interrupted);
+            bool checksSize = file.CachedReaderCount > 0 && attempt <= MaxSizeChecks;
+            var (error, read) = await FetchAsync(file, offset, target, isAccess, checksSize, interrupted);
             if (error == FsError.None)
                 return (error, read);
+            if (error == FsError.Stale && checksSize)
+                continue;
 
             // Wait without a lease, because the agent that stages the file needs the lock.
             if (error == FsError.Offline && waits)
@@ -128,7 +137,7 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
     {
         try
         {
-            foreach (var file in Files.ListWithPages(inos))
+            foreach (var file in Files.SelectForDrop(inos))
                 await DropAllAsync(file);
         }
         catch (Exception failure)
@@ -155,8 +164,14 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         Task DropAnsweredAsync() => notifier.DropPagesAsync(file.Ino, file.ListIdleRanges(pages));
     }
 
+    // Stale: the kernel's size is too large, so read(2) would return the zeros that fill a short reply.
     private async ValueTask<(FsError Error, int Read)> FetchAsync(
-        OpenFileState file, ulong offset, Memory<byte> target, bool isAccess, CancellationToken interrupted)
+        OpenFileState file,
+        ulong offset,
+        Memory<byte> target,
+        bool isAccess,
+        bool checksSize,
+        CancellationToken interrupted)
     {
         if (await file.PageMutex.EnterAsync(interrupted) != FsError.None)
             return (FsError.Cancelled, 0);
@@ -173,6 +188,8 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
             if (error != FsError.None)
                 return (error, 0);
             await Sizes.SettleAsync(file, CancellationToken.None);
+            if (checksSize && read < target.Length && !await Sizes.TryLowerAsync(file))
+                return (FsError.Stale, 0);
             file.LeasedMode = file.LeasedMode == LockMode.Read ? LockMode.Read : mode;
             file.OnReadReady(OpenFileState.PagesOf(offset, (ulong)target.Length));
             return (error, read);
@@ -191,5 +208,6 @@ internal sealed class PageCacheCoherence(FileSystem fs, FuseNotifier notifier, S
         await DropAsync(file, (0, OpenFileState.End));
         file.DropStartedMs = 0;
         file.LeasedMode = LockMode.Null;
+        file.HasStalePages = false;
     }
 }

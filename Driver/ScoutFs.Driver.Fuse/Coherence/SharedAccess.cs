@@ -14,4 +14,7 @@ internal enum SharedAccess : ulong
 
     /// <summary>It can be read by calls that stop at the size that the kernel has cached.</summary>
     Reads = 2,
+
+    /// <summary>It is open only for reading, and read(2) uses the page cache.</summary>
+    UsesPageCache = 4,
 }

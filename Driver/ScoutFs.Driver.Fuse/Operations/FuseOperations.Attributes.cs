@@ -1,3 +1,4 @@
+using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Coherence;
@@ -19,23 +20,34 @@ internal sealed partial class FuseOperations
 
     private async ValueTask GetAttrAsync(FuseRequest request)
     {
-        // lseek(SEEK_END), the one call that names a handle here, uses the cached size even if the kernel discards this
-        // reply because an invalidation crossed it.
-        const uint hasHandle = 1;
         ulong ino = request.Header.Node;
-        if ((request.Arguments<uint>() & hasHandle) != 0 && _pages?.Files.FindOpen(ino) is not null)
-            await CorrectSizeAsync(_pages, ino, request.Interrupted);
+        if (_cachesUnderLocks
+            && await _gate!.PassAsync(ino, request.Header.Pid, request.Interrupted) is not FsError.None and var refusal)
+        {
+            request.Reply(refusal);
+            return;
+        }
+
+        // lseek(SEEK_END) and reads through the page cache, which name a handle here, use the cached size even if the
+        // kernel discards this reply because an invalidation crossed it.
+        var wanted = request.Arguments<FuseGetAttrIn>();
+        if ((wanted.Flags & FuseGetAttrIn.HasHandle) != 0 && _pages?.Files.FindOpen(ino) is { } file)
+            await CorrectSizeAsync(_pages, file, (SharedAccess)wanted.Handle, request.Interrupted);
         var (error, item) = await GetAttributesAsync(request);
         if (error == FsError.None)
             item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         ReplyAttributes(request, error, item);
     }
 
-    private static async ValueTask CorrectSizeAsync(PageCacheCoherence pages, ulong ino, CancellationToken interrupted)
+    // Only lseek(2) holds the inode lock.
+    private static async ValueTask CorrectSizeAsync(
+        PageCacheCoherence pages, OpenFileState file, SharedAccess access, CancellationToken interrupted)
     {
-        await pages.SettleSizeAsync(ino, interrupted);
-        if (pages.Sizes.IsUnverified(ino) && !interrupted.IsCancellationRequested)
-            await pages.CorrectSizeAsync(ino, isLocked: true);
+        await pages.SettleSizeAsync(file.Ino, interrupted);
+        bool mayBeRead = (access & SharedAccess.UsesPageCache) != 0;
+        bool mayBeWrong = mayBeRead ? pages.Sizes.MayBeTooLarge(file) : pages.Sizes.IsUnverified(file.Ino);
+        if (mayBeWrong && !interrupted.IsCancellationRequested)
+            await pages.CorrectSizeAsync(file.Ino, isLocked: !mayBeRead);
     }
 
     // For st_blocks only: du must show the space that fallocate(2) holds past EOF.
@@ -66,13 +78,18 @@ internal sealed partial class FuseOperations
         && item.OfflineBlocks == 0UL && InodeAccess.IsRegular(item);
 
     // A timeout of 0 makes the kernel ask again for attributes that can change without its knowledge.
-    private ulong ValidSecOf(FuseRequest request, in InodeItem item)
+    private ulong ValidSecOf(FuseRequest request, ulong ino, in InodeItem item)
     {
         if (!_options.IsShared)
             return IsHole(item) ? 0 : _attributesValidSec;
 
+        // Valid attributes would let path walks use the stale dentries of an unverified directory.
+        if (InodeAccess.IsDirectory(item) && _leases!.FindUnverifiedLoss(ino) != 0)
+            return 0;
+
         // The kernel checks only the replies to these requests against concurrent invalidations.
-        return request.Header.Opcode is FuseOpcode.Lookup or FuseOpcode.GetAttr or FuseOpcode.Statx
+        return request.Header.Opcode
+            is FuseOpcode.Lookup or FuseOpcode.GetAttr or FuseOpcode.Statx or FuseOpcode.ReadDirPlus
             ? _attributesValidSec
             : 0;
     }
@@ -90,7 +107,7 @@ internal sealed partial class FuseOperations
         item = await WithPreallocationAsync(request.Header.Node, item, request.Interrupted);
         request.Reply(new FuseStatxOut
         {
-            ValidSec = ValidSecOf(request, item),
+            ValidSec = ValidSecOf(request, request.Header.Node, item),
             Mask = basicAndBirthTime,
             BlockBytes = FormatConstants.SmallBlockBytes,
             Nlink = item.Nlink,
@@ -214,7 +231,7 @@ internal sealed partial class FuseOperations
         else
             request.Reply(new FuseAttrOut
             {
-                ValidSec = ValidSecOf(request, item),
+                ValidSec = ValidSecOf(request, request.Header.Node, item),
                 Attr = AttributesOf(request.Header.Node, item),
             });
     }
@@ -223,21 +240,21 @@ internal sealed partial class FuseOperations
     {
         if (error != FsError.None)
         {
+            if (error == FsError.Exists)
+                OnDentryDiscarded(request);
             request.Reply(error);
             return;
         }
 
-        if (_names is not null && request.Header.Opcode != FuseOpcode.TmpFile && !IsDots(request.Name.Span))
-            _names.Add(request.Header.Node, request.Name.Span, ino);
         request.EntryNode = ino;
-        request.Reply(EntryOf(request, ino, item));
+        request.Reply(EntryOf(request, request.Name.Span, ino, item));
     }
 
-    private FuseEntryOut EntryOf(FuseRequest request, ulong ino, in InodeItem item) => new()
+    private FuseEntryOut EntryOf(FuseRequest request, ReadOnlySpan<byte> name, ulong ino, in InodeItem item) => new()
     {
         Node = ino,
-        EntryValidSec = _entryValidSec,
-        AttrValidSec = ValidSecOf(request, item),
+        EntryValidSec = GrantDentry(request, name, ino, item),
+        AttrValidSec = ValidSecOf(request, ino, item),
         Attr = AttributesOf(ino, item),
     };
 

@@ -28,12 +28,14 @@ internal sealed partial class FuseOperations
         bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
         var space = request.GetBuffer((int)wanted.Length)[..(int)wanted.Length];
         int used = 0;
+        await BeginListingAsync(request.Header.Node, isStart: wanted.Offset == 0);
         if (wanted.Offset < 2)
         {
             // A directory that was removed while it is open has no parent, and no entries.
             var (error, parent) = await FindParentAsync(request, request.Header.Node);
             if (error != FsError.None)
             {
+                await EndListingAsync(request.Header.Node);
                 request.Reply(error == FsError.NotFound ? FsError.None : error);
                 return;
             }
@@ -45,9 +47,14 @@ internal sealed partial class FuseOperations
         }
 
         ulong lastPos = await FindLastPosAsync(request, isStart: wanted.Offset < 2);
-        (var listed, used) = isPlus
+
+        // The kernel asks for the inodes of the first batch even if the caller needs only names. In a cluster, that
+        // must not take their locks from other nodes.
+        (var listed, used) = isPlus && !(_options.IsShared && wanted.Offset < 2)
             ? await ListInodesAsync(request, wanted.Offset, lastPos, space, used)
             : await ListNamesAsync(request, wanted.Offset, lastPos, space, used);
+        if (used == 0)
+            await EndListingAsync(request.Header.Node);
         if (listed != FsError.None && used == 0)
             request.Reply(listed);
         else
@@ -69,23 +76,46 @@ internal sealed partial class FuseOperations
     {
         if (!_lists.TryTake(out var entries))
             entries = [];
+        bool isPlus = request.Header.Opcode == FuseOpcode.ReadDirPlus;
         var (error, nextPos) = await _fs.ListNamesAsync(
             request.Header.Node,
             fromPos,
             entries,
-            new ReaddirBudget(DirentBytes, space.Length - used) { LastPos = lastPos },
+            new ReaddirBudget((isPlus ? EntryBytes : 0) + DirentBytes, space.Length - used) { LastPos = lastPos },
             request.Interrupted);
         LinkDots(space.Span, used, entries.Count > 0 ? entries[0].Pos : nextPos);
         for (int i = 0; i < entries.Count; i++)
         {
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
+            if (isPlus)
+            {
+                var cached = await FindCachedEntryAsync(request, entry);
+                AddEntry(space.Span, ref used, cached);
+            }
+
             AddDirent(space.Span, ref used, entry.Ino, next, entry.Type, entry.Name);
         }
 
         entries.Clear();
         _lists.Add(entries);
         return (error, used);
+    }
+
+    // Returns node ID 0, which the kernel skips, unless the inode is in memory under a lock that this node holds.
+    private async ValueTask<FuseEntryOut> FindCachedEntryAsync(FuseRequest request, ListedEntry entry)
+    {
+        if (!_fs.TryFindName(request.Header.Node, entry.Name, isOpening: true, out var found)
+            || found.Error != FsError.None)
+        {
+            return default;
+        }
+
+        var item = await WithPreallocationAsync(found.Ino, found.Item, request.Interrupted);
+        if (found.Ino == entry.Ino)
+            return EntryOf(request, entry.Name, entry.Ino, item);
+        _fs.Close(found.Ino, hasNoLinks: false);
+        return default;
     }
 
     // Each entry of READDIRPLUS counts as a lookup, so its inode is opened in the engine.
@@ -106,7 +136,7 @@ internal sealed partial class FuseOperations
             var entry = entries[i];
             ulong next = i + 1 < entries.Count ? entries[i + 1].Pos : Math.Max(nextPos, entry.Pos + 1);
             var item = await WithPreallocationAsync(entry.Ino, entry.Item, request.Interrupted);
-            AddEntry(space.Span, ref used, EntryOf(request, entry.Ino, item));
+            AddEntry(space.Span, ref used, EntryOf(request, entry.Name, entry.Ino, item));
             AddDirent(space.Span, ref used, entry.Ino, next, InodeAccess.TypeOf(entry.Item.Mode), entry.Name);
         }
 

@@ -28,10 +28,8 @@ internal sealed partial class FuseOperations
         var (error, ino, item, _) = await _fs.FindNameAsync(directory, name, isOpening: true, request.Interrupted);
         if (error == FsError.NotFound && !_fs.IsIsolated)
         {
-            _names?.Remove(directory, name.Span);
-
             // Node ID 0 lets the kernel cache a negative dentry.
-            request.Reply(new FuseEntryOut { EntryValidSec = _entryValidSec });
+            request.Reply(new FuseEntryOut { EntryValidSec = GrantDentry(request, name.Span, 0, default) });
             return;
         }
 
@@ -86,6 +84,7 @@ internal sealed partial class FuseOperations
         if (ino != FormatConstants.RootIno)
             _fs.Close(ino, hasNoLinks: false, (int)lookups);
         _names?.OnForget(ino);
+        _listings?.OnForget(ino, _fs);
     }
 
     private ValueTask MkNodAsync(FuseRequest request)
@@ -239,7 +238,7 @@ internal sealed partial class FuseOperations
         var error = await _fs.UnlinkAsync(
             request.Header.Node, request.Name, request.Header.Opcode == FuseOpcode.RmDir, request.Interrupted);
         if (error == FsError.None)
-            _names?.Remove(request.Header.Node, request.Name.Span);
+            OnUnlinked(request);
         request.Reply(error);
     }
 
@@ -257,7 +256,7 @@ internal sealed partial class FuseOperations
             _ => FsError.Invalid,
         };
         if (error == FsError.None)
-            _names?.Rename(from, request.Name.Span, to, request.SecondName.Span, flags == RenameExchange);
+            OnRenamed(request, to, flags == RenameExchange);
         request.Reply(error);
         if (_notices is null || error != FsError.None)
             return;

@@ -3,6 +3,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.PageCache;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Transport;
@@ -20,17 +21,20 @@ namespace ScoutFs.Driver.Fuse.Operations;
 /// the first one fails with ENOSYS, and open and close cost no further requests.</para>
 /// <para>The kernel checks permissions, sticky bits and ACLs itself (default_permissions, POSIX_ACL).</para>
 /// <para>In standalone mode the kernel's caches stay valid, because all changes go through this mount. In cluster mode
-/// the kernel caches only attributes and mapped pages, until they are invalidated (<see cref="AttributeInvalidator"/>,
-/// <see cref="PageCacheCoherence"/>).</para>
+/// they are valid while the node holds their cluster locks (<see cref="AttributeInvalidator"/>,
+/// <see cref="PageCacheCoherence"/>, <see cref="DirectoryGate"/>).</para>
 /// <para>Any number of requests may run concurrently. A request that finds everything in memory completes
 /// synchronously.</para>
 /// </remarks>
 internal sealed partial class FuseOperations
 {
+    // In cluster mode, bounds the effect of a missed invalidation, and the wait for one that is blocked.
+    private const int SharedValidSec = 10;
+
     private readonly FileSystem _fs;
     private readonly FuseOptions _options;
     private readonly bool _syncsNames;
-    private readonly ulong _entryValidSec;
+    private readonly FuseNotifier _notifier;
     private readonly FuseFileCaches _caches;
     private readonly DeferredWriteback _deferred;
     private readonly MtimeGuard _mtimeGuard;
@@ -60,22 +64,27 @@ internal sealed partial class FuseOperations
         _recalls = options.Recalls;
 
         // In standalone mode the kernel sees every change of names and attributes, so it may cache them.
-        _entryValidSec = options.IsShared ? 0UL : 3600;
-        _attributesValidSec = _entryValidSec;
+        _attributesValidSec = options.IsShared ? 0 : StandaloneValidSec;
+        _notifier = notifier;
         _callerFiles = new CallerFiles(device);
         var files = new SelfMountFiles(fs, options.MountPoint, device);
         _pages = options.IsShared ? new PageCacheCoherence(fs, notifier, files) : null;
         _names = options.IsShared ? new KernelNames(fs) : null;
         if (_pages is not null)
         {
-            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!));
+            // Without kernel stacks, a caller that has locked a directory may have to wait for a dentry's timeout.
+            int leaseSec = CallerStack.IsAvailable ? SharedValidSec : 1;
+            _leases = new DentryLeases(TimeProvider.System, options.CacheDelayMs, leaseSec);
+            _gate = new DirectoryGate(_leases, new DentryHost(fs, notifier), TimeProvider.System);
+            _listings = new CachedListings();
+            fs.SetCaches(new AttributeInvalidator(fs, notifier, _pages, _names!, _leases, _listings));
             _notices = new KernelNotices(fs, _pages, files);
             _writes = new SharedWrites(fs, _pages, _notices);
             fs.Notices?.SetRecipient(_notices.ReceiveAsync);
         }
 
         _deferred = new DeferredWriteback(fs, files, _pendingWrites);
-        _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages };
+        _caches = new FuseFileCaches(fs, files, _deferred, notifier) { Pages = _pages, Leases = _leases };
         _mtimeGuard = new MtimeGuard(files);
         AtimeRefresher = new AtimeRefresher(fs, files);
         _archive = new ArchiveInterface(fs, _caches);
@@ -158,6 +167,8 @@ internal sealed partial class FuseOperations
     {
         if (Interlocked.Increment(ref _operations) % CpuLatencyRequest.Stride == 0)
             Processors?.OnRequests();
+        if (_cachesUnderLocks)
+            request.ReceivedMs = _leases!.NowMs;
         switch (request.Header.Opcode)
         {
             case FuseOpcode.Lookup:
@@ -278,18 +289,22 @@ internal sealed partial class FuseOperations
         if (_options.HasAcl)
             wanted |= FuseFlags.PosixAcl;
 
-        // Cluster mode needs OPEN, whose reply tells the kernel to cache only mapped pages.
+        // Cluster mode needs OPEN, whose reply decides whether read(2) uses the page cache.
         if (_options.IsShared)
         {
             // Older kernels accept a stale reply if the inode was invalidated and evicted while it was in flight, so
-            // they may not cache attributes. Others cache for 10 seconds, which bounds the effect of a missed
-            // invalidation.
+            // they may not cache attributes, on which the other caches depend.
             const uint countsEvictions = 44;
-            const ulong sharedSec = 10;
             if (offer.Minor >= countsEvictions)
-                _attributesValidSec = sharedSec;
-            wanted &= ~(FuseFlags.NoOpenSupport | FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks
-                | FuseFlags.DoReadDirPlus | FuseFlags.ReadDirPlusAuto);
+                _attributesValidSec = SharedValidSec;
+            _cachesUnderLocks = offer.Minor >= countsEvictions && _options.CachesUnderLocks;
+            wanted &= ~FuseFlags.NoOpenSupport;
+            if (!_cachesUnderLocks)
+            {
+                wanted &= ~(FuseFlags.NoOpenDirSupport | FuseFlags.CacheSymlinks | FuseFlags.DoReadDirPlus
+                    | FuseFlags.ReadDirPlusAuto);
+            }
+
             if (!_options.HasSharedMappings)
                 wanted &= ~FuseFlags.DirectIoAllowMmap;
         }
@@ -335,11 +350,27 @@ internal sealed partial class FuseOperations
     private async ValueTask OpenSharedAsync(FuseRequest request, PageCacheCoherence pages)
     {
         var access = AccessOf(request);
+        if (access == SharedAccess.Reads && ShouldUsePageCache(request, pages))
+            access |= SharedAccess.UsesPageCache;
         var error = await pages.OpenAsync(request.Header.Node, access, request.Interrupted);
         if (error == FsError.None)
             request.Reply(SharedFile(access));
         else
             request.Reply(error);
+    }
+
+    // The choice lasts until the file is closed, and cached pages slow down each handoff of the lock. So they are for
+    // files that no other node is likely to change. Offline files and writable mappings need the exact range of a call.
+    private bool ShouldUsePageCache(FuseRequest request, PageCacheCoherence pages)
+    {
+        ulong ino = request.Header.Node;
+        return _cachesUnderLocks && _options.HasSharedMappings
+            && (request.Arguments<uint>() & FuseReadIn.Direct) == 0
+            && _leases!.IsQuiet(ino, request.ReceivedMs)
+            && pages.Files.FindOpen(ino) is not { WriterCount: > 0 }
+            && _fs.TryGetAttributes(ino, out var item) && item.OfflineBlocks == 0UL
+            && (_fs.WriteGrantOf(ino) != 0
+                || Math.Abs((double)_fs.Now.Sec.Value - item.Ctime.Sec.Value) * 1000 >= _options.CacheDelayMs);
     }
 
     // Only an O_RDWR file can be mapped writable. The arguments of every opening request begin with the flags.
@@ -353,8 +384,11 @@ internal sealed partial class FuseOperations
 
     // KeepCache: invalidating at open would block on pages that wait for a recall, and so keep the agent from opening
     // the file to stage it.
-    private static FuseOpenOut SharedFile(SharedAccess access) =>
-        new() { Handle = (ulong)access, OpenFlags = FuseOpenOut.DirectIo | FuseOpenOut.KeepCache };
+    private static FuseOpenOut SharedFile(SharedAccess access) => new()
+    {
+        Handle = (ulong)access,
+        OpenFlags = FuseOpenOut.KeepCache | ((access & SharedAccess.UsesPageCache) == 0 ? FuseOpenOut.DirectIo : 0),
+    };
 
     private void OnInterrupt(FuseRequest request)
     {

@@ -3,6 +3,7 @@ using System.Collections.Generic;
 using System.Linq;
 using System.Threading.Tasks;
 using ScoutFs.Driver.Fuse.Coherence;
+using ScoutFs.Driver.Fuse.Dentries;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Driver.Fuse.Threads;
 using ScoutFs.Volume.Format;
@@ -62,12 +63,18 @@ internal sealed class FuseFileCaches : IPageCacheControl
     /// <summary>Tracks cached pages under cluster locks; null in standalone mode.</summary>
     public PageCacheCoherence? Pages { get; init; }
 
+    /// <summary>Tracks cached dentries under cluster locks; null in standalone mode.</summary>
+    public DentryLeases? Leases { get; init; }
+
     /// <inheritdoc/>
     public void DropAttributes(ulong ino) => _ = _notifier.DropAttributes(ino);
 
     /// <inheritdoc/>
     public async Task DropNameAsync(ulong directory, byte[] name)
     {
+        // The name changed without the kernel's knowledge, as if on another node.
+        Leases?.OnLockLost([directory]);
+
         // A directory that the kernel does not know has nothing cached.
         if (!_notifier.DropAttributes(directory))
             return;

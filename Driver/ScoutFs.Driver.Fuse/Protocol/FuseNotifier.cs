@@ -82,9 +82,14 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
             Length = (long)(range.To - range.From),
         })));
 
-    /// <summary>Invalidates the cached listing of a directory.</summary>
-    public Task DropListingAsync(ulong directory) =>
-        _threads.RunAsync(() => Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory }));
+    /// <summary>Invalidates the attributes and the cached listing of a directory.</summary>
+    /// <remarks>Blocks while a caller copies entries from the cache, which may involve a page fault.</remarks>
+    /// <returns>False if the kernel does not know the directory.</returns>
+    public bool DropListing(ulong directory) =>
+        Notify(FuseInvalidateInode.Kind, new FuseInvalidateInode { Node = directory });
+
+    /// <summary>Calls <see cref="DropListing"/> on a thread that may block.</summary>
+    public Task DropListingAsync(ulong directory) => _threads.RunAsync(() => DropListing(directory));
 
     /// <summary>Invalidates directory entries. The kernel forgets their inodes at the last close.</summary>
     /// <remarks>Each notification waits for the directory's inode lock, whose holder may be waiting for a cluster
@@ -93,19 +98,36 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
     public Task DropEntriesAsync(IEnumerable<(ulong Directory, byte[] Name)> entries) => _threads.RunAsync(() =>
     {
         foreach (var (directory, name) in entries)
-        {
-            var entry = new FuseInvalidateEntry { Parent = directory, NameBytes = (uint)name.Length };
-            _ = Notify(FuseInvalidateEntry.Kind, entry, tail: [.. name, 0]);
-        }
-
+            _ = InvalidateEntry(directory, name, unhashes: true);
         return true;
     });
 
-    private unsafe bool Notify<T>(int kind, in T body, int unreadableBytes = 0, ReadOnlySpan<byte> tail = default)
+    /// <summary>Like <see cref="DropEntriesAsync"/>, but can leave dentries hashed and only expire them.</summary>
+    /// <returns>For each name, whether the kernel found a dentry.</returns>
+    public Task<bool[]> InvalidateEntriesAsync(ulong directory, (byte[] Name, bool Unhashes)[] entries) =>
+        _threads.RunAsync(
+            () => Array.ConvertAll(entries, entry => InvalidateEntry(directory, entry.Name, entry.Unhashes)));
+
+    private bool InvalidateEntry(ulong directory, byte[] name, bool unhashes)
+    {
+        var entry = new FuseInvalidateEntry
+        {
+            Parent = directory,
+            NameBytes = (uint)name.Length,
+            Flags = unhashes ? 0 : FuseInvalidateEntry.ExpireOnly,
+        };
+        return Send(FuseInvalidateEntry.Kind, entry, unreadableBytes: 0, tail: [.. name, 0]) == 0;
+    }
+
+    private bool Notify<T>(int kind, in T body, int unreadableBytes = 0)
+        where T : unmanaged => Send(kind, body, unreadableBytes, tail: default) != ErrnoMap.NoEntry;
+
+    // Returns 0 or an errno.
+    private unsafe int Send<T>(int kind, in T body, int unreadableBytes, ReadOnlySpan<byte> tail)
         where T : unmanaged
     {
         if (device is null)
-            return true;
+            return 0;
         int headerBytes = Unsafe.SizeOf<FuseOutHeader>();
         int bytes = headerBytes + sizeof(T) + tail.Length;
         byte* message = stackalloc byte[bytes];
@@ -116,13 +138,12 @@ internal sealed class FuseNotifier(SafeFileHandle? device)
         _ = Interlocked.Increment(ref _inFlightCount);
         try
         {
-            return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0
-                || Marshal.GetLastPInvokeError() != ErrnoMap.NoEntry;
+            return FuseNative.Write(device, message, bytes, unreadableBytes) >= 0 ? 0 : Marshal.GetLastPInvokeError();
         }
         catch (ObjectDisposedException)
         {
             // The mount has ended.
-            return true;
+            return 0;
         }
         finally
         {

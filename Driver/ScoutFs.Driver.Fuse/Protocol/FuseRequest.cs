@@ -50,6 +50,9 @@ internal abstract class FuseRequest
     /// <summary>The inode to which the reply gives the kernel a reference, or 0.</summary>
     public ulong EntryNode { get; set; }
 
+    /// <summary>In cluster mode, when the request arrived, by the clock of the dentry leases.</summary>
+    public long ReceivedMs { get; set; }
+
     /// <summary>Initializes the object from a received request.</summary>
     /// <param name="header">Its header.</param>
     /// <param name="arguments">Its fixed arguments; copied.</param>

@@ -134,6 +134,17 @@ internal struct FuseEntryOut
 }
 
 [StructLayout(LayoutKind.Sequential)]
+internal struct FuseGetAttrIn
+{
+    /// <summary>FUSE_GETATTR_FH: the kernel needs the size for a call on an open file.</summary>
+    public const uint HasHandle = 1 << 0;
+
+    public uint Flags;
+    public uint Padding;
+    public ulong Handle;
+}
+
+[StructLayout(LayoutKind.Sequential)]
 internal struct FuseAttrOut
 {
     public ulong ValidSec;
@@ -445,6 +456,9 @@ internal struct FuseInvalidateInode
 internal struct FuseInvalidateEntry
 {
     public const int Kind = 3;
+
+    /// <summary>FUSE_EXPIRE_ONLY: the dentry stays hashed, and is revalidated before its next use.</summary>
+    public const uint ExpireOnly = 1 << 0;
 
     public ulong Parent;
     public uint NameBytes;

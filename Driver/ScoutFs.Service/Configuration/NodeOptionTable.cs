@@ -182,6 +182,17 @@ internal static class NodeOptionTable
             options => options.IsCluster ? (options.HasSharedMappings ? 1UL : 0) : null,
             "1: allows shared mmap in cluster mode on Linux"),
         NodeOption.Number(
+            "cluster_cache", 0, 1,
+            (options, value) => options with { CachesUnderLocks = value == 1 },
+            options => options.IsCluster ? (options.CachesUnderLocks ? 1UL : 0) : null,
+            "1: in cluster mode, Linux 6.16 and later caches names, listings and file data while the node holds "
+            + "their locks"),
+        NodeOption.Number(
+            "cluster_cache_delay_ms", 0, 3_600_000,
+            (options, value) => options with { CacheDelayMs = (int)value },
+            options => options.IsCluster ? (ulong)options.CacheDelayMs : null,
+            "time after another node has taken a lock before names and file data are cached under it again"),
+        NodeOption.Number(
             "cpu_latency_qos", 0, 1,
             (options, value) => options with { KeepsProcessorsAwake = value == 1 },
             options => options.KeepsProcessorsAwake ? 1UL : 0,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using ScoutFs.Driver.Fuse;
 using ScoutFs.Driver.WinFsp;
 using ScoutFs.Volume.Mounting;
 
@@ -40,6 +41,12 @@ internal sealed record NodeOptions
 
     /// <summary>Allows shared mmap in cluster mode.</summary>
     public bool HasSharedMappings { get; init; } = true;
+
+    /// <summary>In cluster mode, lets Linux cache dentries, listings and pages under cluster locks.</summary>
+    public bool CachesUnderLocks { get; init; } = true;
+
+    /// <summary>How long after the loss of a cluster lock Linux caches nothing new under it.</summary>
+    public int CacheDelayMs { get; init; } = FuseOptions.DefaultCacheDelayMs;
 
     /// <summary>The CA certificate; null if none is given.</summary>
     public string? AuthorityPath { get; init; }

@@ -66,6 +66,8 @@ internal sealed class FuseFrontEnd : IFrontEnd
             UsesIoUring = plan.Options.UsesIoUring,
             IsShared = plan.Options.IsCluster,
             HasSharedMappings = plan.Options.HasSharedMappings,
+            CachesUnderLocks = plan.Options.CachesUnderLocks,
+            CacheDelayMs = plan.Options.CacheDelayMs,
             NeedsNetwork = plan.Options.NeedsNetwork,
             Recalls = RulesOf(plan.Options),
         };

@@ -34,7 +34,10 @@ internal sealed class PosixSoak
         _place = Path.Combine(options.Directory, $"scoutfs-posix-{Environment.ProcessId}");
         _reference = Path.Combine(_place, "ext4");
         _nodes = [.. Enumerable.Range(0, Side.Nodes).Select(node =>
-            new SoakVolume(_place, $"node{node}", options.Program) { Options = $"cluster,quorum_slot_nr={node}" })];
+            new SoakVolume(_place, $"node{node}", options.Program)
+            {
+                Options = $"cluster,quorum_slot_nr={node}{options.MountOptions}",
+            })];
     }
 
     /// <summary>Runs the test, and returns the exit code.</summary>
@@ -124,8 +127,9 @@ internal sealed class PosixSoak
         catch (SoakFailure difference)
         {
             string program = _options.Program is { } path ? $" --program {path}" : "";
+            string mountOptions = _options.MountOptions is [_, .. var list] ? $" --options {list}" : "";
             throw new SoakFailure($"{difference.Message}\nTo reproduce: "
-                + $"soak posix --seed {_options.Seed} --calls {comparison.CallCount}{program}");
+                + $"soak posix --seed {_options.Seed} --calls {comparison.CallCount}{program}{mountOptions}");
         }
 
         Console.WriteLine($"{comparison.CallCount} calls in {clock.Elapsed.TotalSeconds:F0} s; succeeded/made:");

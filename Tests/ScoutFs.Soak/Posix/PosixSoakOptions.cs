@@ -23,6 +23,9 @@ internal sealed record PosixSoakOptions
     /// <summary>The scoutfs to test; null: the one built with this program.</summary>
     public string? Program { get; private init; }
 
+    /// <summary>Further mount options of all nodes, each with a comma before it.</summary>
+    public string MountOptions { get; private init; } = "";
+
     /// <summary>Parses a command line; null when it is invalid.</summary>
     public static PosixSoakOptions? Parse(string[] arguments) =>
         OptionPairs.Parse<PosixSoakOptions>(arguments, static (parsed, option, value) => parsed.With(option, value));
@@ -34,6 +37,7 @@ internal sealed record PosixSoakOptions
         {
             "--dir" when value.Length > 0 => this with { Directory = Path.GetFullPath(value) },
             "--program" when File.Exists(value) => this with { Program = Path.GetFullPath(value) },
+            "--options" when value.Length > 0 => this with { MountOptions = "," + value },
             "--seed" when isNumber => this with { Seed = (ulong)number },
             "--calls" when number > 0 => this with { CallCount = number },
             "--seconds" when number is > 0 and <= int.MaxValue => this with { Limit = TimeSpan.FromSeconds(number) },

@@ -79,6 +79,12 @@ public sealed partial class FileSystem
         return _runner.TryRead(ref found);
     }
 
+    /// <summary>Reads a directory entry without taking the cluster lock of its inode.</summary>
+    /// <returns>None, NotFound, NotDirectory, Corrupt, Io.</returns>
+    public ValueTask<(FsError Error, FindEntryOperation Found)> FindEntryAsync(
+        ulong directory, ReadOnlyMemory<byte> name, CancellationToken cancellationToken) =>
+        _runner.RunAsync(new FindEntryOperation(directory, name), cancellationToken);
+
     /// <summary>Finds the entry at a position of a directory.</summary>
     /// <param name="directory">Directory.</param>
     /// <param name="pos">Position.</param>
