@@ -157,7 +157,7 @@ internal static class Program
 
           --names      default 10000000
 
-        soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS]
+        soak posix [--calls N] [--seconds N] [--seed S] [--dir DIR] [--program SCOUTFS] [--options MOUNT_OPTIONS]
 
           Makes random system calls on three mounts of one volume, on descriptors that stay open, and compares each
           result with that of the same call on ext4. Linux with FUSE and loop devices, as root.

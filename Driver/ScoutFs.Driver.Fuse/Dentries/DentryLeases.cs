@@ -18,7 +18,7 @@ internal sealed class DentryLeases(TimeProvider time, int quietMs, int leaseSec)
     /// <summary>The time within which a thread is assumed to process a reply that has woken it.</summary>
     public const int ReplyMarginMs = 500;
 
-    // Short, because the notification does not find negative dentries on Linux 6.19 to 7.1.
+    // Short, because the notification does not find negative dentries on some kernels since Linux 6.19.
     private const int NegativeSec = 1;
 
     private const int MaxLeases = 1 << 18;
