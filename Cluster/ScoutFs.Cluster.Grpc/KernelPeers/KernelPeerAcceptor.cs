@@ -4,6 +4,7 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
+using ScoutFs.Cluster.Grpc.Fencing;
 using ScoutFs.Cluster.Grpc.Transport;
 using ScoutFs.Cluster.Sessions;
 using ScoutFs.Volume.Format;
@@ -36,7 +37,7 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
         }
     }
 
-    // Returns null if the peer sent too few bytes before the timeout or before it disconnected.
+    // Returns null if the peer sent too few bytes before the timeout or before it disconnected, or is a probe.
     private static async ValueTask<bool?> IsLinuxAsync(ConnectionContext connection)
     {
         using var timeout = new CancellationTokenSource(NetworkTiming.Connect);
@@ -46,6 +47,13 @@ internal sealed class KernelPeerAcceptor(GrpcNodeNetwork network, ulong fsid, Ne
             while (true)
             {
                 var result = await input.ReadAsync(timeout.Token);
+                if (PortProbes.IsProbe(result.Buffer))
+                {
+                    NodeListener.Explain(connection);
+                    input.AdvanceTo(result.Buffer.End);
+                    return null;
+                }
+
                 bool isEnough = result.Buffer.Length >= ProtocolSniffer.Count;
                 bool isLinux = isEnough && ProtocolSniffer.AreLinux(result.Buffer);
                 input.AdvanceTo(result.Buffer.Start, isEnough ? result.Buffer.Start : result.Buffer.End);

@@ -81,6 +81,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
         _journal = new NetworkErrorLog(log);
         _dialer = new NodeDialer(own, credentials);
         _fenceLines = new FenceLines(_dialer);
+        Probes = new PortProbes(_dialer);
         _datagrams = new QuorumUdpTransport(log);
         _tokens = new HeartbeatTokens(TimeProvider.System, message => _receiver!.OnMessage(message));
     }
@@ -107,6 +108,15 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <summary>The quorum slot of this node; null: none.</summary>
     public QuorumSlot? OwnSlot => _own;
 
+    /// <summary>The port to announce in fence reports, after <see cref="ListenAsync"/>; 0: none.</summary>
+    public int ProbePort { get; private set; }
+
+    /// <inheritdoc/>
+    public bool IsProbed => FenceReportHandler is not null;
+
+    /// <summary>The ports that other nodes have announced.</summary>
+    internal PortProbes Probes { get; }
+
     /// <summary>True once nothing is sent or received any more.</summary>
     public bool IsClosed => _isClosed;
 
@@ -116,13 +126,18 @@ public sealed class GrpcNodeNetwork : INodeNetwork
     /// <inheritdoc/>
     public IVoterThread VoterThread { get; } = new VoterThread();
 
-    /// <summary>Listens at the slot's address; does nothing if the node has no slot.</summary>
+    /// <summary>Listens at the slot's address. A node without a slot listens only for probes.</summary>
     /// <remarks>Other nodes are refused until the network has been opened.</remarks>
     /// <exception cref="VolumeException">Listening failed; the message gives the cause and the next step.</exception>
     public async Task ListenAsync(CancellationToken cancellationToken)
     {
         if (_own is not { } slot)
+        {
+            ProbePort = Probes.Listen(_credentials is null ? IPAddress.Loopback : IPAddress.Any);
             return;
+        }
+
+        ProbePort = slot.Port;
         _listener = await NodeListener.StartAsync(
             slot,
             _credentials,
@@ -246,8 +261,19 @@ public sealed class GrpcNodeNetwork : INodeNetwork
 
     /// <summary>Sends a fence report to a slot, which must not be that of a kernel-module node.</summary>
     /// <returns>The report of the other node; null: it is down, late, or runs an earlier release.</returns>
-    public Task<FenceReport?> ExchangeFenceReportsAsync(QuorumSlot to, FenceReport report, TimeSpan timeout) =>
-        _fenceLines.ExchangeAsync(to, report, timeout);
+    public async Task<FenceReport?> ExchangeFenceReportsAsync(QuorumSlot to, FenceReport report, TimeSpan timeout)
+    {
+        var reply = await _fenceLines.ExchangeAsync(to, report, timeout);
+        if (reply is not null)
+            Probes.Learn(reply.Rid, PeerAddresses.AddressOf(to), reply.ProbePort);
+        return reply;
+    }
+
+    /// <inheritdoc/>
+    public bool CanProbe(ulong rid) => !_isClosed && Probes.Knows(rid);
+
+    /// <inheritdoc/>
+    public Task<ProbeResult> ProbeAsync(ulong rid) => Probes.ProbeAsync(rid);
 
     /// <summary>Closes the connections for fence reports to all other slots than these.</summary>
     public void KeepFenceLines(IReadOnlyCollection<QuorumSlot> slots) =>
@@ -287,6 +313,7 @@ public sealed class GrpcNodeNetwork : INodeNetwork
             link.Close();
         _datagrams.Dispose();
         _fenceLines.Dispose();
+        Probes.Dispose();
         foreach (var line in lines)
             line.Dispose();
     }

@@ -1,3 +1,4 @@
+using System;
 using System.IO;
 using System.Net;
 using System.Net.Http;
@@ -62,7 +63,12 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
     }
 
     /// <summary>Connects, from the address of this node's slot.</summary>
-    public async ValueTask<NetworkStream> ConnectAsync(IPEndPoint to, CancellationToken cancellationToken)
+    public ValueTask<NetworkStream> ConnectAsync(IPEndPoint to, CancellationToken cancellationToken) =>
+        ConnectAsync(to, configure: null, cancellationToken);
+
+    /// <summary>Connects, after <paramref name="configure"/> has set options of the socket.</summary>
+    public async ValueTask<NetworkStream> ConnectAsync(
+        IPEndPoint to, Action<Socket>? configure, CancellationToken cancellationToken)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
@@ -70,6 +76,7 @@ internal sealed class NodeDialer(QuorumSlot? own, ClusterCredentials? credential
             // Leaders record a mount's source address, and fencing relies on it.
             if (own is { } slot)
                 socket.Bind(new IPEndPoint(PeerAddresses.AddressOf(slot), 0));
+            configure?.Invoke(socket);
             await socket.ConnectAsync(to, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }

@@ -63,8 +63,10 @@ internal sealed class PeersService(GrpcNodeNetwork network, NetworkErrorLog jour
         string address = NodeListener.Greet(context.GetHttpContext());
         if (network.IsClosed || network.FenceReportHandler is not { } answer)
             throw new RpcException(new Status(StatusCode.Unimplemented, "This node sends no fence reports."));
-        return Task.FromResult(
-            network.AcceptsFence(address, request.Fence) ? answer(request) : new FenceReport { Fence = network.Fence });
+        if (!network.AcceptsFence(address, request.Fence))
+            return Task.FromResult(new FenceReport { Fence = network.Fence });
+        network.Probes.Learn(request.Rid, context.GetHttpContext().Connection.RemoteIpAddress, request.ProbePort);
+        return Task.FromResult(answer(request));
     }
 
     private async Task<bool> TryReadHelloAsync(IAsyncStreamReader<SessionMessage> reader, GrpcFrameLink link)

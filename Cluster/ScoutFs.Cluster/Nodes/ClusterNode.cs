@@ -58,11 +58,11 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _leadership = new Leadership(parts) { Failed = reason => LeaderFault = reason, Damaged = OnDamaged };
         _leadership.SetLogMergeWait(options.LogMergeWaitTimeout);
         _slot = slot;
-        if (slot is { } own)
-            _voter = new Voter(parts, _leadership, own) { MayCampaign = MayStandAsync };
         _channel = new LeaderChannel(
             parts.Super.Header.Fsid, parts.Super.FormatVersion, parts.Rid, slot is not null, parts.Counters);
         _connector = new LeaderConnector(parts, _channel) { Fenced = Isolate, Connected = OnConnected };
+        if (slot is { } own)
+            _voter = new Voter(parts, _leadership, _connector, own) { MayCampaign = MayStandAsync };
         _mount = new Mount(
             new MountDependencies(
                 parts.Meta, parts.Data, _channel, _channel, parts.Time, parts.Prng.Fork("mount"), parts.Counters)
@@ -90,6 +90,9 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
 
     /// <inheritdoc/>
     public ulong Term => _channel.Term;
+
+    /// <summary>The term of the mount's leader or, while it has none, of the current election.</summary>
+    public ulong CurrentTerm => _connector.Leader is null ? Math.Max(Term, _voter?.Term ?? 0) : Term;
 
     /// <summary>Whether the most recently greeted leader enforces share modes across nodes.</summary>
     public bool HasShareModes => _channel.HasShareModes;
@@ -262,6 +265,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
         _leadership.Stop("the node is shutting down");
         await _leadership.Ended;
         await _recording;
+        await _parts.Exits.StopAsync();
         await _mount.DisposeAsync();
         _voter?.Dispose();
         await _parts.Network.DisposeAsync();

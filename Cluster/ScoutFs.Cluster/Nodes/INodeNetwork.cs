@@ -48,12 +48,35 @@ public interface INodeNetwork : IAsyncDisposable
     ValueTask<FsError> ConnectToLinuxAsync(
         LeaderChannel mount, QuorumSlot leader, CancellationToken cancellationToken);
 
+    /// <summary>Whether this node offers other nodes a port for <see cref="ProbeAsync"/>.</summary>
+    bool IsProbed => false;
+
+    /// <summary>Whether a mount offers a port for probes that has accepted a connection from this node. Kernel-module
+    /// nodes and earlier releases offer none.</summary>
+    bool CanProbe(ulong rid) => false;
+
+    /// <summary>Finds out within two seconds whether a mount's host still accepts connections for it.</summary>
+    Task<ProbeResult> ProbeAsync(ulong rid) => Task.FromResult(ProbeResult.NoAnswer);
+
     /// <summary>Waits briefly for quorum messages in flight. Without a leader's resignation, the other voters would
     /// wait for the heartbeat timeout.</summary>
     Task DrainAsync() => Task.CompletedTask;
 
     /// <summary>Closes all connections and stops sending and receiving.</summary>
     void Close();
+}
+
+/// <summary>How a mount's host responds to a connection attempt.</summary>
+public enum ProbeResult
+{
+    /// <summary>It is down or unreachable, or it drops connections to closed ports.</summary>
+    NoAnswer,
+
+    /// <summary>A process listens, though it may be paused or overloaded.</summary>
+    Accepted,
+
+    /// <summary>No process listens, or a firewall rejects the connection.</summary>
+    Refused,
 }
 
 /// <summary>Receives a node's incoming traffic. Only methods that return a task may wait.</summary>

@@ -1,5 +1,6 @@
 using System;
 using System.Linq;
+using System.Runtime.CompilerServices;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Cluster.Quorum;
@@ -29,6 +30,7 @@ internal sealed class LeaderConnector : IDisposable
     private volatile TaskCompletionSource? _connected;
     private long? _lostAt;
     private volatile int _leaderNr = -1;
+    private volatile StrongBox<QuorumLeader>? _sought;
 
     /// <summary>Creates the connector for a mount's channel.</summary>
     public LeaderConnector(NodeContext parts, LeaderChannel channel)
@@ -53,6 +55,13 @@ internal sealed class LeaderConnector : IDisposable
 
     /// <summary>Slot of the leader that the mount is connected to; null while disconnected. Thread-safe.</summary>
     public QuorumSlot? Leader => _leaderNr is >= 0 and var nr ? _records.Slots.First(slot => slot.Nr == nr) : null;
+
+    /// <summary>The user-mode leader that the quorum blocks name, while the mount is not connected to it; otherwise
+    /// null. Thread-safe.</summary>
+    public QuorumLeader? Unreachable => _leaderNr < 0 ? _sought?.Value : null;
+
+    /// <summary>Whether the mount has had a user-mode leader and is now disconnected. Thread-safe.</summary>
+    public bool HasLostLeader => _leaderNr < 0 && _channel.Term != 0 && !IsLinux && !_channel.IsExiting;
 
     /// <summary>Connects and reconnects until it is canceled or the mount is isolated.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -100,10 +109,12 @@ internal sealed class LeaderConnector : IDisposable
             : await FindObstacleAsync(snapshot, cancellationToken);
         if (obstacle.Length > 0 || !snapshot.TryFindLeader(out var leader))
         {
+            _sought = null;
             _parts.Waiting(obstacle);
             return null;
         }
 
+        _sought = leader.IsInCluster ? new(leader) : null;
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _connected = connected;
         _channel.IsLedByLinux = !leader.IsInCluster;

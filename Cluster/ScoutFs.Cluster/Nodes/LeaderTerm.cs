@@ -35,6 +35,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
     // When each recorded mount was first seen. Replaced as a whole, never modified.
     private volatile Dictionary<ulong, long> _seen = [];
+    private volatile bool _hasMissingMounts = true;
 
     /// <summary>Creates the term; nothing is read yet.</summary>
     /// <param name="parts">The node.</param>
@@ -48,7 +49,11 @@ internal sealed class LeaderTerm : IAsyncDisposable
         {
             Broken = End,
             Damaged = damaged,
-            Greeted = rid => parts.Fencing.OnAlive(rid, TimeSpan.Zero),
+            Greeted = rid =>
+            {
+                parts.Fencing.OnAlive(rid, TimeSpan.Zero);
+                parts.Exits.OnAlive(rid);
+            },
             MayHaveLinux = () => parts.Admission.MayHaveLinux,
         };
     }
@@ -68,6 +73,9 @@ internal sealed class LeaderTerm : IAsyncDisposable
 
     /// <summary>Completes with the reason when the leader cannot continue.</summary>
     public Task<string> Ended => _ended.Task;
+
+    /// <summary>Whether a recorded mount is not connected to this leader. Thread-safe.</summary>
+    public bool HasMissingMounts => _hasMissingMounts;
 
     /// <summary>Time since a mount joined this leader.</summary>
     public TimeSpan AgeOf(ulong rid) => _seen.TryGetValue(rid, out long at) ? _parts.Time.GetElapsedTime(at) : default;
@@ -157,7 +165,8 @@ internal sealed class LeaderTerm : IAsyncDisposable
                 return (FsError.Exists, []);
             _quorumAtStart = snapshot;
             var former = snapshot.FindOldLeaders(_parts.Rid, _term);
-            bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot))
+            bool mayEnd = former.Any(leader => !_parts.Fencing.IsDead(leader.Rid) && !IsSilent(leader.Slot)
+                    && !_parts.Exits.HasExited(leader.Rid))
                 && _parts.Time.GetElapsedTime(start) < _parts.Timing.StepDown;
             if (!mayEnd)
             {
@@ -209,7 +218,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             Func<ulong, bool> isDead = waited >= _parts.Timing.ConfirmedRecovery
                 ? _parts.Fencing.IsDead
                 : _parts.Fencing.IsProvenDead;
-            foreach (ulong rid in missing.Where(rid => isLate || isDead(rid)))
+            foreach (ulong rid in missing.Where(rid => isLate || isDead(rid) || HasExited(rid)))
                 StartRemoval(rid, FenceReason.MissedRecovery);
             if (!await DelayAsync(_parts.Timing.LivenessPollInterval))
                 return;
@@ -230,6 +239,7 @@ internal sealed class LeaderTerm : IAsyncDisposable
             if (!rids.All(_seen.ContainsKey))
                 _seen = rids.ToDictionary(rid => rid, rid => _seen.GetValueOrDefault(rid, _parts.Time.GetTimestamp()));
             var missing = rids.Where(rid => !Sessions!.IsConnected(rid) && !recovering.Contains(rid)).ToHashSet();
+            _hasMissingMounts = !rids.All(Sessions!.IsConnected);
 
             // A confirmation may have crossed the mount's greeting.
             foreach (ulong rid in rids.Where(Sessions!.IsConnected))
@@ -239,10 +249,35 @@ internal sealed class LeaderTerm : IAsyncDisposable
             foreach (ulong rid in missing)
             {
                 _ = absent.TryAdd(rid, _parts.Time.GetTimestamp());
-                if (_parts.Fencing.IsDead(rid) || _parts.Time.GetElapsedTime(absent[rid]) >= _parts.Timing.Reconnect)
+                bool isLate = _parts.Time.GetElapsedTime(absent[rid]) >= _parts.Timing.Reconnect;
+                if (isLate || _parts.Fencing.IsDead(rid) || HasExited(rid))
                     StartRemoval(rid, FenceReason.LostConnection);
             }
         }
+    }
+
+    // Reports the exit of a mount once, because its removal starts right afterward.
+    private bool HasExited(ulong rid)
+    {
+        var clients = Leader!.Commit.Stable.Clients;
+        ulong[] missing = [.. clients.Keys.Where(one => !Sessions!.IsConnected(one))];
+        lock (_mutex)
+            missing = [.. missing.Except(_leaving)];
+        if (!missing.Contains(rid))
+            return false;
+
+        // A mount without a slot cannot show through the disk that it runs. If others are missing too, a firewall is
+        // the likelier cause.
+        if (missing.Length > 1 && (clients[rid].Flags & MountedClient.FlagQuorum) == 0)
+        {
+            _parts.Exits.OnAlive(rid);
+            return false;
+        }
+
+        if (!_parts.Exits.HasExited(rid))
+            return false;
+        ReportRecovery($"the process of mount {rid:x16} has exited");
+        return true;
     }
 
     // With two slots the other node can elect itself unnoticed, then crash before it fences this leader or steps down.

@@ -8,8 +8,11 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Cluster.Nodes;
 
 /// <summary>Dependencies shared by all components of a node.</summary>
-internal sealed record NodeContext
+internal sealed class NodeContext
 {
+    /// <summary>Creates the context.</summary>
+    public NodeContext() => Exits = new ExitDetector(this);
+
     /// <summary>Mount ID.</summary>
     public required ulong Rid { get; init; }
 
@@ -58,6 +61,9 @@ internal sealed record NodeContext
     /// <summary>Counters of the node.</summary>
     public required Counters Counters { get; init; }
 
+    /// <summary>Detects mounts whose processes have exited.</summary>
+    public ExitDetector Exits { get; }
+
     /// <summary>Opens a separate accessor for the quorum blocks, so that readers never block the voter.</summary>
     public QuorumRecords OpenRecords() => new(Meta.Open(), Super);
 }
@@ -85,6 +91,10 @@ public sealed record NodeTiming
 
     /// <summary>How long a disconnected mount has to reconnect before it is fenced.</summary>
     public TimeSpan Reconnect { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>How long a mount's host must refuse connections before its process counts as exited, 1..60 s. A node
+    /// that restarts within this time vouches for its former mount before a fence begins.</summary>
+    public TimeSpan Exit { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Interval of checks whether an awaited mount is dead.</summary>
     public TimeSpan LivenessPollInterval { get; init; } = TimeSpan.FromMilliseconds(200);

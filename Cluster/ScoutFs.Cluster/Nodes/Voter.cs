@@ -29,7 +29,16 @@ internal sealed class Voter : IDisposable
     // After this long without sending, reread the slots: a kernel-module node may have replaced a user-mode one.
     private static readonly TimeSpan SlotRecheckAfter = TimeSpan.FromSeconds(2);
 
+    // Longer than the heartbeat interval, so that the voter wakes up only when a heartbeat is missing.
+    private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(150);
+
+    // Well below the shortest exit timeout.
+    private static readonly TimeSpan PulseInterval = TimeSpan.FromMilliseconds(250);
+
+    private static readonly TimeSpan ElectionReportInterval = TimeSpan.FromMinutes(1);
+
     private readonly NodeContext _parts;
+    private readonly LeaderConnector _connector;
     private readonly IVoterThread _thread;
     private readonly QuorumRecords _records;
     private readonly LinuxSlots _linux;
@@ -42,6 +51,10 @@ internal sealed class Voter : IDisposable
     private bool _hasYielded;
     private TimeSpan _lastSent;
     private QuorumMessage? _lastOfLeader;
+    private TimeSpan? _electionReportedAt;
+    private ulong _exitedTerm;
+    private TimeSpan? _pulseDue;
+    private Task _pulse = Task.CompletedTask;
 
     // Guarded by _mutex.
     private readonly Lock _mutex = new();
@@ -54,9 +67,10 @@ internal sealed class Voter : IDisposable
     private bool _isIsolated;
 
     /// <summary>Creates the voter of a slot.</summary>
-    public Voter(NodeContext parts, Leadership leadership, QuorumSlot slot)
+    public Voter(NodeContext parts, Leadership leadership, LeaderConnector connector, QuorumSlot slot)
     {
         _parts = parts;
+        _connector = connector;
         _thread = parts.Network.VoterThread ?? new SharedVoterThread(parts.Time);
         _leadership = leadership;
         _slot = slot;
@@ -76,6 +90,9 @@ internal sealed class Voter : IDisposable
 
     /// <summary>Role in the current term, for status output.</summary>
     public QuorumRole Role => _member.Role;
+
+    /// <summary>Current term, for status output.</summary>
+    public ulong Term => _member.Term;
 
     /// <summary>The error that stopped the voter before unmount; None if there was none.</summary>
     public FsError Fault { get; private set; }
@@ -160,6 +177,7 @@ internal sealed class Voter : IDisposable
         await CarryOutAsync(successor: null);
         while (!_member.IsEnded)
         {
+            WatchLeader();
             var message = TakeMessage();
             if (message is null && _member.Role != QuorumRole.Leader && Now > _member.Deadline)
             {
@@ -182,9 +200,58 @@ internal sealed class Voter : IDisposable
                 _member.Step(message, _leadership.Status, Now, _effects);
             ReportElection(message, role, term);
             await CarryOutAsync(successor);
-            if (!_member.IsEnded)
-                await SleepAsync();
+            if (_member.IsEnded)
+                break;
+            Pulse();
+            await SleepAsync();
         }
+
+        await _pulse;
+    }
+
+    // Every voter watches, also as a candidate: whichever wins need not wait for the former leader to step down.
+    private void WatchLeader()
+    {
+        if (_connector.Unreachable is not { } leader || leader.Rid == _parts.Rid)
+            return;
+        bool isHeard;
+        lock (_mutex)
+            isHeard = _parts.Time.GetElapsedTime(_heard[leader.Slot.Nr]) < Tick;
+        if (isHeard && _lastOfLeader?.Term == leader.Term && _member.Term == leader.Term)
+        {
+            _parts.Exits.OnAlive(leader.Rid);
+            return;
+        }
+
+        bool hasExited = false;
+        _thread.RunDetached(() => hasExited = _parts.Exits.HasExited(leader.Rid));
+        if (!hasExited || leader.Term != _member.Term || leader.Term == _exitedTerm)
+            return;
+        _exitedTerm = leader.Term;
+        _member.OnLeaderExited(leader.Slot.Nr, Now);
+    }
+
+    // Shows through the disk that this process is running, in case a firewall makes its port look closed. The write is
+    // not awaited, so that a slow disk does not delay heartbeats.
+    private void Pulse()
+    {
+        if (!_parts.Network.IsProbed || !(_connector.HasLostLeader || _leadership.Term?.HasMissingMounts == true))
+        {
+            _pulseDue = null;
+            return;
+        }
+
+        _pulseDue ??= Now + PulseInterval;
+        if (Now < _pulseDue || !_pulse.IsCompleted)
+            return;
+        _pulseDue = Now + PulseInterval;
+        _pulse = PulseAsync(_member.Term);
+    }
+
+    private async Task PulseAsync(ulong term)
+    {
+        using var records = _parts.OpenRecords();
+        _ = await records.WriteAsync(_slot.Nr, _parts.Rid, QuorumEventKind.Term, term, Now);
     }
 
     // Called after a step, with the role and term from before it.
@@ -192,10 +259,22 @@ internal sealed class Voter : IDisposable
     {
         if (message is { Kind: QuorumMessageKind.Heartbeat or QuorumMessageKind.Resignation })
             _lastOfLeader = message;
-        if (_member.Term == term || _member.Role == QuorumRole.Follower)
+
+        // Without a majority, elections repeat indefinitely.
+        if (role == QuorumRole.Leader || (message?.Kind == QuorumMessageKind.Heartbeat && message.Value.Term >= term))
+            _electionReportedAt = null;
+        if (_member.Term == term || _member.Role == QuorumRole.Follower
+            || Now - _electionReportedAt < ElectionReportInterval)
+        {
             return;
+        }
+
+        // The interval starts with the first election that does not follow a leader.
+        if (_lastOfLeader?.Term != term)
+            _electionReportedAt = Now;
         string reason = _lastOfLeader switch
         {
+            _ when term != 0 && term == _exitedTerm => "the process of the leader has exited",
             { Kind: QuorumMessageKind.Resignation } last when last.Term == term =>
                 $"the leader in slot {last.From} stepped down",
             { } last when last.Term == term => $"the heartbeats of the leader in slot {last.From} timed out",
@@ -266,6 +345,8 @@ internal sealed class Voter : IDisposable
             left = Timeout.InfiniteTimeSpan;
         else if (left < TimeSpan.Zero)
             left = TimeSpan.Zero;
+        else if (left > Tick)
+            left = Tick;
         _ = _timer.Change(left, Timeout.InfiniteTimeSpan);
         await sleep;
         bool hasStalled = Now - _member.Deadline > StallThreshold;
@@ -363,6 +444,7 @@ internal sealed class Voter : IDisposable
     // Retry transient errors: if one failed flush stopped each voter permanently, no leader could be elected.
     private async ValueTask<FsError> RecordAsync(QuorumEventKind kind, ulong term)
     {
+        await _pulse;
         for (int attempt = 1; ; attempt++)
         {
             var error = await _records.WriteAsync(_slot.Nr, _parts.Rid, kind, term, Now);

@@ -27,8 +27,8 @@ public enum QuorumRole
 /// <para>If a record cannot be written, the driver calls <see cref="Fail"/>. The member then stops its server and never
 /// sends again.</para>
 /// <para>Invariants: 1. The term never decreases. 2. The member casts at most one vote per term, including for itself,
-/// and none in the term found at startup, in which a previous mount may have voted. 3. A server runs only in the term
-/// it was elected for. 4. FENCE is recorded only once the server is up.</para>
+/// and none up to the highest term at startup, in which a previous mount may have voted. 3. A server runs only in the
+/// term it was elected for. 4. FENCE is recorded only once the server is up.</para>
 /// </remarks>
 public sealed class QuorumMember
 {
@@ -59,6 +59,7 @@ public sealed class QuorumMember
     private int _lostElections;
     private long _heartbeats;
     private int _votedFor = -1;
+    private ulong _startTerm;
     private ulong _serverTerm;
     private bool _isServerStopping;
     private bool _isFenceRecorded;
@@ -122,10 +123,14 @@ public sealed class QuorumMember
     /// <param name="effects">Receives the effects.</param>
     public void Start(QuorumSnapshot snapshot, TimeSpan now, QuorumEffects effects)
     {
-        Term = snapshot.MaxTerm;
+        // A node that was partitioned has recorded the terms of its lost elections. A member that adopted one of them
+        // would ignore the leader's heartbeats, and then depose it.
+        bool hasLeader = snapshot.TryFindLeader(out var leader);
+        _startTerm = snapshot.MaxTerm;
+        Term = hasLeader ? leader.Term : _startTerm;
         _votedFor = _slot;
-        Deadline = now + (snapshot.TryFindLeader(out _) ? HeartbeatTimeout : NextElectionTimeout());
-        effects.Persist(QuorumEventKind.Begin, Term);
+        Deadline = now + (hasLeader ? HeartbeatTimeout : NextElectionTimeout());
+        effects.Persist(QuorumEventKind.Begin, _startTerm);
     }
 
     /// <summary>Runs one iteration: handles the message or timeout, counts votes, reconciles the server, then sends
@@ -184,6 +189,15 @@ public sealed class QuorumMember
         Deadline = now + NextElectionTimeout();
     }
 
+    /// <summary>Stops waiting for the heartbeats of a leader whose process has exited.</summary>
+    /// <param name="slot">The leader's slot.</param>
+    /// <param name="now">Monotonic time.</param>
+    public void OnLeaderExited(int slot, TimeSpan now)
+    {
+        if (Role == QuorumRole.Follower && now + PrecedenceAfter(slot) < Deadline)
+            Deadline = now + PrecedenceAfter(slot);
+    }
+
     /// <summary>Transfers leadership: stops the server, then sends the resignation only to the successor, so that it
     /// starts an election first. Does nothing unless this member is the leader.</summary>
     /// <param name="successor">The successor's slot.</param>
@@ -231,7 +245,7 @@ public sealed class QuorumMember
             _counters.Add(Counter.QuorumTermFollower);
             Follow();
             Term = message.Term;
-            _votedFor = -1;
+            _votedFor = Term > _startTerm ? -1 : _slot;
             _heartbeats = 0;
             Deadline = now + (isHeartbeat ? HeartbeatTimeout : NextElectionTimeout());
             effects.Persist(QuorumEventKind.Term, Term);
@@ -275,7 +289,7 @@ public sealed class QuorumMember
         Role = QuorumRole.Candidate;
         _lostElections++;
         _heartbeats = 0;
-        Term = Math.Max(Term, RecordedTerm) + 1;
+        Term = Math.Max(Math.Max(Term, _startTerm), RecordedTerm) + 1;
         _votes = (ushort)(1 << _slot);
         _votedFor = _slot;
         effects.Persist(QuorumEventKind.Term, Term);

@@ -21,6 +21,9 @@ namespace ScoutFs.Service.Clusters;
 /// <summary>Mounts a volume in cluster mode.</summary>
 internal static class ClusterMount
 {
+    // After an election, mounts must first notice that their leader has failed.
+    private static readonly TimeSpan LeaderSearchTime = TimeSpan.FromSeconds(10);
+
     /// <summary>Creates the node's network, which listens at its quorum slot.</summary>
     /// <param name="plan">What to mount.</param>
     /// <param name="meta">Metadata device; only read.</param>
@@ -77,7 +80,13 @@ internal static class ClusterMount
             Waiting = waiting,
             Joining = joining,
             Report = change => Log(log, change),
-            Timing = new NodeTiming { Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs) },
+            Timing = new NodeTiming
+            {
+                Heartbeat = TimeSpan.FromMilliseconds(plan.Options.HeartbeatTimeoutMs),
+                Exit = TimeSpan.FromMilliseconds(plan.Options.ExitTimeoutMs),
+                Reconnect = TimeSpan.FromMilliseconds(plan.Options.ReconnectTimeoutMs),
+                Recovery = TimeSpan.FromMilliseconds(plan.Options.ReconnectTimeoutMs) + LeaderSearchTime,
+            },
         };
         var refusal = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         network.FenceRefused = message => refusal.TrySetResult(message);

@@ -21,7 +21,7 @@ internal static class ClusterStatusText
         {
             Role = (node ?? joining)?.Role?.ToString().ToLowerInvariant() ?? "",
             IsLeading = node?.IsLeading ?? false,
-            Term = node?.Term ?? 0,
+            Term = (node ?? joining)?.CurrentTerm ?? 0,
             LeaderFault = node?.LeaderFault ?? "",
             Locks = (ulong)(node?.Mount.Locks.Count ?? 0),
             LockWaits = (ulong)(node?.Mount.Locks.WaitingCount ?? 0),

@@ -84,6 +84,16 @@ internal static class NodeOptionTable
             options => options.Fence == FenceKind.Program ? (ulong)options.FenceBootWaitSec : null,
             "seconds that the fence program spares hosts that may still be booting after a cluster restart"),
         NodeOption.Number(
+            "exit_timeout_ms", 1000, 60_000,
+            (options, value) => options with { ExitTimeoutMs = (int)value },
+            options => options.IsCluster ? (ulong)options.ExitTimeoutMs : null,
+            "time that a node whose daemon has exited gets to restart before it is fenced"),
+        NodeOption.Number(
+            "reconnect_timeout_ms", 5000, 600_000,
+            (options, value) => options with { ReconnectTimeoutMs = (int)value },
+            options => options.IsCluster ? (ulong)options.ReconnectTimeoutMs : null,
+            "time that a disconnected mount gets to reconnect to this leader before it is fenced"),
+        NodeOption.Number(
             "ino_alloc_per_lock", 1, 1024,
             (options, value) => options.WithEngine(engine => engine with { InoAllocPerLock = value }),
             options => options.Engine.InoAllocPerLock,

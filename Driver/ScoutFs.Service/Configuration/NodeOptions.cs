@@ -69,6 +69,12 @@ internal sealed record NodeOptions
     /// <summary>How long the fence program spares hosts that may still be booting after a cluster restart.</summary>
     public int FenceBootWaitSec { get; init; } = 60;
 
+    /// <summary>How long the host of a node must refuse connections before the node is fenced.</summary>
+    public int ExitTimeoutMs { get; init; } = 2000;
+
+    /// <summary>How long this node, as the leader, waits for a disconnected mount before it fences it.</summary>
+    public int ReconnectTimeoutMs { get; init; } = 20_000;
+
     /// <summary>Metadata device, or null.</summary>
     public string? MetaPath { get; init; }
 

@@ -124,11 +124,7 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         {
             FenceWait[] reported;
             lock (_mutex)
-            {
-                reported = [.. _reported.Values.Where(report => _time.GetElapsedTime(report.At) < FenceLedger.Lease)
-                    .SelectMany(static report => report.Waits)];
-            }
-
+                reported = [.. ReportedWaits()];
             return [.. OwnPending.Concat(reported.Where(NeedsFence)).OrderByDescending(static wait => wait.IsWanted)
                 .DistinctBy(static wait => wait.Request.Rid).OrderBy(static wait => wait.Since)];
         }
@@ -253,7 +249,10 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
             Evict(Retention);
             if (!_works.TryGetValue(request.Rid, out work))
             {
-                work = new Work(new FenceWait(request, _time.GetUtcNow(), 0, ""));
+                // The wait began when the first leader requested the fence.
+                var since = ReportedWaits().Where(wait => wait.Request.Rid == request.Rid)
+                    .Select(static wait => wait.Since).Append(_time.GetUtcNow()).Min();
+                work = new Work(new FenceWait(request, since, 0, ""));
                 _works.Add(request.Rid, work);
                 _log.Fencing(request.Rid, work.Wait.Address, TextOf(request.Reason));
             }
@@ -267,6 +266,10 @@ internal sealed class FenceCoordinator : IFencing, IAsyncDisposable
         _ = RunAsync(work);
         return work;
     }
+
+    // The caller holds _mutex.
+    private IEnumerable<FenceWait> ReportedWaits() => _reported.Values
+        .Where(report => _time.GetElapsedTime(report.At) < FenceLedger.Lease).SelectMany(static report => report.Waits);
 
     // The caller holds _mutex.
     private void Evict(TimeSpan age)

@@ -182,7 +182,7 @@ internal sealed class FenceExchange : IAsyncDisposable
 
     private FenceReport CreateReport()
     {
-        var report = new FenceReport { Rid = _rid, Fence = _network.Fence };
+        var report = new FenceReport { Rid = _rid, Fence = _network.Fence, ProbePort = (uint)_network.ProbePort };
         foreach (var claim in _fences.Ledger.Announced)
         {
             if (claim.Kind == DeathClaimKind.Vouch)

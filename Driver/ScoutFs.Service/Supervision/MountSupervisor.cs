@@ -58,7 +58,12 @@ internal sealed class MountSupervisor
             string? reason = await ServeAsync(stop, force);
             if (reason is null || stop.IsCancellationRequested || FirstMount?.TrySetResult(new(reason)) == true)
                 return;
+
+            // A cluster node must be back within exit_timeout_ms, or it is fenced.
+            bool isUrgent = backoff.IsSettled;
             var delay = backoff.Next();
+            if (isUrgent)
+                delay = TimeSpan.Zero;
             _log.VolumeFailed(_volume, reason, delay);
             if (!await _time.DelayAsync(delay, stop))
                 return;

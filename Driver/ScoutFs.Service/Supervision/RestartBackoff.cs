@@ -18,10 +18,13 @@ internal sealed class RestartBackoff(TimeProvider time)
     private long _lastFailure = time.GetTimestamp();
     private int _index = -1;
 
+    /// <summary>Whether the process has not failed for so long that it is not failing in a loop.</summary>
+    public bool IsSettled => time.GetElapsedTime(_lastFailure) >= ResetTime;
+
     /// <summary>Records a failure and returns the delay.</summary>
     public TimeSpan Next()
     {
-        _index = time.GetElapsedTime(_lastFailure) >= ResetTime ? 0 : Math.Min(_index + 1, Delays.Length - 1);
+        _index = IsSettled ? 0 : Math.Min(_index + 1, Delays.Length - 1);
         _lastFailure = time.GetTimestamp();
         return Delays[_index];
     }

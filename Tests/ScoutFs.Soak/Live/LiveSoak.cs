@@ -17,6 +17,7 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
     private const int SigKill = 9;
     private const int SigCont = 18;
     private const int SigStop = 19;
+    private const string SharedProbe = "probe";
 
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(2);
@@ -64,7 +65,7 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
     }
 
     // Something that needs a leader; returns how long it took, or null when it failed.
-    private static TimeSpan? Probe(LiveMachine machine)
+    private static TimeSpan? Probe(LiveMachine machine, string? name = null)
     {
         var watch = Stopwatch.StartNew();
         TimeSpan? took = null;
@@ -72,7 +73,8 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
         {
             try
             {
-                using var file = new FileStream($"{machine.Root}/{machine.Name}/probe", FileMode.Append);
+                string path = $"{machine.Root}/{name ?? $"{machine.Name}/probe"}";
+                using var file = new FileStream(path, FileMode.Append);
                 file.WriteByte(0);
                 file.Flush(flushToDisk: true);
                 took = watch.Elapsed;
@@ -194,7 +196,7 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
         victim.IsDisturbed = fault is not (LiveFault.Move or LiveFault.Restart or LiveFault.RestartOther);
         var wait = fault switch
         {
-            LiveFault.Kill or LiveFault.KillOther => Silence(() => victim.Signal(SigKill), undo: null),
+            LiveFault.Kill or LiveFault.KillOther => Kill(),
             LiveFault.Cut or LiveFault.CutOther => Silence(() => victim.Plug(false), () => victim.Plug(true)),
             LiveFault.Pause or LiveFault.PauseOther =>
                 Silence(() => victim.Signal(SigStop), () => victim.Signal(SigCont)),
@@ -207,19 +209,28 @@ internal sealed class LiveSoak(LiveSoakOptions options, string place)
             Restart(victim);
         victim.IsDisturbed = false;
         string what = $"{fault} {victim.Name}, which {(goesOn ? "went on" : "mounted again")}";
-        if (!isLeader)
+        if (!isLeader && fault != LiveFault.KillOther)
             return what;
         _waits.Add((fault, wait.TotalSeconds));
-        return Invariant($"{what}; {other.Name} waited {wait.TotalSeconds:f2} s beside the heartbeat timeout");
+        string excluded = fault is LiveFault.Cut or LiveFault.Pause ? " beside the heartbeat timeout" : "";
+        return Invariant($"{what}; {other.Name} waited {wait.TotalSeconds:f2} s{excluded}");
+
+        // The other node needs a lock that the victim holds.
+        TimeSpan Kill()
+        {
+            _ = Probe(victim, SharedProbe);
+            victim.Signal(SigKill);
+            return Probe(other, SharedProbe)!.Value;
+        }
 
         // A leader stays away until it is replaced, others for a moment or until they are fenced.
-        TimeSpan Silence(Action begin, Action? undo)
+        TimeSpan Silence(Action begin, Action undo)
         {
             begin();
             var took = isLeader ? Probe(other)!.Value - LiveMachine.HeartbeatTimeout : default;
-            if (!isLeader && undo is not null)
+            if (!isLeader)
                 Thread.Sleep(_prng.NextInt32(4) == 0 ? 30_000 : _prng.NextInt32(6000));
-            undo?.Invoke();
+            undo();
             return took;
         }
     }

@@ -162,7 +162,7 @@ internal sealed class ManualHost : ILiveHost, IDisposable
         _inside?.Dispose();
     }
 
-    // Restart=on-failure, RestartSec=5, RestartPreventExitStatus=64. The node dies with this thread.
+    // Restart=on-failure, 5 s after a failed mount, RestartPreventExitStatus=64. The node dies with this thread.
     private void Manage()
     {
         string enabled = $"{_folder}/etc/unit";

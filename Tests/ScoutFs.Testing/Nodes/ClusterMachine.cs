@@ -144,6 +144,7 @@ public sealed class ClusterMachine(ClusterOptions options)
             {
                 SkewPerMille = options.HasFaults ? 100 : 0,
                 HasFenceReports = options.HasAdministrator,
+                Network = { HasProbes = _prng.Fork("probes").NextInt32(4) != 0 },
             };
             Callers =
             [
@@ -394,8 +395,13 @@ public sealed class ClusterMachine(ClusterOptions options)
                         _ = living.FirstOrDefault(static member => member.Node!.IsLeading)?.Node!
                             .HandOverAsync(other.Slot, default).AsTask();
                         break;
-                    case 0 or 1:
-                        World.Kill(one);
+                    case var kind and (0 or 1):
+                        World.Kill(one, isHostUp: kind == 1);
+                        break;
+                    case 3 when one != other:
+                        World.Note($"a firewall rejects {one.Name} for {length}");
+                        World.Network.Reject(one.Network);
+                        await Task.Delay(length, World.Time);
                         break;
                     case 2 or 3:
                         World.Note($"connections of {one.Name} break");

@@ -213,12 +213,20 @@ public sealed class ClusterWorld
     }
 
     /// <summary>Kills a node: its machine falls silent at once.</summary>
-    public void Kill(ClusterMember member)
+    public void Kill(ClusterMember member) => Kill(member, isHostUp: false);
+
+    /// <summary>Kills a node.</summary>
+    /// <param name="member">The node.</param>
+    /// <param name="isHostUp">Only its process dies, so its connections close and its port refuses new ones.</param>
+    public void Kill(ClusterMember member, bool isHostUp)
     {
-        Note($"{member.Name} is killed");
+        Note($"{member.Name} is killed{(isHostUp ? ", its host stays up" : "")}");
         member.Meta.Kill();
         member.Data.Kill();
-        Network.Kill(member.Network);
+        if (isHostUp)
+            member.Network.Close();
+        else
+            Network.Kill(member.Network);
         member.IsKilled = true;
         member.EndGone("killed");
     }

@@ -32,6 +32,7 @@ public sealed class SimNetwork
     private readonly Prng _prng;
     private readonly List<SimPeer> _peers = [];
     private readonly HashSet<(SimPeer From, SimPeer To)> _cuts = [];
+    private readonly HashSet<SimPeer> _rejected = [];
 
     /// <summary>Creates a network without nodes.</summary>
     public SimNetwork(SimScheduler scheduler, Prng prng)
@@ -67,6 +68,19 @@ public sealed class SimNetwork
     /// <summary>How long the handshake of a connection takes; a caller that gives up earlier gets none.</summary>
     public TimeSpan Handshake { get; set; }
 
+    /// <summary>User-mode nodes offer ports for probes; otherwise they behave like an earlier release.</summary>
+    public bool HasProbes { get; set; }
+
+    /// <summary>A firewall resets a node's connections and refuses new ones in both directions, until
+    /// <see cref="Heal"/>.</summary>
+    public void Reject(SimPeer node)
+    {
+        _ = _rejected.Add(node);
+        CutOff(node);
+        foreach (var link in node.Links.Where(link => !link.Connects(node, node)).ToArray())
+            link.Close();
+    }
+
     /// <summary>Ends all connections of a node; new ones can be made.</summary>
     public void Break(SimPeer node)
     {
@@ -98,6 +112,7 @@ public sealed class SimNetwork
     public void Heal()
     {
         _cuts.Clear();
+        _rejected.Clear();
         foreach (var link in _peers.SelectMany(peer => peer.Links).Distinct().ToArray())
             link.Resume();
     }
@@ -110,6 +125,25 @@ public sealed class SimNetwork
     }
 
     internal bool Passes(SimPeer from, SimPeer to) => !_cuts.Contains((from, to)) && from.IsThere && to.IsThere;
+
+    internal bool IsRejected(SimPeer from, SimPeer to) =>
+        from != to && (_rejected.Contains(from) || _rejected.Contains(to));
+
+    internal SimPeer? FindProbed(ulong rid) =>
+        _peers.Find(peer => peer.IsProbed && peer.Receiver is ClusterNode node && node.Rid == rid);
+
+    internal ProbeResult Probe(SimPeer from, SimPeer to)
+    {
+        if (IsRejected(from, to))
+            return ProbeResult.Refused;
+        var listener = to.Slot is { } slot ? Find(slot) : to.IsThere ? to : null;
+        var host = listener ?? to;
+        if (host.IsDead || _cuts.Contains((from, host)) || _cuts.Contains((host, from)))
+            return ProbeResult.NoAnswer;
+        if (listener is { IsLinux: true, IsLeading: true })
+            Violation ??= $"slot {from.Slot?.Nr} probes a leader with the Linux module";
+        return listener is null ? ProbeResult.Refused : ProbeResult.Accepted;
+    }
 
     internal long DrawDelay() => 200 + (long)_prng.NextUInt64(2000);
 
@@ -177,6 +211,9 @@ public sealed class SimPeer : INodeNetwork
     /// <inheritdoc/>
     public bool HearsLinux => true;
 
+    /// <inheritdoc/>
+    public bool IsProbed => _network.HasProbes && !IsLinux;
+
     internal bool IsLeading => Receiver?.Accept(default) is not null;
 
     internal INodeReceiver? Receiver { get; private set; }
@@ -229,7 +266,7 @@ public sealed class SimPeer : INodeNetwork
                 return;
 
             // A node that is not there refuses; over a cut nobody answers.
-            if (_network.Find(leader) is not { } peer)
+            if (_network.Find(leader) is not { } peer || _network.IsRejected(this, peer))
                 answered.TrySetResult(FsError.Io);
             else if (_network.Passes(this, peer) && _network.Passes(peer, this))
                 _ = AcceptAsync(peer);
@@ -244,6 +281,20 @@ public sealed class SimPeer : INodeNetwork
                 && await receiver.FindLinuxObstacleAsync(Address.Addr, CancellationToken.None) == "");
             answered.TrySetResult(mayTalk && TryAccept(mount, peer) ? FsError.None : FsError.Io);
         }
+    }
+
+    /// <inheritdoc/>
+    public bool CanProbe(ulong rid) => IsProbed && IsThere && _network.FindProbed(rid) is not null;
+
+    /// <inheritdoc/>
+    public Task<ProbeResult> ProbeAsync(ulong rid)
+    {
+        var result = _network.Probe(this, _network.FindProbed(rid)!);
+        var answered = new TaskCompletionSource<ProbeResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _network.Schedule(
+            result == ProbeResult.NoAnswer ? TimeSpan.FromSeconds(1.5).Ticks : _network.DrawDelay(),
+            () => answered.SetResult(result));
+        return answered.Task;
     }
 
     /// <inheritdoc/>
