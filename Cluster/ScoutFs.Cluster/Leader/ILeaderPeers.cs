@@ -7,6 +7,9 @@ namespace ScoutFs.Cluster.Leader;
 /// </remarks>
 public interface ILeaderPeers
 {
+    /// <summary>Whether a mount is currently connected.</summary>
+    bool IsConnected(ulong rid) => true;
+
     /// <summary>Drops all lock entries of a reclaimed mount and grants the requests that they blocked.</summary>
     void DropLocks(ulong rid);
 

@@ -30,6 +30,9 @@ internal sealed class MountedClients
     private bool _isEvaluating;
     private bool _evaluateAgain;
 
+    // Used by the evaluation only: a farewell waits for a disconnected member to reconnect or be reclaimed.
+    private bool _isDeferred;
+
     /// <summary>Creates the service.</summary>
     public MountedClients(
         LeaderCommit commit,
@@ -149,7 +152,7 @@ internal sealed class MountedClients
 
             var error = await EndAllowedAsync(waiting);
             FarewellError = error;
-            if (error == FsError.None)
+            if (error == FsError.None && !_isDeferred)
                 continue;
             if (error == FsError.Isolated)
                 Stop();
@@ -219,10 +222,22 @@ internal sealed class MountedClients
 
         int remaining = candidates.Count;
         int votesNeeded = QuorumMember.VotesNeeded(QuorumSlot.MaskOf(_commit.Super.QuorumConfig));
+        int absent = clients.Count(client => (client.Value.Flags & MountedClient.FlagQuorum) != 0
+            && !candidates.Contains(client.Key) && !_peers.IsConnected(client.Key));
+        _isDeferred = false;
         foreach (ulong rid in candidates)
         {
             if (members <= votesNeeded && !(remaining == members && others == 0))
                 continue;
+
+            // If the disconnected members are dead, those that stay could not elect a leader, not even to unmount.
+            int staying = members - absent - 1;
+            if (absent > 0 && staying > 0 && staying < votesNeeded)
+            {
+                _isDeferred = true;
+                continue;
+            }
+
             _ = allowed.Add(rid);
             members--;
             remaining--;

@@ -60,6 +60,9 @@ internal sealed class LeaderHandlers : ILeaderHandlers, ILeaderPeers
     public void OnFault(Exception exception) => _onFault("internal error: " + exception.Message);
 
     /// <inheritdoc/>
+    public bool IsConnected(ulong rid) => Sessions?.IsConnected(rid) == true;
+
+    /// <inheritdoc/>
     public void DropLocks(ulong rid) => Sessions?.DropLocks(rid);
 
     /// <inheritdoc/>

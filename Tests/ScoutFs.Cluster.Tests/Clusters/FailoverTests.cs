@@ -119,6 +119,22 @@ internal sealed class FailoverTests
         });
 
     [Test]
+    public void Voters_UnmountBeforeAKilledOneIsFenced_AllFinish([Values] bool isLeaderFirst) =>
+        Run(1, Victim.Voter, async (cluster, victim, others) =>
+        {
+            victim.Kill();
+            await DelayAsync(cluster, 0.1);
+            var unmounts = new List<Task<FsError>>();
+            foreach (var member in others.OrderBy(member => member.Node.IsLeading != isLeaderFirst).ToArray())
+            {
+                unmounts.Add(member.Node.UnmountAsync().AsTask());
+                await DelayAsync(cluster, 0.3);
+            }
+
+            Assert.That(await Task.WhenAll(unmounts), Is.All.EqualTo(FsError.None));
+        });
+
+    [Test]
     public void Daemon_RestartsWithinTheExitTimeout_HostIsNotPoweredOff([Values] Victim kind)
     {
         var world = new ClusterWorld(1, 3, SimLatency.Usual, new ClusterNodeOptions())
@@ -179,7 +195,7 @@ internal sealed class FailoverTests
         await DelayAsync(cluster, 35);
         Assert.That(cluster.Fences, Is.Empty);
         Assert.That(await victim.LookUpAsync("before"), Is.Not.Zero);
-        IEnumerable<ClusterEvent> events = others.Append(victim).SelectMany(static member => member.Events);
+        var events = others.Append(victim).SelectMany(static member => member.Events);
         Assert.That(events.Where(static one => one.Kind == ClusterEventKind.SteppedDown), Is.Empty);
     }
 

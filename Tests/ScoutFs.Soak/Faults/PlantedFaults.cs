@@ -67,8 +67,8 @@ internal static class PlantedFaults
             "QuorumMemberTests",
             new SourceChange(
                 Member,
-                "        Term = snapshot.MaxTerm;",
-                "        Term = PLANTED ? 0 : snapshot.MaxTerm;")),
+                "        _startTerm = snapshot.MaxTerm;",
+                "        _startTerm = PLANTED ? 0 : snapshot.MaxTerm;")),
         new(
             "H-5",
             "A node writes the quorum block of a slot that another one has taken.",
