@@ -52,7 +52,7 @@ internal sealed class TestCluster : IAsyncDisposable
         // Longer than a busy machine keeps a program from running: others would take it for dead, and end it.
         _folder,
         PlaceOf(node),
-        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000{options}");
+        $"allow_other,cluster,quorum_slot_nr={node},quorum_heartbeat_timeout_ms=10000,ino_spread_count=0{options}");
 
     /// <summary>What the nodes have logged last.</summary>
     public string ReadLog() => NodeProcess.ReadLog(_folder);

@@ -77,6 +77,7 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             Isolated = _ => OnIsolated(),
             OptionsChanged = changed => _leadership.SetLogMergeWait(changed.LogMergeWaitTimeout),
         };
+        _mount.Locks.MayHaveLinux = () => parts.Admission.MayHaveLinux;
         cut.Refused = Isolate;
         var messages = new MountMessageDispatcher(_mount);
         _channel.Attach(messages, messages);
@@ -395,7 +396,12 @@ public sealed class ClusterNode : INodeReceiver, IMountedNode
             _voting = GuardAsync(VoteAsync(_voter), "The voter");
         _seeking = GuardAsync(_connector.RunAsync(_stop.Token), "The leader connector");
         var error = await _channel.GreetAsync(cancellationToken);
-        return error == FsError.None ? await _mount.StartAsync(cancellationToken) : error;
+        if (error != FsError.None)
+            return error;
+
+        // Until the setting has been read, the mount assumes that there are kernel-module nodes.
+        await _parts.Admission.PrefetchAsync(cancellationToken);
+        return await _mount.StartAsync(cancellationToken);
     }
 
     // If the voter fails, isolate the mount: peers count every mounted member toward quorum and would wait silently for

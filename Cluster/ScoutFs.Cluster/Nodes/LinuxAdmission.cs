@@ -111,6 +111,25 @@ internal sealed class LinuxAdmission
         }
     }
 
+    /// <summary>Reads the setting for <see cref="MayHaveLinux"/>. Later checks do not rely on this read.</summary>
+    public async ValueTask PrefetchAsync(CancellationToken cancellationToken)
+    {
+        if (_hasRead || await _mutex.EnterAsync(cancellationToken) != FsError.None)
+            return;
+        try
+        {
+            _ = await ReadVolumeAsync(cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // The mount is being canceled.
+        }
+        finally
+        {
+            _mutex.Leave();
+        }
+    }
+
     /// <summary>The current setting; allows no node if it cannot be read.</summary>
     public async ValueTask<LinuxNodes> GetAsync(CancellationToken cancellationToken) =>
         (await ReadAsync(cancellationToken)).Nodes;

@@ -99,6 +99,11 @@ internal static class NodeOptionTable
             options => options.Engine.InoAllocPerLock,
             "inode numbers to use in each lock group of 1024") with { IsChangeable = true },
         NodeOption.Number(
+            "ino_spread_count", 0, 100_000,
+            (options, value) => options.WithEngine(engine => engine with { InoSpreadCount = (int)value }),
+            options => options.IsCluster ? (ulong)options.Engine.InoSpreadCount : null,
+            "empty files, and empty directories, that get a cluster lock of their own per 10 minutes"),
+        NodeOption.Number(
             "lock_idle_count", 32, 100_000,
             (options, value) => options.WithEngine(engine => engine with { LockIdleCount = (int)value }),
             options => (ulong)options.Engine.LockIdleCount,

@@ -524,7 +524,7 @@ internal sealed class ClusterNodeTests
     [Test]
     public void Overwrites_OnTwoNodesAtOnce_BothEnd([Range(1, 4)] int seed)
     {
-        var cluster = new SimCluster((ulong)seed);
+        var cluster = new SimCluster((ulong)seed) { Options = new() { Mount = new() { InoSpreadCount = 0 } } };
         cluster.Run(async () =>
         {
             await cluster.FormatAsync();

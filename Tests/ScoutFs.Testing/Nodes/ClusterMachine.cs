@@ -128,6 +128,7 @@ public sealed class ClusterMachine(ClusterOptions options)
                     DataPreallocBlocks = 16,
                     LockIdleCount = _isBusy ? 32 : 10_000,
                     InoAllocPerLock = _isBusy ? 8UL : 1024,
+                    InoSpreadCount = _prng.Fork("spread").NextInt32(3) * 8,
                     OrphanScanDelay = TimeSpan.FromSeconds(_isBusy ? 1 : 10),
                     SrchCompactDelay = TimeSpan.FromSeconds(_isBusy ? 1 : 10),
                 },

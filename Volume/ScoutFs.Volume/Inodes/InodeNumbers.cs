@@ -1,3 +1,4 @@
+using System;
 using System.Threading;
 using System.Threading.Tasks;
 using ScoutFs.Volume.Format;
@@ -13,10 +14,15 @@ public sealed class InodeNumbers : IPrerequisite
 {
     private const ulong RequestCount = 10240;
 
+    // Each request costs the leader a commit, which should not happen for every tenth inode.
+    private const ulong SpreadRequestCount = 64 * FormatConstants.LockGroupSize;
+
     private readonly Lock _gate;
     private readonly ILeader _leader;
     private ulong _next;
     private ulong _end;
+    private ulong _previous;
+    private bool _hasSpread;
     private Task<FsError>? _request;
 
     /// <summary>Creates an empty pool.</summary>
@@ -34,16 +40,27 @@ public sealed class InodeNumbers : IPrerequisite
     /// <summary>How many numbers to use in each lock group of 1024, 1..1024. May change at any time.</summary>
     public ulong PerLock { get; set; }
 
+    /// <summary>Decides when to start a new lock group early; null: never.</summary>
+    public InodeSpreading? Spreading { get; init; }
+
     /// <summary>Takes a number. If it returns false, the operation must wait on this pool as its
     /// prerequisite.</summary>
     public bool TryTake(out ulong ino)
     {
+        const ulong lastInGroup = FormatConstants.LockGroupSize - 1;
+        if (_previous != 0 && _next < _end && (_next | lastInGroup) == (_previous | lastInGroup)
+            && Spreading?.TryLeaveGroupOf(_previous) == true)
+        {
+            _next = Math.Min(_next | lastInGroup, _end - 1) + 1;
+            (_previous, _hasSpread) = (0, true);
+        }
+
         while (_next < _end && (_next & (FormatConstants.LockGroupSize - 1)) >= PerLock)
             _next = (_next | (FormatConstants.LockGroupSize - 1)) + 1;
         ino = _next;
         if (_next >= _end)
             return false;
-        _next++;
+        _previous = _next++;
         return true;
     }
 
@@ -55,16 +72,17 @@ public sealed class InodeNumbers : IPrerequisite
         {
             if (_next < _end)
                 return FsError.None;
-            request = _request ??= RequestAsync();
+            request = _request ??= RequestAsync(_hasSpread ? SpreadRequestCount : RequestCount);
+            _hasSpread = false;
         }
 
         return await request.OrCancelledAsync(cancellationToken);
     }
 
-    private async Task<FsError> RequestAsync()
+    private async Task<FsError> RequestAsync(ulong count)
     {
         await Task.Yield();
-        var (error, range) = await _leader.AllocateInodesAsync(RequestCount, CancellationToken.None);
+        var (error, range) = await _leader.AllocateInodesAsync(count, CancellationToken.None);
         lock (_gate)
         {
             _request = null;

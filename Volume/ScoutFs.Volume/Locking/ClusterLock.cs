@@ -45,6 +45,9 @@ public sealed class ClusterLock
     /// <summary>How long after the last grant the lock may be retained; zero if it may not.</summary>
     internal TimeSpan RetainFor;
 
+    /// <summary>The number of consecutive write grants for which the lock was missed, up to a limit.</summary>
+    internal byte MissCount;
+
     /// <summary>The timestamp of the grant or, during an invalidation, of its start.</summary>
     internal long Since;
 

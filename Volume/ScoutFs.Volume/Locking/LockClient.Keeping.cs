@@ -12,6 +12,10 @@ public sealed partial class LockClient
     private static readonly TimeSpan MinKept = TimeSpan.FromMilliseconds(1);
     private static readonly TimeSpan MaxKept = TimeSpan.FromMilliseconds(20);
 
+    // Between writers that keep missing a lock, the time doubles with each handoff, up to these limits.
+    private const int MaxDoublings = 3;
+    private static readonly TimeSpan MaxKeptFromWriters = TimeSpan.FromMilliseconds(64);
+
     // Time for a Linux leader to send its grant, and for the Linux mount to wake the task that waits for it.
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(5);
 
@@ -22,11 +26,30 @@ public sealed partial class LockClient
     // A direct-mapped table of recently invalidated locks. A colliding lock replaces the entry.
     private readonly (ItemKey Key, long At)[] _taken = new (ItemKey, long)[64];
 
+    /// <summary>Returns whether kernel-module nodes may share the volume. They retain no locks, so long hold times
+    /// would starve them. Called with the mount lock held.</summary>
+    public Func<bool> MayHaveLinux { get; set; } = static () => false;
+
+    /// <summary>Whether a lock is held in a mode that allows reading. Does not count as a use.</summary>
+    public bool IsReadable(in LockRange range) =>
+        _locks.TryGetValue(range.Start, out var held) && IsReadable(held.Mode);
+
+    // Readers never wait for more than the plain hold time.
+    private static int DoublingsOf(ClusterLock clusterLock) =>
+        clusterLock.Invalidations.TryPeek(out var next) && (LockMode)next.Message.NewMode == LockMode.Null
+            ? Math.Max(0, clusterLock.MissCount - 1)
+            : 0;
+
+    private bool IsWithinHoldTime(ClusterLock clusterLock) => _time.GetElapsedTime(clusterLock.Since).Ticks
+        < Math.Min(clusterLock.RetainFor.Ticks << DoublingsOf(clusterLock), MaxKeptFromWriters.Ticks);
+
     // Called on a grant. Retaining a lock for as long as its last handoff took at most doubles the other mounts' wait.
     private void AllowKeeping(ClusterLock clusterLock)
     {
         var timeout = clusterLock.GivingUp < MaxKept ? clusterLock.GivingUp : MaxKept;
         clusterLock.RetainFor = !clusterLock.IsMissed ? TimeSpan.Zero : timeout > MinKept ? timeout : MinKept;
+        bool isFoughtOver = clusterLock is { IsMissed: true, Mode: LockMode.Write } && !MayHaveLinux();
+        clusterLock.MissCount = (byte)(isFoughtOver ? Math.Min(clusterLock.MissCount + 1, MaxDoublings + 1) : 0);
         clusterLock.IsMissed = false;
         clusterLock.Since = _time.GetTimestamp();
         var (key, at) = TakenAt(clusterLock.Range.Start);
@@ -69,12 +92,8 @@ public sealed partial class LockClient
     // Called when another mount wants the lock.
     private void KeepWhileBusy(ClusterLock clusterLock)
     {
-        if (clusterLock.IsKept || clusterLock.IsInvalidating
-            || _time.GetElapsedTime(clusterLock.Since) >= clusterLock.RetainFor)
-        {
+        if (clusterLock.IsKept || clusterLock.IsInvalidating || !IsWithinHoldTime(clusterLock))
             return;
-        }
-
         clusterLock.IsKept = true;
         clusterLock.IsBusy = true;
         _ = KeepAsync(clusterLock);
@@ -82,14 +101,20 @@ public sealed partial class LockClient
 
     private async Task KeepAsync(ClusterLock clusterLock)
     {
+        long usedAt = _time.GetTimestamp();
         while (true)
         {
             await Task.Delay(MinKept, _time);
             lock (_gate)
             {
-                bool isBusy = clusterLock.IsBusy;
+                if (clusterLock.IsBusy)
+                    usedAt = _time.GetTimestamp();
+
+                // A writer's pause that is shorter than a handoff is cheaper to wait out.
+                bool isBusy = clusterLock.IsBusy
+                    || (DoublingsOf(clusterLock) > 0 && _time.GetElapsedTime(usedAt) < clusterLock.RetainFor);
                 clusterLock.IsBusy = false;
-                if (isBusy && !IsIsolated && _time.GetElapsedTime(clusterLock.Since) < clusterLock.RetainFor)
+                if (isBusy && !IsIsolated && IsWithinHoldTime(clusterLock))
                     continue;
                 clusterLock.IsKept = false;
                 StartInvalidation(clusterLock);

@@ -105,8 +105,13 @@ public sealed class Mount : ILockInvalidation, IAsyncDisposable
         Runner.AccessTimes.Rule = options.AccessTimes;
         Runner.AccessTimes.IgnoresDirectories = options.IgnoresDirectoryAccess;
         Runner.DataBlocks = (ulong)parts.DataDevice.SizeBytes / FormatConstants.SmallBlockBytes;
-        DirectoryNumbers = new InodeNumbers(_gate, parts.Leader, options.InoAllocPerLock);
-        FileNumbers = new InodeNumbers(_gate, parts.Leader, options.InoAllocPerLock);
+        int spread = parts.Shares is null ? 0 : options.InoSpreadCount;
+        InodeNumbers CreateNumbers() => new(_gate, parts.Leader, options.InoAllocPerLock)
+        {
+            Spreading = spread == 0 ? null : new InodeSpreading(_items, Locks, parts.Time, spread),
+        };
+        DirectoryNumbers = CreateNumbers();
+        FileNumbers = CreateNumbers();
         OpenInodes = new OpenInodes(_gate);
         Deletion = new InodeDeletion(this, parts.Leader);
         Deferred = new DeferredDeletions(this);

@@ -16,6 +16,10 @@ public sealed partial record MountOptions
     /// <summary>How many inode numbers to use in each lock group of 1024, 1..1024.</summary>
     public ulong InoAllocPerLock { get; init; } = 1024;
 
+    /// <summary>How many empty files, and how many empty directories, get a lock group of their own per ten minutes in
+    /// cluster mode, 0..100000.</summary>
+    public int InoSpreadCount { get; init; } = 128;
+
     /// <summary>Idle cluster locks to keep, 32..100000.</summary>
     public int LockIdleCount { get; init; } = 10_000;
 
@@ -61,6 +65,8 @@ public sealed partial record MountOptions
             return $"data_prealloc_blocks is {DataPreallocBlocks}; it must be 1..{(1UL << 52) - 1}.";
         if (InoAllocPerLock is 0 or > 1024)
             return $"ino_alloc_per_lock is {InoAllocPerLock}; it must be 1..1024.";
+        if (InoSpreadCount is < 0 or > 100_000)
+            return $"ino_spread_count is {InoSpreadCount}; it must be 0..100000.";
         if (LockIdleCount is < 32 or > 100_000)
             return $"lock_idle_count is {LockIdleCount}; it must be 32..100000.";
         if (LogMergeWaitTimeout.TotalMilliseconds is < 100 or > 60_000)
