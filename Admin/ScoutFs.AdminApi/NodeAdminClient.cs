@@ -84,6 +84,11 @@ public sealed class NodeAdminClient : IDisposable
         return _channel.ListAsync(options => _calls.WatchStatus(request, options), cancellationToken);
     }
 
+    /// <summary>Streams what the node did in each interval, until the count is reached or the node exits.</summary>
+    public IAsyncEnumerable<ActivitySample> WatchActivityAsync(
+        ActivityRequest request, CancellationToken cancellationToken) =>
+        _channel.ListAsync(options => _calls.WatchActivity(request, options), cancellationToken);
+
     /// <summary>Unmounts the volume cleanly; returns when all changes are durable.</summary>
     /// <param name="isForced">Unmounts even if files are open; the processes that use them get errors.</param>
     /// <param name="cancellationToken">Cancels the wait, but not the unmount.</param>

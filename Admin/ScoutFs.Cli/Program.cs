@@ -99,6 +99,7 @@ internal static class Program
             ReservationCommands.Create(),
             ClusterCommands.Create(),
             StatusCommand.Create(),
+            TopCommand.Create(),
             SelfTestCommand.Create(),
             DisksCommand.Create(),
             MkfsCommand.Create(),

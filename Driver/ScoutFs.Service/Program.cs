@@ -106,6 +106,8 @@ internal static class Program
         {
             if (OperatingSystem.IsWindows())
                 DriveOptions.RequirePossible(plan.Options);
+            if (plan.MetricsAddress is not null)
+                _ = new MetricsCredentials(plan.Metrics);
             return ExitCodes.Success;
         }
 

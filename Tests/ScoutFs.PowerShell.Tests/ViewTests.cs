@@ -34,6 +34,17 @@ internal sealed class ViewTests
         S:         Isolated 3.00 GB 10.00 TB 1234567              2 A device is gone.
         """)]
     [TestCase(
+        "Volumes.VolumeActivity",
+        """
+        MountPoint = 'S:'; Duration = [timespan]'0:0:2'; Operations = 900; ReadBytes = 4MB; WrittenBytes = 0
+        Processes = , 'robocopy (17)'; Locks = , 'S:\log'
+        """,
+        """
+        MountPoint   Ops/s     Read/s  Written/s Processes                Locks
+        ----------   -----     ------  --------- ---------                -----
+        S:             450    2.00 MB        0 B {robocopy (17)}          {S:\log}
+        """)]
+    [TestCase(
         "Offline.NewVolume",
         """
         MetaDevice = 'naa.600a'; DataDevice = 'naa.600b'; Fsid = '0123456789abcdef'; Uuid = 'u'; FormatVersion = 2

@@ -24,11 +24,18 @@ internal sealed class ReferencePageTests
         ("logging.maxFileMib", "Size in MiB at which a log file is rotated.", null),
         ("logging.maxFiles", "Number of rotated log files to keep.", null),
         ("unmount.timeoutSeconds", "How long a shutdown waits for a busy mount before it forces the unmount.", null),
+        ("metrics.certificate", "Absolute path of the TLS certificate for every `metricsAddress`: PEM with any "
+            + "intermediate certificates, or PFX without a password.", null),
+        ("metrics.key", "Absolute path of its private key, if that is in another file.", null),
+        ("metrics.clientCa", "Absolute path of the CA certificates that a scraper's certificate must come from.", null),
+        ("metrics.tokenFile", "Absolute path of a file with the bearer token that a scraper must send.", null),
+        ("metrics.allowInsecure", "Allows any `metricsAddress` without TLS and authentication.", null),
         ("volumes.NAME.meta", "Metadata device or image file.", null),
         ("volumes.NAME.data", "Data device or image file.", null),
         ("volumes.NAME.mountPoint", "Absolute path of the mount point, or on Windows a drive such as `X:`.", null),
         ("volumes.NAME.options", "[Mount options](mount-options.md), separated by commas.", null),
-        ("volumes.NAME.metricsAddress", "Loopback address and port for [metrics](metrics.md) and health.", null),
+        ("volumes.NAME.metricsAddress", "Address and port for [metrics](metrics.md) and health. Any but a loopback "
+            + "address needs [TLS and authentication](../how-to/monitor.md#scrape-from-another-host).", null),
         ("volumes.NAME.archiver", "Absolute path of an [archiver configuration](archiver-configuration.md). The daemon "
             + "runs the archiver under its own account while the volume is mounted, restarts it when it exits, and "
             + "logs its output.", null),

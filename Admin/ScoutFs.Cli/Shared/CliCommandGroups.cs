@@ -18,7 +18,10 @@ internal static class CliCommandGroups
     public static IReadOnlyList<(string Heading, string[] Names)> All { get; } =
     [
         ("Mounted volume commands",
-            ["up", "mount", "umount", "status", "df", "statfs", "counters", "resize-devices", "link", "selftest"]),
+            [
+                "up", "mount", "umount", "status", "top", "df", "statfs", "counters", "resize-devices", "link",
+                "selftest",
+            ]),
         ("Cluster commands", ["cluster", "cert", "fence", "reservation", "linux-nodes", "single-writer"]),
         ("Archive interface commands",
             [

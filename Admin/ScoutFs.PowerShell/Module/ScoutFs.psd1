@@ -22,6 +22,7 @@
         'Export-ScoutFsQuotaRule'
         'Find-ScoutFsNameConflict'
         'Find-ScoutFsXattr'
+        'Get-ScoutFsActivity'
         'Get-ScoutFsAllocatedInode'
         'Get-ScoutFsArchiverStatus'
         'Get-ScoutFsDataWaiter'

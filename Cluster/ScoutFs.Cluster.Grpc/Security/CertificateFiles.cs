@@ -51,6 +51,19 @@ internal static class CertificateFiles
         });
     }
 
+    /// <summary>Reads all certificates of a PEM file, or the one of another file, without their keys.</summary>
+    public static X509Certificate2Collection ReadCertificates(string path)
+    {
+        if (TextOf(ReadBytes(path)) is not { } pem || !HasLabel(pem, "CERTIFICATE"))
+            return [ReadCertificate(path)];
+        return Guard(path, "certificate", () =>
+        {
+            var all = new X509Certificate2Collection();
+            all.ImportFromPem(pem);
+            return all.Count > 0 ? all : throw new CryptographicException("It is incomplete.");
+        });
+    }
+
     /// <summary>Reads a certificate together with its key.</summary>
     /// <param name="path">PEM, DER or PFX.</param>
     /// <param name="keyPath">PEM or DER; null: the key is in the same file.</param>

@@ -5,13 +5,11 @@ using System.Threading;
 using System.Threading.Tasks;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi;
-using ScoutFs.Cluster.Grpc.Admin;
 using ScoutFs.Hosting;
 using ScoutFs.Platform.Permissions;
 using ScoutFs.Service.Archive;
@@ -22,7 +20,7 @@ using ScoutFs.Service.Observability;
 namespace ScoutFs.Service.Admin;
 
 /// <summary>Serves the admin API, health and metrics on the node's socket or named pipe, and optionally health and
-/// metrics on a loopback address.</summary>
+/// metrics on a TCP port.</summary>
 internal sealed class AdminServer : IAsyncDisposable
 {
     private const UnixFileMode PrivateSocket = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -33,6 +31,7 @@ internal sealed class AdminServer : IAsyncDisposable
     private readonly WebApplication _app;
     private readonly string _socketPath;
     private IDisposable? _pipeName;
+    private MetricsListener? _metrics;
     private bool _isPublished;
 
     private AdminServer(WebApplication app, string socketPath)
@@ -81,7 +80,7 @@ internal sealed class AdminServer : IAsyncDisposable
     {
         // Bind to a temporary name until listening: clients treat a socket that refuses connections as stale.
         string boundPath = OperatingSystem.IsWindows() ? plan.SocketPath : $"{plan.SocketPath}.{Environment.ProcessId}";
-        var host = new AdminServer(Build(plan, boundPath, alias, node, time, log), plan.SocketPath);
+        var host = new AdminServer(Build(boundPath, alias, node, time, log), plan.SocketPath);
         try
         {
             if (!OperatingSystem.IsWindows())
@@ -101,6 +100,13 @@ internal sealed class AdminServer : IAsyncDisposable
                     + "--socket.");
             }
 
+            if (plan.MetricsAddress is { } address)
+            {
+                var pages = host._app.Services.GetRequiredService<MetricsPages>();
+                host._metrics = await MetricsListener.StartAsync(
+                    address, plan.Metrics, pages, time, node.Log, cancellationToken);
+            }
+
             return host;
         }
         catch (Exception exception)
@@ -109,9 +115,8 @@ internal sealed class AdminServer : IAsyncDisposable
             if (exception is IOException or SocketException
                 or (UnauthorizedAccessException and not UntrustedPathException))
             {
-                string port = plan.MetricsAddress is { } address ? $" and {address}" : "";
                 throw new NodeException(
-                    $"Cannot listen at {plan.SocketPath}{port}: {exception.Message}", ExitCodes.Failed, exception);
+                    $"Cannot listen at {plan.SocketPath}: {exception.Message}", ExitCodes.Failed, exception);
             }
 
             throw;
@@ -124,13 +129,14 @@ internal sealed class AdminServer : IAsyncDisposable
         if (_isPublished && !OperatingSystem.IsWindows())
             File.Delete(_socketPath);
         _pipeName?.Dispose();
+        if (Interlocked.Exchange(ref _metrics, null) is { } metrics)
+            await metrics.DisposeAsync();
         using var timeout = new CancellationTokenSource(StopTimeout);
         await _app.StopAsync(timeout.Token);
         await _app.DisposeAsync();
     }
 
     private static WebApplication Build(
-        MountConfiguration plan,
         string boundPath,
         string? alias,
         VolumeNode node,
@@ -143,7 +149,7 @@ internal sealed class AdminServer : IAsyncDisposable
         // Do not log individual requests.
         builder.Logging.AddProvider(new SharedLoggerProvider(log)).SetMinimumLevel(LogLevel.Warning);
         builder.Services.AddRoutingCore();
-        builder.Services.AddSingleton(node).AddSingleton(time).AddSingleton<NodeMetrics>();
+        builder.Services.AddSingleton(node).AddSingleton(time).AddSingleton<NodeMetrics>().AddSingleton<MetricsPages>();
         builder.Services.AddGrpc();
         builder.Services.Configure<SocketTransportOptions>(
             options => options.CreateBoundListenSocket = static endPoint =>
@@ -167,8 +173,6 @@ internal sealed class AdminServer : IAsyncDisposable
                 options.ListenUnixSocket(boundPath, listen => listen.Protocols = HttpProtocols.Http2);
             if (alias is not null)
                 options.ListenNamedPipe(NodePipes.NameOf(alias), listen => listen.Protocols = HttpProtocols.Http2);
-            if (plan.MetricsAddress is { } address)
-                options.Listen(address, listen => listen.Protocols = HttpProtocols.Http1);
         });
         if (OperatingSystem.IsWindows())
         {
@@ -182,39 +186,12 @@ internal sealed class AdminServer : IAsyncDisposable
 
         var app = builder.Build();
         app.UseRouting();
-
-        // Any local user can connect to a TCP port, so only health and metrics are served there.
-        app.Use(static (context, next) =>
-        {
-            bool isPublic = context.Request.Path.Value is "/healthz" or "/metrics";
-            if (context.Connection.LocalIpAddress is null || isPublic)
-                return next(context);
-            context.Response.StatusCode = StatusCodes.Status404NotFound;
-            return Task.CompletedTask;
-        });
         app.MapGrpcService<NodeAdminService>();
         app.MapGrpcService<ArchiveService>();
-        app.MapGet("/healthz", AnswerHealthAsync);
-        app.MapGet("/metrics", AnswerMetricsAsync);
+        var pages = app.Services.GetRequiredService<MetricsPages>();
+        app.MapGet("/healthz", pages.AnswerHealthAsync);
+        app.MapGet("/metrics", pages.AnswerMetricsAsync);
         return app;
-    }
-
-    private static Task AnswerHealthAsync(HttpContext context)
-    {
-        var (state, message) = context.RequestServices.GetRequiredService<VolumeNode>().Condition;
-        context.Response.StatusCode = state == NodeState.Mounted && message.Length == 0
-            ? StatusCodes.Status200OK
-            : StatusCodes.Status503ServiceUnavailable;
-        context.Response.ContentType = "text/plain; charset=utf-8";
-        return context.Response.WriteAsync($"{state.ToString().ToLowerInvariant()}\n{message}".TrimEnd() + "\n");
-    }
-
-    private static async Task AnswerMetricsAsync(HttpContext context)
-    {
-        var metrics = context.RequestServices.GetRequiredService<NodeMetrics>();
-        string text = await metrics.ToTextAsync(context.RequestAborted);
-        context.Response.ContentType = MetricsText.ContentType;
-        await context.Response.WriteAsync(text, context.RequestAborted);
     }
 
     /// <summary>Keeps the web server from disposing a logger provider that outlives it.</summary>

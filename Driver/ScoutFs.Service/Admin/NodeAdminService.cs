@@ -22,13 +22,7 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
     public override async Task WatchStatus(
         WatchRequest request, IServerStreamWriter<NodeStatus> responseStream, ServerCallContext context)
     {
-        if (request.IntervalMs is < 100 or > 60_000)
-        {
-            throw Failure(
-                StatusCode.InvalidArgument, $"The interval is {request.IntervalMs} ms; it must be 100..60000.");
-        }
-
-        var interval = TimeSpan.FromMilliseconds(request.IntervalMs);
+        var interval = IntervalOf(request.IntervalMs);
         bool hasEnded;
         do
         {
@@ -40,6 +34,25 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
             context.CancellationToken.ThrowIfCancellationRequested();
         }
         while (!hasEnded);
+    }
+
+    /// <inheritdoc/>
+    public override async Task WatchActivity(
+        ActivityRequest request, IServerStreamWriter<ActivitySample> responseStream, ServerCallContext context)
+    {
+        var (interval, token) = (IntervalOf(request.IntervalMs), context.CancellationToken);
+        if (request.Rows is < 1 or > 100)
+            throw Failure(StatusCode.InvalidArgument, $"The number of rows is {request.Rows}; it must be 1..100.");
+        using var sampler = await RunAsync(
+            () => Task.FromResult(new ActivitySampler(node, (int)request.Rows, !request.WithoutPaths, time)));
+        for (ulong sent = 0; request.Count == 0 || sent < request.Count; sent++)
+        {
+            await ((Task)node.Ended).WaitAsync(interval, time, token)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (node.Ended.IsCompleted || token.IsCancellationRequested)
+                return;
+            await responseStream.WriteAsync(await sampler.TakeAsync(token), token);
+        }
     }
 
     /// <inheritdoc/>
@@ -111,6 +124,10 @@ internal sealed class NodeAdminService(VolumeNode node, TimeProvider time) : Nod
         int? slot = request.HasSlot ? (int)Math.Min(request.Slot, int.MaxValue) : null;
         return RunAsync(() => node.MoveLeaderAsync(slot, context.CancellationToken));
     }
+
+    private static TimeSpan IntervalOf(uint intervalMs) => intervalMs is >= 100 and <= 60_000
+        ? TimeSpan.FromMilliseconds(intervalMs)
+        : throw Failure(StatusCode.InvalidArgument, $"The interval is {intervalMs} ms; it must be 100..60000.");
 
     // Maps a NodeException to InvalidArgument for a bad request, or FailedPrecondition for one that cannot run now.
     private static async Task<T> RunAsync<T>(Func<Task<T>> run)

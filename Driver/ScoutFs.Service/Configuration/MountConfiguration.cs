@@ -37,6 +37,9 @@ internal sealed record MountConfiguration
     /// <summary>Additional TCP endpoint for health and metrics, or null.</summary>
     public IPEndPoint? MetricsAddress { get; init; }
 
+    /// <summary>TLS and authentication of that endpoint.</summary>
+    public MetricsSettings Metrics { get; init; } = new();
+
     /// <summary>Configuration file of the archiver that runs while the volume is mounted; empty: none.</summary>
     public string Archiver { get; init; } = "";
 

@@ -57,8 +57,8 @@ internal sealed class NodeArguments
 
     private readonly Option<string?> _metrics = new("--metrics-address")
     {
-        Description = "Also serves /healthz and /metrics on this loopback address, such as 127.0.0.1:9117. "
-            + "Default: only on the socket.",
+        Description = "Also serves /healthz and /metrics on this address, such as 127.0.0.1:9117. Any but a "
+            + "loopback address needs the metrics keys of the configuration. Default: only on the socket.",
         HelpName = "ADDRESS:PORT",
     };
 
@@ -192,12 +192,8 @@ internal sealed class NodeArguments
         string mountPoint = MountPointPath.Resolve(Required(_mountPoint, volume?.MountPoint));
         name ??= NodeSockets.NameOf(mountPoint);
         string metrics = parse.GetValue(_metrics) ?? volume?.MetricsAddress ?? "";
-        var address = SettingsFiles.ParseMetricsAddress(metrics);
-        if (metrics.Length > 0 && address is null)
-        {
-            throw Refusal(
-                $"--metrics-address must be a loopback address with a port, such as 127.0.0.1:9117, not {metrics}.");
-        }
+        if (settings.Metrics.FindFault(metrics, out var address) is { } fault)
+            throw Refusal($"--metrics-address is \"{metrics}\"; {fault}.");
 
         return new MountConfiguration
         {
@@ -211,6 +207,7 @@ internal sealed class NodeArguments
             IsTakeOver = parse.GetValue(_takeOver),
             SocketPath = parse.GetValue(_socket) is { } socket ? Path.GetFullPath(socket) : NodeSockets.PathOf(name),
             MetricsAddress = address,
+            Metrics = settings.Metrics,
             Archiver = volume?.Archiver ?? "",
             UnmountTimeout = settings.UnmountTimeout,
         };

@@ -13,6 +13,9 @@ internal sealed record ServiceSettings
     /// <summary>How long a shutdown waits for a busy mount before it forces the unmount.</summary>
     public required TimeSpan UnmountTimeout { get; init; }
 
+    /// <summary>TLS and authentication of the metrics listeners.</summary>
+    public MetricsSettings Metrics { get; init; } = new();
+
     /// <summary>Volumes by their names.</summary>
     public required IReadOnlyDictionary<string, VolumeSettings> Volumes { get; init; }
 }
@@ -29,7 +32,7 @@ internal sealed record LogSettings(LogLevel Level, string Directory, int MaxFile
 /// <param name="Data">Data device.</param>
 /// <param name="MountPoint">The mount point.</param>
 /// <param name="Options">Mount options in the syntax of <c>-o</c>.</param>
-/// <param name="MetricsAddress">Loopback address and port for health and metrics; empty: only the socket.</param>
+/// <param name="MetricsAddress">Address and port for health and metrics; empty: only the socket.</param>
 /// <param name="Archiver">Configuration file of the archiver to run for it; empty: none.</param>
 internal sealed record VolumeSettings(
     string Meta, string Data, string MountPoint, string Options, string MetricsAddress, string Archiver = "");

@@ -2,7 +2,6 @@ using System;
 using System.Collections.Generic;
 using System.IO;
 using System.Linq;
-using System.Net;
 using Microsoft.Extensions.Logging;
 using ScoutFs.AdminApi;
 using ScoutFs.Hosting;
@@ -41,6 +40,7 @@ internal static class SettingsFiles
     /// <summary>Reads all settings from a reader.</summary>
     public static ServiceSettings Read(SettingsReader reader)
     {
+        var metrics = MetricsSettings.Read(reader);
         var settings = new ServiceSettings
         {
             Log = new LogSettings(
@@ -56,21 +56,15 @@ internal static class SettingsFiles
                 reader.Number("logging:maxFiles", 1, 1000)),
             UnmountTimeout = TimeSpan.FromSeconds(
                 reader.Number(reader.ChooseKey("unmount:timeoutSeconds", "unmount:patienceSeconds"), 0, 86_400)),
+            Metrics = metrics,
             Volumes = reader.Groups("volumes").ToDictionary(
-                name => name, name => ReadVolume(reader, name), StringComparer.Ordinal),
+                name => name, name => ReadVolume(reader, name, metrics), StringComparer.Ordinal),
         };
         reader.RequireNoOthers();
         return settings;
     }
 
-    /// <summary>Parses the address for health and metrics.</summary>
-    /// <returns>Null unless it is a loopback address with a port.</returns>
-    public static IPEndPoint? ParseMetricsAddress(string text) =>
-        IPEndPoint.TryParse(text, out var address) && IPAddress.IsLoopback(address.Address) && address.Port > 0
-            ? address
-            : null;
-
-    private static VolumeSettings ReadVolume(SettingsReader reader, string name)
+    private static VolumeSettings ReadVolume(SettingsReader reader, string name, MetricsSettings metrics)
     {
         string key = "volumes:" + name;
         bool isPlain = name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
@@ -96,11 +90,8 @@ internal static class SettingsFiles
             throw reader.Refusal(key + ":mountPoint", $"it must be an absolute path{drive}");
         }
 
-        if (volume.MetricsAddress.Length > 0 && ParseMetricsAddress(volume.MetricsAddress) is null)
-        {
-            throw reader.Refusal(
-                key + ":metricsAddress", "it must be a loopback address with a port, such as 127.0.0.1:9117");
-        }
+        if (metrics.FindFault(volume.MetricsAddress, out _) is { } fault)
+            throw reader.Refusal(key + ":metricsAddress", fault);
 
         try
         {

@@ -96,6 +96,9 @@ internal sealed class VolumeNode : IAsyncDisposable
     /// <summary>Reasons for slow recalls, as reported by archive agents.</summary>
     public WaitReasons WaitReasons { get; }
 
+    /// <summary>The node's log.</summary>
+    public ILogger Log => _log;
+
     /// <summary>The mount point.</summary>
     public string MountPoint => _plan.MountPoint;
 

@@ -9,14 +9,14 @@ using ScoutFs.Volume.Primitives;
 namespace ScoutFs.Service.Observability;
 
 /// <summary>The latency histograms of a node that share a metric name. Reading them takes no lock.</summary>
-/// <param name="Name">The metric's name.</param>
+/// <param name="Kind">The middle of the metric's name.</param>
 /// <param name="Description">What it measures.</param>
 /// <param name="Labels">The names of its labels.</param>
 /// <param name="MinSeconds">The lowest bucket bound that is exported; each bucket is a time series.</param>
 /// <param name="MaxSeconds">The highest one.</param>
 /// <param name="List">Lists the histograms that a node has now, with their label values.</param>
 internal sealed record LatencyFamily(
-    string Name,
+    string Kind,
     string Description,
     string[] Labels,
     double MinSeconds,
@@ -25,7 +25,7 @@ internal sealed record LatencyFamily(
 {
     /// <summary>Requests of the front end.</summary>
     public static LatencyFamily Operations { get; } = new(
-        "scoutfs_operation_duration_seconds",
+        "operation",
         "Time that the daemon took for a filesystem request, including waits for locks, devices and recalls.",
         ["operation"],
         5e-6,
@@ -37,7 +37,7 @@ internal sealed record LatencyFamily(
 
     /// <summary>Commits.</summary>
     public static LatencyFamily Commits { get; } = new(
-        "scoutfs_commit_duration_seconds",
+        "commit",
         "Time from the start of a commit until the next transaction was open.",
         [],
         100e-6,
@@ -46,7 +46,7 @@ internal sealed record LatencyFamily(
 
     /// <summary>Waits for cluster locks.</summary>
     public static LatencyFamily LockWaits { get; } = new(
-        "scoutfs_lock_wait_duration_seconds",
+        "lock_wait",
         "Time that an operation waited for a cluster lock that the mount did not hold.",
         [],
         25e-6,
@@ -55,7 +55,7 @@ internal sealed record LatencyFamily(
 
     /// <summary>Device I/O.</summary>
     public static LatencyFamily Devices { get; } = new(
-        "scoutfs_device_io_duration_seconds",
+        "device_io",
         "Time that a device took for a request, including the time in its queue.",
         ["device", "operation"],
         25e-6,
@@ -69,7 +69,7 @@ internal sealed record LatencyFamily(
 
     /// <summary>Waits for offline data.</summary>
     public static LatencyFamily Recalls { get; } = new(
-        "scoutfs_recall_duration_seconds",
+        "recall",
         "Time from an operation's first wait for offline data until it completed, failed or was canceled.",
         [],
         10e-3,
@@ -78,6 +78,9 @@ internal sealed record LatencyFamily(
 
     /// <summary>All families.</summary>
     public static IReadOnlyList<LatencyFamily> All { get; } = [Operations, Commits, LockWaits, Devices, Recalls];
+
+    /// <summary>The metric's name.</summary>
+    public string Name => $"scoutfs_{Kind}_duration_seconds";
 
     /// <summary>Copies a node's histograms into those of prometheus-net.</summary>
     /// <remarks>The engine cannot record into them directly: it has no packages, and each record costs more.</remarks>
