@@ -153,6 +153,7 @@ void Pack()
         string folder = $"artifacts/pack/{system}";
         Empty(folder);
         PublishAll(system, folder);
+        CopyFiles("docs/monitoring", folder);
         CopyModule($"{folder}/Modules/ScoutFs", $"{folder}/Modules/ScoutFs/en-US");
     }
 }
@@ -164,6 +165,7 @@ void Msi()
     PublishAll("win-x64", $"{Folder}/files");
     File.Copy("LICENSE", $"{Folder}/files/LICENSE.txt");
     File.Copy("Installer/NOTICE.txt", $"{Folder}/files/NOTICE.txt");
+    CopyFiles("docs/monitoring", $"{Folder}/files");
     CopyModule($"{Folder}/module", $"{Folder}/module-help");
     Dotnet("run", "--project", "Installer", "-c", "Release", "--", Folder, $"{Folder}/ScoutFs.msi");
 }

@@ -40,9 +40,9 @@ internal sealed class ViewTests
         Processes = , 'robocopy (17)'; Locks = , 'S:\log'
         """,
         """
-        MountPoint   Ops/s     Read/s  Written/s Processes                Locks
-        ----------   -----     ------  --------- ---------                -----
-        S:             450    2.00 MB        0 B {robocopy (17)}          {S:\log}
+        MountPoint Ops/s  Read/s Written/s Processes       Locks
+        ---------- -----  ------ --------- ---------       -----
+        S:           450 2.00 MB       0 B {robocopy (17)} {S:\log}
         """)]
     [TestCase(
         "Offline.NewVolume",

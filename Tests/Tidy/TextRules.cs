@@ -33,6 +33,10 @@ public static partial class TextRules
                 continue;
             if (isMarkdown && (line.TrimStart().StartsWith('|') || line.Contains("](", StringComparison.Ordinal)))
                 continue;
+
+            // A JSON string cannot be broken either.
+            if (file.Name == "scoutfs-dashboard.json" && line.Contains("\"expr\":", StringComparison.Ordinal))
+                continue;
             yield return file.At(i + 1, $"{columns} columns, at most {MaxColumns} are allowed");
         }
     }

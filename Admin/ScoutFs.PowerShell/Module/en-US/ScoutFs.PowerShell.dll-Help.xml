@@ -910,6 +910,102 @@
   </command:command>
   <command:command>
     <command:details>
+      <command:name>Get-ScoutFsActivity</command:name>
+      <maml:description>
+        <maml:para>Shows a mount's live rates and latencies, busiest processes and most contended cluster locks.</maml:para>
+      </maml:description>
+      <command:verb>Get</command:verb>
+      <command:noun>ScoutFsActivity</command:noun>
+    </command:details>
+    <maml:description>
+      <maml:para>Shows a mount's live rates and latencies, busiest processes and most contended cluster locks.</maml:para>
+    </maml:description>
+    <command:syntax>
+      <command:syntaxItem>
+        <maml:name>Get-ScoutFsActivity</maml:name>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Interval</maml:name>
+          <command:parameterValue required="true">Double</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Count</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>Rows</maml:name>
+          <command:parameterValue required="true">Int32</command:parameterValue>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+          <maml:name>NoPaths</maml:name>
+        </command:parameter>
+        <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+          <maml:name>Volume</maml:name>
+          <command:parameterValue required="true">String</command:parameterValue>
+        </command:parameter>
+      </command:syntaxItem>
+    </command:syntax>
+    <command:parameters>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Count</maml:name>
+        <maml:description>
+          <maml:para>Number of samples. Default: 1.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Interval</maml:name>
+        <maml:description>
+          <maml:para>Length of a sample in seconds, 0.1 to 60. Default: 2.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Double</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>NoPaths</maml:name>
+        <maml:description>
+          <maml:para>Do not look up paths, which takes cluster locks for reading.</maml:para>
+        </maml:description>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="false" aliases="none" globbing="false">
+        <maml:name>Rows</maml:name>
+        <maml:description>
+          <maml:para>Processes and locks to list, 1 to 100. Default: 5.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">Int32</command:parameterValue>
+      </command:parameter>
+      <command:parameter required="false" position="named" pipelineInput="true (ByPropertyName)" aliases="MountPoint" globbing="false">
+        <maml:name>Volume</maml:name>
+        <maml:description>
+          <maml:para>Mount point (drive or directory) of the volume. Optional if only one volume is mounted or the current location is on it.</maml:para>
+        </maml:description>
+        <command:parameterValue required="true">String</command:parameterValue>
+      </command:parameter>
+    </command:parameters>
+    <command:returnValues>
+      <command:returnValue>
+        <dev:type>
+          <maml:name>ScoutFs.PowerShell.Volumes.VolumeActivity</maml:name>
+        </dev:type>
+      </command:returnValue>
+    </command:returnValues>
+    <command:examples>
+      <command:example>
+        <maml:title>Example 1: Take three short samples</maml:title>
+        <dev:code>Get-ScoutFsActivity -Volume S: -Count 3 -Interval 0.2</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+      <command:example>
+        <maml:title>Example 2: Show the busiest processes</maml:title>
+        <dev:code>(Get-ScoutFsActivity).Processes | Format-Table</dev:code>
+        <dev:remarks>
+          <maml:para />
+        </dev:remarks>
+      </command:example>
+    </command:examples>
+  </command:command>
+  <command:command>
+    <command:details>
       <command:name>Get-ScoutFsAllocatedInode</command:name>
       <maml:description>
         <maml:para>Lists allocated inode numbers, from a given number to the end of its group of 1024.</maml:para>

@@ -15,7 +15,9 @@ grep -q "Disk quota exceeded" "$LAB/output"
 manual how-to/set-quotas "List, remove and restore rules"
 
 manual how-to/monitor "Status"
+manual how-to/monitor "Find what is slow"
 manual how-to/monitor "Health and metrics"
+manual how-to/monitor "Scrape from another host"
 manual how-to/monitor "Logs"
 
 manual how-to/grow-a-volume "Find the device that is full"
