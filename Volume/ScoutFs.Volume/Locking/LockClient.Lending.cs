@@ -21,13 +21,15 @@ public sealed partial class LockClient
     /// <param name="mode">Read or Write.</param>
     /// <param name="borrower">The lease holder, which must be the same for all of a mount's leases.</param>
     /// <param name="cancellationToken">Cancels a wait.</param>
+    /// <param name="ino">The inode that a wait is reported for, or 0.</param>
     /// <returns>None and the lease, which the caller passes to <see cref="EndFetch"/>; Isolated or Cancelled.</returns>
     public async ValueTask<(FsError Error, PageCacheLease? Lease)> LeaseAsync(
-        LockRange range, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken)
+        LockRange range, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken,
+        ulong ino = 0)
     {
         while (true)
         {
-            var (error, clusterLock) = await WaitAsync(range, mode, cancellationToken);
+            var (error, clusterLock) = await WaitAsync(range, mode, cancellationToken, ino);
             if (clusterLock is null)
                 return (error, null);
             PageCacheLease lease;

@@ -185,7 +185,7 @@ public sealed partial class FileSystem
     /// staging and then call <see cref="EndFetch"/>.</returns>
     public ValueTask<(FsError Error, PageCacheLease? Lease)> BorrowAsync(
         ulong ino, LockMode mode, IPageCacheLeaseHolder borrower, CancellationToken cancellationToken) =>
-        _mount.Locks.LeaseAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken);
+        _mount.Locks.LeaseAsync(LockRange.InodeGroup(ino), mode, borrower, cancellationToken, ino);
 
     /// <summary>Identifies the grant of an inode's write lock; 0: this mount does not hold it.</summary>
     /// <remarks>While the result stays the same, no other mount has read or changed the inode.</remarks>
