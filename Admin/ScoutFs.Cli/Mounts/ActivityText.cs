@@ -11,7 +11,7 @@ namespace ScoutFs.Cli.Mounts;
 /// <summary>Formats a sample of <c>scoutfs top</c> as text or JSON.</summary>
 internal static class ActivityText
 {
-    /// <summary>The sample as lines. The latencies come last, because a short terminal cuts off the end.</summary>
+    /// <summary>The sample as lines. The latencies come last, because a short terminal crops the end.</summary>
     /// <remarks>Names are escaped here too: the node may be that of another user.</remarks>
     public static IEnumerable<string> LinesOf(ActivitySample sample) => RawLinesOf(sample).Select(NameText.Escape);
 
