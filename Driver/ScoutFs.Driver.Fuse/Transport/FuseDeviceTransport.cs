@@ -43,7 +43,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     /// <exception cref="FuseException">The kernel closed the connection, or is too old.</exception>
     public void Initialize()
     {
-        var buffer = _buffers.Rent();
+        var buffer = FuseTransferBuffers.Create();
         var request = TakeIdle();
         while (_connection.Flags == 0)
         {
@@ -107,7 +107,7 @@ internal sealed partial class FuseDeviceTransport : IDisposable
     private void Work(SafeFileHandle handle)
     {
         int channel = (int)handle.DangerousGetHandle();
-        var buffer = _buffers.Rent();
+        var buffer = FuseTransferBuffers.Create();
         var request = TakeIdle();
         var poller = default(PollerState);
         while (ReadRequest(channel, request, ref buffer, ref poller))

@@ -99,6 +99,9 @@ public static unsafe partial class Libc
     [LibraryImport(Library, EntryPoint = "lseek", SetLastError = true)]
     public static partial long Seek(SafeFileHandle file, long offset, int whence);
 
+    [LibraryImport(Library, EntryPoint = "madvise")]
+    public static partial int AdviseMemory(void* address, nuint bytes, int advice);
+
     [LibraryImport(Library, EntryPoint = "mmap", SetLastError = true)]
     public static partial nint Map(nint address, nuint bytes, int protection, int flags, int descriptor, long offset);
 
