@@ -17,10 +17,8 @@ internal sealed class FusePollScheduler
     private const int MaxCrowd = 8;
     private const int CrowdToCall = 3;
 
-    private static readonly long MaxSpin = Stopwatch.Frequency / 10_000;
-    private static readonly long MinSpin = Stopwatch.Frequency / 200_000;
-
-    private readonly bool _canSpin;
+    // Used only by the poller; null if it never spins.
+    private readonly SpinBudget? _spins;
 
     // Guarded by _mutex, on which threads wait: the number of sleeping threads, and of pending wakeups.
     private readonly object _mutex = new();
@@ -40,9 +38,6 @@ internal sealed class FusePollScheduler
     private long _found;
     private long _empty;
 
-    // How long the poller spins before it blocks.
-    private long _spinTime;
-
     // How often requests arrived during a short transfer, 0..MaxCrowd. Also approximate.
     private int _crowd;
 
@@ -50,7 +45,7 @@ internal sealed class FusePollScheduler
     /// <param name="canSpin">Requests may arrive in quick succession, and there is more than one CPU.</param>
     public FusePollScheduler(bool canSpin)
     {
-        _canSpin = canSpin;
+        _spins = canSpin ? new SpinBudget() : null;
         new Thread(Watch) { IsBackground = true, Name = "fuse watch" }.Start();
     }
 
@@ -61,14 +56,8 @@ internal sealed class FusePollScheduler
     {
         if (poller.IsPoller)
         {
-            if (Stopwatch.GetTimestamp() - poller.Since < _spinTime)
-            {
-                Thread.SpinWait(1);
-                return;
-            }
-
-            _spinTime = _spinTime / 2 < MinSpin ? 0 : _spinTime / 2;
-            Doze(ref poller, channel);
+            if (!TrySpin(ref poller))
+                Doze(ref poller, channel);
             return;
         }
 
@@ -87,7 +76,7 @@ internal sealed class FusePollScheduler
         // A stand-in does not spin, which leaves the CPU to the work that the previous poller waits for.
         _empty++;
         bool standsIn = poller.State == PollerPhase.Called;
-        poller = new PollerState(PollerPhase.Polling, Stopwatch.GetTimestamp());
+        poller = new PollerState(PollerPhase.Polling, 0);
         if (standsIn)
             Doze(ref poller, channel);
     }
@@ -99,8 +88,8 @@ internal sealed class FusePollScheduler
     {
         if (poller.IsPoller)
         {
-            if (_canSpin)
-                _spinTime = Math.Min(Math.Max(_spinTime, MinSpin) * 2, MaxSpin);
+            if (poller.State == PollerPhase.Spinning)
+                _spins!.OnSpun(Stopwatch.GetElapsedTime(poller.Since));
             _ = Interlocked.Exchange(ref _isTaken, 0);
         }
         else
@@ -141,9 +130,31 @@ internal sealed class FusePollScheduler
             _crowd = Math.Max(_crowd - 2, 0);
     }
 
+    private bool TrySpin(ref PollerState poller)
+    {
+        if (_spins is null)
+            return false;
+        long now = Stopwatch.GetTimestamp();
+        if (poller.State != PollerPhase.Spinning)
+        {
+            poller = new PollerState(PollerPhase.Spinning, now);
+            return _spins.Allows(Stopwatch.GetElapsedTime(0, now));
+        }
+
+        var spun = Stopwatch.GetElapsedTime(poller.Since, now);
+        if (spun >= SpinBudget.MaxSpin)
+        {
+            _spins.OnSpun(spun);
+            return false;
+        }
+
+        Thread.SpinWait(1);
+        return true;
+    }
+
     private void Doze(ref PollerState poller, int channel)
     {
-        long begin = Stopwatch.GetTimestamp();
+        poller = new PollerState(PollerPhase.Polling, 0);
         _ = Interlocked.Exchange(ref _isDozing, 1);
         FuseNative.WaitForInput(channel);
         _ = Interlocked.Exchange(ref _isDozing, 0);
@@ -152,11 +163,6 @@ internal sealed class FusePollScheduler
             lock (_watchMutex)
                 Monitor.Pulse(_watchMutex);
         }
-
-        // The wait was shorter than the maximum spin time, so spinning would have paid off.
-        poller = poller with { Since = Stopwatch.GetTimestamp() };
-        if (_canSpin && poller.Since - begin < MaxSpin)
-            _spinTime = Math.Max(_spinTime * 4, MinSpin);
     }
 
     private void Sleep()
@@ -221,12 +227,12 @@ internal sealed class FusePollScheduler
 
 /// <summary>The state that a worker thread keeps between polls.</summary>
 /// <param name="State">Its current or last activity.</param>
-/// <param name="Since">For the poller, its start time in <see cref="Stopwatch"/> ticks. After a transfer, the number of
+/// <param name="Since">For a spin, its start time in <see cref="Stopwatch"/> ticks. After a transfer, the number of
 /// requests that had been found when the transfer began.</param>
 internal readonly record struct PollerState(PollerPhase State, long Since)
 {
     /// <summary>True if this thread is the poller.</summary>
-    public bool IsPoller => State == PollerPhase.Polling;
+    public bool IsPoller => State is PollerPhase.Polling or PollerPhase.Spinning;
 }
 
 /// <summary>See <see cref="PollerState"/>.</summary>
@@ -237,6 +243,9 @@ internal enum PollerPhase
 
     /// <summary>The thread is the poller.</summary>
     Polling,
+
+    /// <summary>The thread is the poller, and reads again without waiting.</summary>
+    Spinning,
 
     /// <summary>The thread was woken to poll.</summary>
     Called,
