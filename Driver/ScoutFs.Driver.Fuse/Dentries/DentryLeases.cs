@@ -109,8 +109,8 @@ internal sealed class DentryLeases(TimeProvider time, int quietMs, int leaseSec)
         lock (_mutex)
         {
             long nowMs = NowMs;
-            var source = Take(from, name, nowMs) ?? Unrecorded(from, receivedMs);
-            var target = Take(to, newName, nowMs) ?? Unrecorded(to, receivedMs);
+            var source = Take(from, name, nowMs) ?? Unrecorded(from, nowMs);
+            var target = Take(to, newName, nowMs) ?? Unrecorded(to, nowMs);
             bool isLate = Move(source, to, newName, receivedMs, nowMs);
             return (isExchange && Move(target, from, name, receivedMs, nowMs)) || isLate;
         }
@@ -201,8 +201,8 @@ internal sealed class DentryLeases(TimeProvider time, int quietMs, int leaseSec)
     }
 
     // A revalidation that races with a rename is recorded under the old name, but gives the moved dentry its timeout.
-    private DentryLease? Unrecorded(ulong directory, long receivedMs) =>
-        IsQuiet(directory, receivedMs) ? new DentryLease { IsUncertain = true } : null;
+    private DentryLease? Unrecorded(ulong directory, long nowMs) =>
+        IsQuiet(directory, nowMs) ? new DentryLease { IsUncertain = true } : null;
 
     private bool Move(DentryLease? moved, ulong directory, ReadOnlySpan<byte> name, long receivedMs, long nowMs)
     {
@@ -216,11 +216,12 @@ internal sealed class DentryLeases(TimeProvider time, int quietMs, int leaseSec)
             IsUncertain = lease.IsUncertain || old is not null,
             ExpiresMs = nowMs + ReplyMarginMs + (leaseSec * 1000L),
             HiddenUntilMs = nowMs + ReplyMarginMs,
-            RenewableUntilMs = Math.Max(lease.RenewableUntilMs, old.GetValueOrDefault().RenewableUntilMs),
+            RenewableUntilMs = nowMs + ReplyMarginMs,
         });
 
-        // The lock may have been lost, and the directory verified, between the rename and this call.
-        if (IsQuiet(directory, receivedMs))
+        // The kernel moves its dentry even if another node had replaced the source. And the lock may have been lost,
+        // and the directory verified, between the rename and this call.
+        if (!lease.IsUncertain && IsQuiet(directory, receivedMs))
             return false;
         leases.LastLoss = ++_lossCount;
         return true;

@@ -6,6 +6,7 @@ using System.Text;
 using System.Threading.Tasks;
 using NUnit.Framework;
 using ScoutFs.Driver.Fuse;
+using ScoutFs.Driver.Fuse.Callers;
 using ScoutFs.Driver.Fuse.Operations;
 using ScoutFs.Driver.Fuse.Protocol;
 using ScoutFs.Testing.Nodes;
@@ -48,7 +49,8 @@ internal sealed class FuseOperationsTests : MountedFixture
         await InitializeSharedAsync(minor);
         Assert.That(await AskAsync<byte>(FuseOpcode.Lookup, Root, 0, "file\0"u8), Is.Zero);
         var found = _request.Read<FuseEntryOut>();
-        Assert.That((found.Node, found.EntryValidSec, found.AttrValidSec), Is.EqualTo((ino, 0UL, keptSec)));
+        ulong entrySec = CallerStack.IsAvailable ? keptSec : Math.Min(keptSec, 1);
+        Assert.That((found.Node, found.EntryValidSec, found.AttrValidSec), Is.EqualTo((ino, entrySec, keptSec)));
         Assert.That(await AskAsync<byte>(FuseOpcode.GetAttr, ino, 0), Is.Zero);
         Assert.That(_request.Read<FuseAttrOut>().ValidSec, Is.EqualTo(keptSec));
 
